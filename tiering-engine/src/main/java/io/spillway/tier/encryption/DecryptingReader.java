@@ -55,6 +55,13 @@ public final class DecryptingReader implements CloudReader {
         };
     }
 
+    /** Up to where ranges of a pack can be read that has this length in its target. */
+    public static long readable(CloudKey pack, long stored) {
+        return PackName.of(pack).flatMap(PackName::keyId).isEmpty()
+                ? stored
+                : (stored - EncryptedObject.HEADER_BYTES) / EncryptedObject.BLOCK * EncryptedObject.CLEAR_BLOCK;
+    }
+
     private CloudContent whole(CloudRef ref, EncryptedObject object) throws CloudException {
         CloudContent content = target.open(ref, ReadRange.WHOLE);
         ByteBuffer header = ByteBuffer.allocate(EncryptedObject.HEADER_BYTES);

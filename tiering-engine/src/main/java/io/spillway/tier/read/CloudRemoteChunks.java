@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cloud.api.CloudKey;
@@ -23,6 +24,7 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.tier.archive.ArchiveRestores;
 import io.spillway.tier.pack.BlockTable;
 import io.spillway.tier.pack.Pack;
+import io.spillway.tier.pack.PackName;
 import io.spillway.tier.read.ReadableTargets.ReadableTarget;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +40,7 @@ public final class CloudRemoteChunks implements RemoteChunks {
     private static final int TABLES = 512;
 
     private final ReadableTargets targets;
+    private final ReadAhead ahead;
     private final Map<RemoteCopy, BlockTable> tables = new LinkedHashMap<>(16, 0.75f, true) {
         @Override
         protected boolean removeEldestEntry(Map.Entry<RemoteCopy, BlockTable> eldest) {
@@ -46,7 +49,12 @@ public final class CloudRemoteChunks implements RemoteChunks {
     };
 
     public CloudRemoteChunks(ReadableTargets targets) {
+        this(targets, System::nanoTime);
+    }
+
+    CloudRemoteChunks(ReadableTargets targets, LongSupplier ticks) {
         this.targets = targets;
+        this.ahead = new ReadAhead(ticks);
     }
 
     @Override
@@ -55,11 +63,24 @@ public final class CloudRemoteChunks implements RemoteChunks {
             throw new IllegalArgumentException(range + " is outside a metachunk of " + copy.length() + " bytes");
         }
         ReadableTarget target = target(copy);
-        CloudReader reader = target.reader();
         CloudRef ref = ref(target, copy);
-        return copy.stored() == copy.length()
-                ? new ResumingBytes(reader, copy, ref, range)
-                : compressed(copy, range, stored -> new ResumingBytes(reader, copy, ref, stored));
+        Stored stored = part -> new ResumingBytes(target.reader(), copy, ref, part,
+                withNeighbours(target, copy, ref, part));
+        return copy.stored() == copy.length() ? stored.open(range) : compressed(copy, range, stored);
+    }
+
+    /** A whole small object may come with those beside it. Not from a folder, whose requests cost nothing. */
+    private Optional<ByteBuffer> withNeighbours(ReadableTarget target, RemoteCopy copy, CloudRef ref, ByteRange part)
+            throws ObjectStoreException {
+        if (target.identity().isFolder() || part.length() == 0 || part.length() != copy.stored()
+                || PackName.of(ref.key()).filter(PackName::isShared).isEmpty()) {
+            return Optional.empty();
+        }
+        try {
+            return ahead.read(target.reader(), ref, new ReadRange.Part(copy.offset(), copy.stored()));
+        } catch (CloudException e) {
+            throw translated(copy, e);
+        }
     }
 
     /** Opens a range of the bytes that a metachunk takes in its pack. */
@@ -185,21 +206,36 @@ public final class CloudRemoteChunks implements RemoteChunks {
         private long position;
         private int resumes;
         private @Nullable CloudContent content;
+        private Optional<ByteBuffer> fetched;
 
-        /** Opens the range, so that a target that is away is told before the first byte. */
-        ResumingBytes(CloudReader reader, RemoteCopy copy, CloudRef ref, ByteRange range) throws ObjectStoreException {
+        /**
+         * Opens the range, so that a target that is away is told before the first byte.
+         *
+         * @param fetched all of it, if it is here already
+         */
+        ResumingBytes(CloudReader reader, RemoteCopy copy, CloudRef ref, ByteRange range, Optional<ByteBuffer> fetched)
+                throws ObjectStoreException {
+            this.fetched = fetched;
             this.reader = reader;
             this.copy = copy;
             this.ref = ref;
             this.position = range.offset();
             this.end = range.end();
-            if (position < end) {
+            if (position < end && fetched.isEmpty()) {
                 open();
             }
         }
 
         @Override
         public int read(ByteBuffer target) throws ObjectStoreException {
+            if (fetched.isPresent() && position < end) {
+                ByteBuffer left = fetched.get();
+                int read = Math.min(left.remaining(), target.remaining());
+                target.put(left.slice(left.position(), read));
+                left.position(left.position() + read);
+                position += read;
+                return read;
+            }
             while (position < end) {
                 CloudContent open = content == null ? open() : content;
                 try {
@@ -225,7 +261,8 @@ public final class CloudRemoteChunks implements RemoteChunks {
         @Override
         public boolean again(long bytes) {
             CloudContent open = content;
-            boolean other = open != null && open.again(bytes);
+            boolean other = fetched.isPresent() || open != null && open.again(bytes);
+            fetched = Optional.empty();
             position -= other ? bytes : 0;
             return other;
         }

@@ -17,6 +17,8 @@ import java.util.stream.Stream;
  * @param prefix of our keys in it, empty or ending with a slash
  */
 public record TargetIdentity(String kind, String endpoint, String container, String prefix) {
+    /** The kind whose requests cost nothing. */
+    public static final String FOLDER = "directory";
     /** 128 bits, as 32 hex digits: enough that no two targets share one by chance. */
     private static final int FINGERPRINT_BYTES = 16;
     private static final String PAIR = "pair";
@@ -31,6 +33,10 @@ public record TargetIdentity(String kind, String endpoint, String container, Str
         String own = fingerprint();
         return own.equals(pointed) || (kind.equals(PAIR) && (own.startsWith("+") && pointed.endsWith(own)
                 || own.endsWith("+") && pointed.startsWith(own)));
+    }
+
+    public boolean isFolder() {
+        return kind.equals(FOLDER);
     }
 
     /** For people, in messages. */

@@ -24,6 +24,6 @@ public record DirectoryTarget(Path root, String id, String prefix) {
     }
 
     public TargetIdentity identity() {
-        return new TargetIdentity("directory", "", id, prefix);
+        return new TargetIdentity(TargetIdentity.FOLDER, "", id, prefix);
     }
 }

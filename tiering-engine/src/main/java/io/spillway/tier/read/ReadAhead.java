@@ -1,0 +1,170 @@
+package io.spillway.tier.read;
+
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.LongSupplier;
+
+import io.spillway.cloud.api.CloudException;
+import io.spillway.cloud.api.CloudReader;
+import io.spillway.cloud.api.CloudReader.CloudContent;
+import io.spillway.cloud.api.CloudReader.ReadRange;
+import io.spillway.cloud.api.CloudRef;
+import io.spillway.tier.encryption.DecryptingReader;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lets reads of neighbours in a pack share one request. A client that copies a folder of small objects reads a pack from front to back.
+ * Once it has read some in a row, the next ones are fetched together.
+ *
+ * <p>Bytes from a cloud cost money too. So at most half as much is fetched ahead as was read in a row, and single reads fetch only their
+ * own bytes. This is no cache: it gives each range once, and only for some seconds.
+ */
+final class ReadAhead {
+    /** Of a larger read, the request is a tenth of the price or less. */
+    private static final int LARGEST_READ = 64 << 10;
+    private static final int IN_A_ROW = 8;
+    private static final int LARGEST_WINDOW = 512 << 10;
+    /** Each may hold a window. */
+    private static final int PACKS = 8;
+    /** About what a pack says of each object, between their bytes. */
+    private static final int BETWEEN = 512;
+    /** Clients ask for some objects at a time, so they come out of order by about so many. */
+    private static final int OUT_OF_ORDER = 16;
+    private static final long FRESH = Duration.ofSeconds(10).toNanos();
+
+    private final LongSupplier ticks;
+    private final Map<CloudRef, Row> rows = new LinkedHashMap<>(16, 0.75f, true) {
+        @Override
+        protected boolean removeEldestEntry(Map.Entry<CloudRef, Row> eldest) {
+            return size() > PACKS;
+        }
+    };
+
+    /** @param ticks nanoseconds that pass */
+    ReadAhead(LongSupplier ticks) {
+        this.ticks = ticks;
+    }
+
+    /**
+     * Bytes of a pack, if they have come with those of a neighbour or are the first of such a request. Empty if they are to be read alone.
+     *
+     * @throws CloudException.Unavailable if the target is away; other failures may concern only the neighbours
+     */
+    Optional<ByteBuffer> read(CloudReader reader, CloudRef pack, ReadRange.Part range) throws CloudException {
+        if (range.length() > LARGEST_READ) {
+            return Optional.empty();
+        }
+        Row row;
+        Window window;
+        boolean isNew;
+        synchronized (rows) {
+            long now = ticks.getAsLong();
+            rows.values().removeIf(old -> now - old.last > FRESH);
+            row = rows.compute(pack, (_, known) -> known != null && known.isNear(range) ? known : new Row(range));
+            Window before = row.window;
+            window = row.add(range, now);
+            isNew = window != before;
+        }
+        if (window == null) {
+            return Optional.empty();
+        }
+        if (isNew) {
+            fetch(reader, pack, row, window);
+        }
+        try {
+            byte[] bytes = window.bytes.join();
+            return range.end() - window.from > bytes.length
+                    ? Optional.empty()
+                    : Optional.of(ByteBuffer.wrap(bytes, (int) (range.offset() - window.from), (int) range.length()));
+        } catch (CompletionException e) {
+            if (e.getCause() instanceof CloudException.Unavailable away) {
+                throw away;
+            }
+            return Optional.empty();
+        }
+    }
+
+    private void fetch(CloudReader reader, CloudRef pack, Row row, Window window) {
+        try {
+            if (row.packEnd < 0) {
+                // A pointer does not tell it, and a range past the end is an error.
+                row.packEnd = DecryptingReader.readable(pack.key(), reader.recorded(pack).length());
+            }
+            ByteBuffer bytes = ByteBuffer.allocate((int) Math.max(1, Math.min(window.to, row.packEnd) - window.from));
+            try (CloudContent content = reader.open(pack, ReadRange.of(window.from, bytes.capacity()))) {
+                while (bytes.hasRemaining() && content.read(bytes) >= 0) {
+                    // Until it is there.
+                }
+            }
+            window.bytes.complete(bytes.hasRemaining() ? new byte[0] : bytes.array());
+        } catch (CloudException e) {
+            window.bytes.completeExceptionally(e);
+            synchronized (rows) {
+                // Those who come next must not hear of a failure that may be over.
+                rows.remove(pack, row);
+            }
+        } finally {
+            window.bytes.complete(new byte[0]);
+        }
+    }
+
+    /** Reads that go through a pack. */
+    private static final class Row {
+        private final long begin;
+        private long end;
+        private long bytes;
+        private int reads;
+        private long last;
+        private @Nullable Window window;
+        private volatile long packEnd = -1;
+
+        Row(ReadRange.Part first) {
+            begin = first.offset();
+            end = first.offset();
+        }
+
+        boolean isNear(ReadRange.Part range) {
+            long usual = Math.max(range.length() + BETWEEN, bytes / reads);
+            return Math.abs(range.offset() - end) <= OUT_OF_ORDER * usual;
+        }
+
+        /** Counts a read, and answers the window that is to serve it, which may be a new one. */
+        @Nullable
+        Window add(ReadRange.Part range, long now) {
+            boolean goesOn = range.offset() >= end;
+            end = Math.max(end, range.end());
+            bytes += range.length() + BETWEEN;
+            reads++;
+            last = now;
+            Window known = window;
+            if (known != null && now - known.begun <= FRESH && range.offset() >= known.from
+                    && range.end() <= known.to) {
+                return known.given.add(range.offset()) ? known : null;
+            }
+            // Whoever leaves most objects out would pay for them.
+            if (!goesOn || reads < IN_A_ROW || 3 * bytes < 2 * (end - begin)) {
+                return null;
+            }
+            Window next = new Window(range.offset(),
+                    range.end() + Math.min(LARGEST_WINDOW, Math.min(bytes, end - begin) / 2), now, new HashSet<>(),
+                    new CompletableFuture<>());
+            next.given.add(range.offset());
+            window = next;
+            return next;
+        }
+    }
+
+    /**
+     * Bytes of a pack that come with one request.
+     *
+     * @param given where the ranges begin that it has served
+     */
+    private record Window(long from, long to, long begun, Set<Long> given, CompletableFuture<byte[]> bytes) {}
+}
