@@ -72,7 +72,7 @@ public record TierConfiguration(Duration releaseGrace, Duration garbageGrace, Du
         return new EngineSettings(parallelMoves, besideClients.bytes(), interval,
                 new MoveSettings(releaseGrace, longestUpload, MoveSettings.DEFAULT.maxAttempts(), packs()),
                 new CollectSettings(longestUpload, atMostGrace(CollectSettings.DEFAULT.retry()),
-                        atMostGrace(backupInterval)),
+                        atMostGrace(backupInterval), garbageGrace),
                 audit);
     }
 

@@ -37,9 +37,9 @@ class DataFormatTest {
                     .collect(Collectors.toCollection(TreeSet::new));
             assertThat(versions)
                     .as("when one of these changes, raise NodeIdentity.FORMAT too; it is now " + NodeIdentity.FORMAT)
-                    .containsExactly("container 18", "directory.db 10", "group.db 4");
+                    .containsExactly("container 19", "directory.db 10", "group.db 4");
         }
-        assertThat(NodeIdentity.FORMAT).isEqualTo(20);
+        assertThat(NodeIdentity.FORMAT).isEqualTo(21);
     }
 
     private static int version(Path file) {

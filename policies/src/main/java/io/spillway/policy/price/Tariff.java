@@ -209,6 +209,31 @@ public record Tariff(Place place, Book book, List<Step> storage, Money put, Mone
         return fetching(1, (double) size).plus(download.steps().getFirst().price().times(gigabytes((double) size)));
     }
 
+    /**
+     * Whether it costs less to move the living part of a pack into a new one now than to keep the pack until its dead bytes have to go.
+     * False if a price is unknown.
+     *
+     * @param alive which part of it is, from 0 to 1
+     * @param age of the pack, which is paid for the least time of its class in any case
+     * @param left until it is rewritten in any case
+     * @param grace for which it stays after a rewrite
+     */
+    public boolean rewritePays(long bytes, double alive, Duration age, Duration left, Duration grace) {
+        double owed = Math.max(0, least.days() - days(age));
+        // As among many others, past what some providers give away.
+        Money day = storage.getLast().price().times(gigabytes((double) bytes) / 30);
+        Money keep = day.times(Math.max(days(left), owed));
+        // Where downloads are free in proportion to what is stored, each byte may be read once.
+        Money read = download.freeShare() >= 1 ? fetching(1, (double) bytes) : readingOne(bytes);
+        Money rewrite = read.plus(uploads(1, 0)).plus(questions(2)).plus(day.times(Math.max(days(grace), owed)))
+                .plus(day.times(alive * days(left)));
+        return keep.complete() && rewrite.complete() && rewrite.amount() < keep.amount();
+    }
+
+    private static double days(Duration time) {
+        return (double) time.toSeconds() / Duration.ofDays(1).toSeconds();
+    }
+
     /** Whether bytes go from one to the other without passing the internet. */
     public boolean isBeside(Tariff other) {
         return place.provider().equals(other.place.provider()) && place.region().equals(other.place.region());

@@ -1,5 +1,6 @@
 package io.spillway.policy.price;
 
+import java.time.Duration;
 import java.util.List;
 
 import io.spillway.policy.price.PriceBooks.Read;
@@ -48,6 +49,47 @@ class PriceBooksTest {
         assertThat(fast.cost().amount()).isCloseTo(0.4 + 2 + 0.025, within(1e-9));
         assertThat(List.of(slow.hours(), fast.hours())).containsExactly(48, 12);
         assertThat(slow.early().amount()).as("six months").isCloseTo(6 * 0.099, within(1e-9));
+    }
+
+    /** A pack of 16 MiB that stays for seven days after its rewrite. */
+    @ParameterizedTest
+    @CsvSource(textBlock = """
+            # Its download is free.
+            b2:us-west:standard,       0.4,  10,  70, true
+            b2:us-west:standard,       0.4,  10,  10, false
+            # The download costs as much as four months there.
+            aws:us-east-1:STANDARD,    0.05, 10,  70, false
+            aws:us-east-1:STANDARD,    0.05, 10, 180, true
+            aws:us-east-1:STANDARD,    0.45, 10, 180, false
+            """)
+    void aRewritePaysWhereItCostsLessThanTheDeadBytes(String place, double alive, int age, int left, boolean pays) {
+        assertThat(pays(OURS.find(Place.parse(place).orElseThrow()).orElseThrow(), 16 << 20, alive, age, left))
+                .isEqualTo(pays);
+    }
+
+    @Test
+    void theLeastTimeAndTheRequestsCountForARewrite() {
+        Tariff rare = accepted("""
+                apiVersion: spillway/v1
+                prices: other
+                currency: USD
+                source: a contract without a price for downloads
+                date: 2026-12-01
+                regions:
+                  here:
+                    download: { price: 0 }
+                    classes:
+                      rare: { storage: 0.007, put: 0.01, get: 0.001, least: { days: 90 } }
+                """).find(new Place("other", "here", "rare")).orElseThrow();
+        assertThat(pays(rare, 16 << 20, 0.2, 100, 70)).isTrue();
+        assertThat(pays(rare, 16 << 20, 0.2, 10, 70)).as("it is paid for 90 days anyway").isFalse();
+        assertThat(pays(rare, 100 << 10, 0.2, 100, 70)).as("the upload costs more than its room").isFalse();
+        assertThat(pays(accepted(CONTRACT).find(new Place("aws", "eu-north-1", "STANDARD")).orElseThrow(), 16 << 20,
+                0.01, 100, 700)).as("its downloads have no known price").isFalse();
+    }
+
+    private static boolean pays(Tariff tariff, long bytes, double alive, int age, int left) {
+        return tariff.rewritePays(bytes, alive, Duration.ofDays(age), Duration.ofDays(left), Duration.ofDays(7));
     }
 
     @Test

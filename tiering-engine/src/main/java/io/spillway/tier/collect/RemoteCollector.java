@@ -14,7 +14,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
@@ -27,6 +26,7 @@ import io.spillway.cloud.api.owner.TargetOwnership;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.Garbage;
+import io.spillway.cluster.api.transition.Garbage.Worn;
 import io.spillway.cluster.api.transition.GarbageNote;
 import io.spillway.cluster.api.transition.GarbageNote.DeadBytes;
 import io.spillway.cluster.api.transition.GarbageNote.ExpiredVersions;
@@ -35,11 +35,9 @@ import io.spillway.cluster.api.transition.GarbageNote.RemoteAttempt;
 import io.spillway.cluster.api.transition.GarbageNote.RemoteBytes;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 import io.spillway.tier.alarm.AlarmBook;
-import io.spillway.tier.archive.ArchiveRestores;
 import io.spillway.tier.backup.BackupMaker;
 import io.spillway.tier.fault.Failpoints;
 import io.spillway.tier.fault.Step;
-import io.spillway.tier.move.MoveOut;
 import io.spillway.tier.target.Target;
 import io.spillway.tier.target.TargetCircuitBreaker;
 import io.spillway.tier.target.Targets;
@@ -54,8 +52,6 @@ import org.slf4j.LoggerFactory;
 public final class RemoteCollector {
     /** What is in pairs, or in targets that are not there, has one thread for all. */
     private static final String OTHERS = "*";
-    /** Each holds a pack in memory. There are two, for one may hang. */
-    private static final int REWRITTEN_AT_ONCE = 2;
     private static final Duration LOOK = Duration.ofSeconds(1);
     private static final int CONTAINERS = 100;
     private static final int NOTES = 500;
@@ -70,13 +66,12 @@ public final class RemoteCollector {
 
     private final Garbage garbage;
     private final BackupMaker backups;
-    private final Rewriting rewriting;
+    private final PackRewrites rewrites;
     private final Targets targets;
     private final TargetCircuitBreaker breaker;
     private final CollectSettings settings;
     private final Tools tools;
     private final Predicate<String> silent;
-    private final Semaphore rewritten = new Semaphore(REWRITTEN_AT_ONCE);
     /** By target: as many as there are, and one for the others. */
     private final Map<String, Thread> running = new ConcurrentHashMap<>();
     /** Backups on their way, so that no two threads make the same. */
@@ -92,25 +87,6 @@ public final class RemoteCollector {
      */
     private record Pass(Instant now, Predicate<String> mine, Map<CloudStore, RemoteRemoval> removals) {}
 
-    /**
-     * What makes dead bytes go that lie beside living ones.
-     *
-     * @param restores of packs that cannot be read at once
-     */
-    public record Rewriting(MoveOut moves, ArchiveRestores restores) {
-        private boolean repack(Target target, ContainerRef container, RemoteObject pack)
-                throws ObjectStoreException, CloudException, IOException {
-            try {
-                return moves.repack(target, container, pack);
-            } catch (CloudException.Archived e) {
-                if (restores.prepare(pack)) {
-                    return moves.repack(target, container, pack);
-                }
-                throw new IOException("it is being restored from an archive class; then its living objects move", e);
-            }
-        }
-    }
-
     /** Injected so that tests own them. */
     public record Tools(InstantSource time, Failpoints failpoints, AlarmBook alarms) {}
 
@@ -122,12 +98,12 @@ public final class RemoteCollector {
     }
 
     /** @param silent whether a target is known not to answer */
-    public RemoteCollector(Garbage garbage, BackupMaker backups, Rewriting rewriting, Targets targets,
+    public RemoteCollector(Garbage garbage, BackupMaker backups, PackRewrites rewrites, Targets targets,
             TargetCircuitBreaker breaker, Predicate<String> silent, CollectSettings settings, Tools tools) {
         this.silent = silent;
         this.garbage = garbage;
         this.backups = backups;
-        this.rewriting = rewriting;
+        this.rewrites = rewrites;
         this.targets = targets;
         this.breaker = breaker;
         this.settings = settings;
@@ -344,14 +320,29 @@ public final class RemoteCollector {
                 .collect(Collectors.toSet());
         Set<Long> last = shares.isEmpty()
                 ? Set.of()
-                : garbage.giveUpShares(container, shares, rewriting.moves().deadUntil());
+                : garbage.giveUpShares(container, shares, rewrites.deadUntil());
         Count count = new Count(shares.size() - last.size(), 0);
         for (GarbageNote note : ready) {
             if (!shares.contains(note.id()) || last.contains(note.id())) {
                 count = count.plus(workOff(container, note, pass));
             }
         }
+        for (RemoteObject pack : ready.stream().filter(note -> shares.contains(note.id()) && !last.contains(note.id()))
+                .map(note -> ((RemoteBytes) note).remote()).distinct().toList()) {
+            rewriteIfCheaper(container, pack);
+        }
         return count;
+    }
+
+    /** If that fails, the pack's note stays as it is, and the pack is rewritten when that is due. */
+    private void rewriteIfCheaper(ContainerRef container, RemoteObject pack) throws ObjectStoreException {
+        Optional<Target> target = targets.find(pack.target()).filter(_ -> targets.evacuation(pack.target()).isEmpty());
+        Optional<Worn> worn = garbage.worn(container, pack);
+        if (target.isPresent() && worn.isPresent() && rewrites.pays(target.get(), worn.get(), now())
+                && finding(pack.target(), pack.fingerprint(),
+                        found -> rewrites.rewrite(found, container, pack)) instanceof Finding.Removed) {
+            settle(container, worn.get().note());
+        }
     }
 
     private Count workOff(ContainerRef container, GarbageNote note, Pass pass) throws ObjectStoreException {
@@ -365,7 +356,7 @@ public final class RemoteCollector {
             case RemoteBytes bytes -> finding(bytes.remote().target(), bytes.remote().fingerprint(),
                     target -> removal(target, pass).object(container, bytes.remote()));
             case DeadBytes dead -> finding(dead.remote().target(), dead.remote().fingerprint(),
-                    target -> repacked(target, container, dead.remote()));
+                    target -> rewrites.rewrite(target, container, dead.remote()));
             case RemoteAttempt attempt -> finding(attempt.target(), attempt.fingerprint(),
                     target -> removal(target, pass).attempt(attempt));
         };
@@ -382,10 +373,19 @@ public final class RemoteCollector {
             tools.failpoints().after(Step.DEFER);
             return new Count(0, 1);
         }
+        settle(container, note);
+        return new Count(1, 0);
+    }
+
+    private void settle(ContainerRef container, GarbageNote note) throws ObjectStoreException {
         tools.failpoints().before(Step.SETTLE);
         garbage.settle(container, List.of(note.id()));
         tools.failpoints().after(Step.SETTLE);
-        return new Count(1, 0);
+        if (note instanceof DeadBytes dead) {
+            rewrites.emptied(dead.remote());
+        } else if (note instanceof RemoteBytes bytes) {
+            rewrites.emptied(bytes.remote());
+        }
     }
 
     /** Another site removes what is in its target. Should it be lost before, the note is still here. */
@@ -425,19 +425,6 @@ public final class RemoteCollector {
     private RemoteRemoval removal(Target target, Pass pass) {
         return pass.removals.computeIfAbsent(target.store(),
                 _ -> new RemoteRemoval(target, tools.failpoints(), now().minus(settings.longestUpload())));
-    }
-
-    /** Whatever keeps the living objects from moving concerns this note; it must not cost a download at each run. */
-    private boolean repacked(Target target, ContainerRef container, RemoteObject pack)
-            throws CloudException, IOException {
-        rewritten.acquireUninterruptibly();
-        try {
-            return rewriting.repack(target, container, pack);
-        } catch (ObjectStoreException e) {
-            throw new IOException(e.getMessage(), e);
-        } finally {
-            rewritten.release();
-        }
     }
 
     /** What the target said when the bytes of a note were to be removed. */
@@ -508,6 +495,10 @@ public final class RemoteCollector {
             case Finding.Absent _ -> Optional.of("not all of its living objects are in a new pack yet");
             case Finding.Failed(String why) -> Optional.of(why);
         };
+        if (finding instanceof Finding.Failed(String why)) {
+            rewrites.failed(targets.find(note.remote().target()).filter(found -> found.own(note.remote()).isPresent()),
+                    note, why);
+        }
         return reason.map(why -> new DeadBytes(note.id(), now.plus(REWRITTEN_AGAIN), note.remote(), reason));
     }
 

@@ -9,6 +9,7 @@ import io.spillway.tier.archive.ArchiveRestores;
 import io.spillway.tier.audit.AuditPorts;
 import io.spillway.tier.audit.Auditor;
 import io.spillway.tier.backup.BackupMaker;
+import io.spillway.tier.collect.PackRewrites;
 import io.spillway.tier.collect.RemoteCollector;
 import io.spillway.tier.evacuate.Evacuator;
 import io.spillway.tier.evacuate.PairedCopies;
@@ -83,7 +84,8 @@ record EngineParts(AlarmBook alarms, TargetCircuitBreaker breaker, IntentJournal
         var watch = new TargetWatch(ports.targets(), breaker, alarms, new TargetWatch.Directory(directory.candidates(),
                 directory.transitions(), directory.metachunks()), clock, System::nanoTime);
         var collector = new RemoteCollector(directory.garbage(), backups,
-                new RemoteCollector.Rewriting(moves, restores), ports.targets(), breaker,
+                new PackRewrites(moves, restores, ports.policies()::price, settings.collect().grace(), alarms),
+                ports.targets(), breaker,
                 target -> watch.silentSince(target).isPresent(), settings.collect(),
                 new RemoteCollector.Tools(directory.time(), failpoints, alarms));
         var rows = new Evacuator.Directory(directory.candidates(), directory.objects(), directory.transitions(),

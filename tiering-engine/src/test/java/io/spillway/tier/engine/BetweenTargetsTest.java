@@ -36,6 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -308,16 +309,20 @@ class BetweenTargetsTest extends EngineScenario {
         assertThat(node.settle(now())).isTrue();
     }
 
-    @Test
-    void aCopyThatFailsItsLastProofIsLeftForTheFormerOne() throws Exception {
-        tierAll();
-        node.empty(false);
-        evacuate();
+    private void deepLosesItsPacks() throws Exception {
         for (var item : node.deep().list("", ListCursor.START, 100).items()) {
             if (item.key().value().endsWith(".pack")) {
                 node.deep().delete(List.of(((Listing.Stored) item).ref()));
             }
         }
+    }
+
+    @Test
+    void aCopyThatFailsItsLastProofIsLeftForTheFormerOne() throws Exception {
+        tierAll();
+        node.empty(false);
+        evacuate();
+        deepLosesItsPacks();
         release();
         everythingReads();
         assertThat(node.engine().alarms()).isNotEmpty();
@@ -326,6 +331,34 @@ class BetweenTargetsTest extends EngineScenario {
         everythingReads();
         collectPastTheGrace();
         assertThat(packs(node.cloud())).isEmpty();
+        everythingReads();
+    }
+
+    /** While they were away, nothing was alive beside the deleted bytes. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void deletedBytesLeaveAPackToWhichTheOthersHaveComeBack(boolean theyWereDue) throws Exception {
+        tierAll();
+        delete("k");
+        delete("small-04");
+        String former = ((Location.Remote) location("small-00")).copy().key().substring(TestNode.PREFIX.length());
+        node.empty(false);
+        evacuate();
+        collectPastTheGrace();
+        if (theyWereDue) {
+            node.clock().advance(TestNode.DEAD);
+            node.engine().collect();
+        }
+        deepLosesItsPacks();
+        node.emptyNoMore();
+        release();
+        assertThat(targets()).containsExactly("cold");
+        assertThat(packs(node.cloud())).containsExactly(former);
+
+        node.clock().advance(TestNode.DEAD);
+        node.engine().collect();
+        collectPastTheGrace();
+        assertThat(packs(node.cloud())).hasSize(1).doesNotContain(former);
         everythingReads();
     }
 

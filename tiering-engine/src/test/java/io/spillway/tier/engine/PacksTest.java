@@ -156,22 +156,14 @@ class PacksTest extends EngineScenario {
 
     @Test
     void aPackGoesWithTheLastOfItsObjects() throws Exception {
-        putSmall();
-        node.delete("k");
-        put.remove("k");
-        tier();
-        assertThat(node.settle(monthAhead())).isTrue();
-        for (int i = 1; i < SMALL; i++) {
-            node.delete("small-%02d".formatted(i));
-            put.remove("small-%02d".formatted(i));
-        }
-
+        String pack = smallOnesInOnePack();
+        delete("small-00", "small-01");
         collectPastTheGrace();
-
-        assertThat(remoteKeys()).as("small-00 needs it").hasSize(1);
+        assertThat(remoteKeys()).as("the others need it").containsExactly(pack);
         assertThat(notes()).singleElement().isInstanceOf(GarbageNote.DeadBytes.class);
         everythingReads();
-        node.delete("small-00");
+
+        delete(put.keySet().toArray(String[]::new));
         collectPastTheGrace();
         assertThat(remoteKeys()).isEmpty();
         assertThat(notes()).isEmpty();
@@ -205,6 +197,73 @@ class PacksTest extends EngineScenario {
         put("later", bytes(9, 5_000));
         tier();
         assertThat(location("later")).as("moves go on").isInstanceOf(Location.Both.class);
+    }
+
+    /** Answers the pack, which has all of them alone. */
+    private String smallOnesInOnePack() throws Exception {
+        putSmall();
+        delete("k");
+        tier();
+        assertThat(node.settle(monthAhead())).isTrue();
+        return remoteKeys().getFirst();
+    }
+
+    private void delete(String... keys) throws Exception {
+        for (String key : keys) {
+            node.delete(key);
+            put.remove(key);
+        }
+    }
+
+    /** A folder's requests cost nothing. Each of the small ones is larger than the one before. */
+    @Test
+    void aPackIsRewrittenEarlyOnceMostOfItsBytesAreDead() throws Exception {
+        String former = smallOnesInOnePack();
+        delete("small-00", "small-01", "small-02", "small-03", "small-04", "small-05", "small-06");
+        collectPastTheGrace();
+        assertThat(remoteKeys()).as("most objects are dead, and most bytes alive").containsExactly(former);
+
+        delete("small-11", "small-10");
+        node.clock().advance(Duration.ofDays(3));
+        delete("small-09");
+        node.clock().advance(TestNode.GARBAGE_GRACE.minusDays(2));
+        node.engine().collect();
+        assertThat(remoteKeys()).as("its objects still die").containsExactly(former);
+
+        node.clock().advance(Duration.ofDays(3));
+        node.engine().collect();
+        assertThat(packOf(location("small-07"))).doesNotEndWith(former);
+        collectPastTheGrace();
+        assertThat(remoteKeys()).hasSize(1).doesNotContain(former);
+        assertThat(notes()).isEmpty();
+        everythingReads();
+    }
+
+    @Test
+    void deletedBytesThatCannotLeaveInTimeAreAnAlarm() throws Exception {
+        String former = smallOnesInOnePack();
+        delete("small-04");
+        collectPastTheGrace();
+        faults.onOpen((store, ref, range) -> {
+            if (former.equals(ref.key().value())) {
+                throw new CloudException.AccessDenied("the key may not read");
+            }
+            return store.open(ref, range);
+        });
+        node.clock().advance(TestNode.DEAD);
+        node.engine().collect();
+        assertThat(node.engine().alarms()).noneMatch(alarm -> alarm.message().contains("tier.erase-within"));
+        node.clock().advance(Duration.ofHours(25));
+        node.engine().collect();
+        assertThat(node.engine().alarms()).anyMatch(alarm -> alarm.subject().endsWith(former)
+                && alarm.message().contains("tier.erase-within") && alarm.message().contains("the key may not read"));
+
+        faults.none();
+        node.clock().advance(Duration.ofHours(25));
+        node.engine().collect();
+        assertThat(node.engine().alarms()).isEmpty();
+        collectPastTheGrace();
+        assertThat(remoteKeys()).hasSize(1).doesNotContain(former);
     }
 
     /** A download that ends with its object, as those of clouds may; one from a folder would go on. */

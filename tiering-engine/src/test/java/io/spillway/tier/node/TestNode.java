@@ -266,7 +266,8 @@ public final class TestNode implements AutoCloseable {
                         folder.resolve("scratch")));
         var settings = new EngineSettings(2, 1 << 20, Duration.ofMinutes(1),
                 new MoveSettings(RELEASE_GRACE, LONGEST_UPLOAD, 5, setup.packs()),
-                new CollectSettings(LONGEST_UPLOAD, Duration.ofHours(1), Duration.ofDays(1)), setup.audit());
+                new CollectSettings(LONGEST_UPLOAD, Duration.ofHours(1), Duration.ofDays(1), GARBAGE_GRACE),
+                setup.audit());
         this.engine = new TieringEngine(ports, settings,
                 new TieringTools(clock, new SecureRandom(), setup.failpoints()));
     }

@@ -8,6 +8,7 @@ import java.util.Set;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 
 /** Garbage notes as the collector works them off. A note goes when its bytes are gone, or when others need them still. */
 public interface Garbage {
@@ -34,6 +35,21 @@ public interface Garbage {
      */
     Set<Long> giveUpShares(ContainerRef container, Collection<Long> notes, Instant deadUntil)
             throws ObjectStoreException;
+
+    /**
+     * How much of a pack is alive beside dead bytes. Empty if nothing is dead, and while objects are leaving it: the rest may
+     * follow them.
+     */
+    Optional<Worn> worn(ContainerRef container, RemoteObject pack) throws ObjectStoreException;
+
+    /**
+     * A pack with dead bytes.
+     *
+     * @param note by which they go at the latest
+     * @param alive which part of its bytes is, from 0 to 1
+     * @param stored when it came to its target
+     */
+    record Worn(GarbageNote.DeadBytes note, double alive, Instant stored) {}
 
     /** Removes the versions of a {@link GarbageNote.ExpiredVersions}, and settles it; their bytes become garbage. */
     void removeExpired(ContainerRef container, long note) throws ObjectStoreException;

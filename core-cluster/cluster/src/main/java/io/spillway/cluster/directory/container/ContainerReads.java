@@ -35,12 +35,14 @@ import io.spillway.cluster.api.transition.Candidates.Standing;
 import io.spillway.cluster.api.transition.ContainerBackups;
 import io.spillway.cluster.api.transition.Expiry;
 import io.spillway.cluster.api.transition.Expiry.Expired;
+import io.spillway.cluster.api.transition.Garbage;
 import io.spillway.cluster.api.transition.GarbageNote;
 import io.spillway.cluster.api.transition.Intent;
 import io.spillway.cluster.api.transition.Intent.Generation;
 import io.spillway.cluster.api.transition.Intent.IntentId;
 import io.spillway.cluster.api.transition.RemoteObjects.Held;
 import io.spillway.cluster.api.transition.RemoteObjects.Unreadable;
+import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 import io.spillway.cluster.directory.ContainerRows.Copies;
 import io.spillway.cluster.directory.ContainerRows.UploadEntry;
 import io.spillway.cluster.directory.ContainerRows.VersionPage;
@@ -296,6 +298,10 @@ public final class ContainerReads {
 
     public List<GarbageNote> remoteGarbage(long now, long passed, Optional<GarbageNote> after, int limit) {
         return GarbageTable.remoteDue(file, now, passed, after, limit);
+    }
+
+    public Optional<Garbage.Worn> worn(RemoteObject pack) {
+        return PackTable.worn(file, pack);
     }
 
     public List<Held> remoteObjects(long after, int limit) {

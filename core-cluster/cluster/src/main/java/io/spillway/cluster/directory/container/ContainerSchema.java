@@ -15,7 +15,7 @@ final class ContainerSchema {
     /** Copies do without it: they are sent to targets again and again, and it can be made anew. */
     static final String BY_CREATED = "CREATE INDEX version_created ON version (created, key, version)";
 
-    static final FileFormat FORMAT = new FileFormat("container file", APPLICATION_ID, 18, 18, List.of(
+    static final FileFormat FORMAT = new FileFormat("container file", APPLICATION_ID, 19, 19, List.of(
             """
                     CREATE TABLE container (
                       id INTEGER PRIMARY KEY CHECK (id = 1), ref TEXT NOT NULL, account TEXT NOT NULL, name TEXT NOT NULL,
@@ -135,8 +135,8 @@ final class ContainerSchema {
                     CREATE UNIQUE INDEX intent_open ON intent (version) WHERE open = 1""", """
                     CREATE INDEX intent_version ON intent (version, planned)""", """
                     CREATE TABLE pack (
-                      id INTEGER PRIMARY KEY, object BLOB NOT NULL, versions INTEGER NOT NULL, notes INTEGER NOT NULL,
-                      worn INTEGER, crc INTEGER NOT NULL) STRICT""",
+                      id INTEGER PRIMARY KEY, object BLOB NOT NULL, versions INTEGER NOT NULL, live INTEGER NOT NULL,
+                      filled INTEGER NOT NULL, notes INTEGER NOT NULL, worn INTEGER, crc INTEGER NOT NULL) STRICT""",
             """
                     CREATE INDEX pack_object ON pack (substr(object, -16))""",
             """

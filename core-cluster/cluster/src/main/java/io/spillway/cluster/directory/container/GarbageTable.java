@@ -85,10 +85,15 @@ final class GarbageTable {
                 Optional.empty()), null, null);
     }
 
-    /** Of versions that point to a pack no more; others may. */
-    static void noteShare(Transaction tx, long pack, long versions, Optional<GarbageNote.WayBack> wayBack,
+    /** Of a version that is about to point to its pack no more; others may. */
+    static void noteShare(Transaction tx, byte[] version, Optional<GarbageNote.WayBack> wayBack, long due) {
+        noteShare(tx, MetachunkTable.pack(tx.file(), version), MetachunkTable.share(tx.file(), version), wayBack, due);
+    }
+
+    /** The same of several. */
+    static void noteShare(Transaction tx, long pack, PackTable.Share leaving, Optional<GarbageNote.WayBack> wayBack,
             long due) {
-        RemoteObject remote = PackTable.leave(tx, pack, versions);
+        RemoteObject remote = PackTable.leave(tx, pack, leaving);
         insert(tx, new GarbageNote.RemoteBytes(next(tx), Instant.ofEpochMilli(due), remote, Optional.empty(), wayBack),
                 null, pack);
     }
@@ -173,6 +178,9 @@ final class GarbageTable {
         }
         if (note.pack != null) {
             PackTable.settle(tx, note.pack, deadUntil);
+        } else if (note.write == null
+                && Cbor.decode(note.note, GarbageNote.class) instanceof GarbageNote.DeadBytes dead) {
+            PackTable.rewritten(tx, dead.remote());
         }
         tx.header().garbageNotes -= tx.file().update("DELETE FROM garbage WHERE id=?", id);
     }
@@ -247,6 +255,10 @@ final class GarbageTable {
     /** The remote bytes that a note stands for are wanted. */
     static void forget(Transaction tx, long note) {
         tx.header().garbageNotes -= tx.file().update("DELETE FROM garbage WHERE id=?", note);
+    }
+
+    static Optional<GarbageNote.DeadBytes> dead(Database file, long note) {
+        return find(file, note).map(stored -> (GarbageNote.DeadBytes) Cbor.decode(stored.note, GarbageNote.class));
     }
 
     static boolean isThere(Database file, long note) {

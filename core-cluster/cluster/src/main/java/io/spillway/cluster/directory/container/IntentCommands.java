@@ -42,6 +42,7 @@ import io.spillway.cluster.directory.ContainerCommand.Repack;
 import io.spillway.cluster.directory.Metachunk;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.WriteId;
+import io.spillway.cluster.directory.container.PackTable.Share;
 import io.spillway.cluster.directory.container.VersionRow.Placement;
 
 /** Planning and advancing of intents; what a step does to the version stands in {@link Relocation}. */
@@ -80,6 +81,7 @@ final class IntentCommands {
         }
         long pack = known.map(PackTable.Stored::id).orElseGet(() -> PackTable.next(tx.file()));
         List<IntentId> taken = new ArrayList<>();
+        Share live = Share.NONE;
         for (int i = 0; i < command.intents().size(); i++) {
             Optional<Intent> intent = IntentTable.find(tx.file(), command.intents().get(i))
                     .filter(found -> found.state() instanceof Planned && found.movement() instanceof Movement.Tier);
@@ -90,12 +92,13 @@ final class IntentCommands {
                 IntentTable.commit(tx, at(intent.get(), new Committed(command.remote(), command.evidence(),
                         command.releaseDue(), tiered.former())), tiered.change());
                 taken.add(intent.get().id());
+                live = live.plus(new Share(1, command.places().get(i).length()));
             }
         }
         if (known.isPresent()) {
-            PackTable.grow(tx, known.get(), taken.size(), command.entries());
+            PackTable.grow(tx, known.get(), live, command.entries());
         } else if (!taken.isEmpty()) {
-            PackTable.insert(tx, pack, command.remote(), command.evidence(), taken.size(),
+            PackTable.insert(tx, pack, command.remote(), command.evidence(), live,
                     Optional.of(command.deadUntil()).filter(_ -> taken.size() < command.entries()));
             GarbageTable.forget(tx, expected.get().id());
         }
@@ -113,13 +116,15 @@ final class IntentCommands {
         }
         long pack = PackTable.next(tx.file());
         long former = 0;
-        long moved = 0;
+        Share moved = Share.NONE;
+        Share leaving = Share.NONE;
         for (InPack each : command.versions()) {
             Optional<VersionRow> version = VersionTable.kept(tx.file(), each.key(), each.version())
                     .filter(found -> found.value().placement() != Placement.LOCAL);
             long there = version.isPresent() ? MetachunkTable.pack(tx.file(), version.get().raw()) : 0;
             // Another rewrite, or a recall and a move, may have been quicker.
             if (version.isPresent() && PackTable.get(tx.file(), there).object().key().equals(command.former())) {
+                leaving = leaving.plus(MetachunkTable.share(tx.file(), version.get().raw()));
                 MetachunkTable.setRemote(tx, version.get().raw(), pack, List.of(each.place()));
                 if (version.get().value().placement() == Placement.REMOTE) {
                     VersionTable.place(tx, version.get(), Placement.REMOTE, command.remote().target(),
@@ -130,17 +135,17 @@ final class IntentCommands {
                 // Backups that do not know of it are of no use when the former pack goes.
                 tx.record(Change.Kind.TIERED, version.get());
                 former = there;
-                moved++;
+                moved = moved.plus(new Share(1, each.place().length()));
             }
         }
-        if (moved > 0) {
-            long left = command.versions().size() - moved;
+        if (moved.versions() > 0) {
+            long left = command.versions().size() - moved.versions();
             PackTable.insert(tx, pack, command.remote(), command.evidence(), moved,
                     Optional.of(command.deadUntil()).filter(_ -> left > 0));
             GarbageTable.forget(tx, expected.get().id());
-            GarbageTable.noteShare(tx, former, moved, Optional.empty(), tx.after(command.graces().remote()));
+            GarbageTable.noteShare(tx, former, leaving, Optional.empty(), tx.after(command.graces().remote()));
         }
-        return new Outcome.Moved(moved);
+        return new Outcome.Moved(moved.versions());
     }
 
     /**

@@ -330,6 +330,12 @@ final class MetachunkTable {
                 version).orElseThrow(() -> missing(file, 0));
     }
 
+    /** What a version takes in its pack. */
+    static PackTable.Share share(Database file, byte[] version) {
+        return new PackTable.Share(1, file.one("SELECT coalesce(sum(stored),0) FROM metachunk WHERE owner=?",
+                row -> row.number(1), version).orElseThrow());
+    }
+
     /** What is in files becomes garbage; what is inline goes now. */
     static void releaseLocal(Transaction tx, byte[] owner, GarbageTable.Released released) {
         for (Stored row : rows(tx.file(), owner)) {

@@ -1,11 +1,14 @@
 package io.spillway.cluster.directory.container;
 
 import java.sql.SQLException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
+import io.spillway.cluster.api.transition.Garbage;
 import io.spillway.cluster.api.transition.TransitionState.Evidence;
+import io.spillway.cluster.api.transition.TransitionState.PackEntry;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 import io.spillway.cluster.directory.sqlite.DamagedRowException;
 import io.spillway.cluster.directory.sqlite.Database;
@@ -17,35 +20,65 @@ import org.jspecify.annotations.Nullable;
  * garbage keeps it for one that did.
  */
 final class PackTable {
-    static final String COLUMNS = "p.id, p.object, p.versions, p.notes, p.worn, p.crc";
+    static final String COLUMNS = "p.id, p.object, p.versions, p.live, p.filled, p.notes, p.worn, p.crc";
     private static final String SELECT = "SELECT " + COLUMNS + " FROM pack p ";
 
     private PackTable() {}
 
+    /** Some versions, and the bytes that they take in a pack. */
+    record Share(long versions, long bytes) {
+        static final Share NONE = new Share(0, 0);
+
+        /** Of one version. */
+        static Share of(List<PackEntry> places) {
+            return new Share(1, places.stream().mapToLong(PackEntry::length).sum());
+        }
+
+        Share plus(Share other) {
+            return new Share(versions + other.versions, bytes + other.bytes);
+        }
+
+        private Share minus(Share other) {
+            return new Share(versions - other.versions, bytes - other.bytes);
+        }
+    }
+
     /**
      * A row.
      *
-     * @param versions that point there
+     * @param live the versions that point there
+     * @param filled the most bytes that were ever alive in it
      * @param notes of versions that did, and versions on their way to another target, which may come back
      * @param worn the note by which the others leave, so that dead bytes can go; null as long as there are none
      */
-    record Stored(long id, RemoteObject object, long versions, long notes, @Nullable Long worn) {
+    record Stored(long id, RemoteObject object, Share live, long filled, long notes, @Nullable Long worn) {
+        long versions() {
+            return live.versions;
+        }
+
         /** Whether a note that keeps it is not the last that needs it. */
         boolean isShared() {
-            return versions + notes > 1;
+            return versions() + notes > 1;
+        }
+
+        private Stored with(Share alive, long keeping) {
+            return new Stored(id, object, alive, Math.max(filled, alive.bytes), keeping, worn);
+        }
+
+        private Stored wornBy(@Nullable Long note) {
+            return new Stored(id, object, live, filled, notes, note);
         }
 
         private void store(Transaction tx) {
-            if (versions == 0 && notes == 0) {
+            if (versions() == 0 && notes == 0) {
                 tx.file().update("DELETE FROM pack WHERE id=?", id);
                 ProofTable.forget(tx, id);
                 if (worn != null) {
                     GarbageTable.forget(tx, worn);
                 }
             } else {
-                tx.file().updateChecked("REPLACE INTO pack VALUES (?,?,?,?,?,?)", id, IntentCodec.encode(object),
-                        versions,
-                        notes, worn);
+                tx.file().updateChecked("REPLACE INTO pack VALUES (?,?,?,?,?,?,?,?)", id, IntentCodec.encode(object),
+                        versions(), live.bytes, filled, notes, worn);
             }
         }
     }
@@ -55,11 +88,12 @@ final class PackTable {
         row.begin();
         long id = row.number(first);
         byte[] object = row.bytes(first + 1);
-        long versions = row.number(first + 2);
-        long notes = row.number(first + 3);
-        Long worn = row.numberOrNull(first + 4);
-        row.require("pack", first + 5);
-        return new Stored(id, IntentCodec.remote(object), versions, notes, worn);
+        Share live = new Share(row.number(first + 2), row.number(first + 3));
+        long filled = row.number(first + 4);
+        long notes = row.number(first + 5);
+        Long worn = row.numberOrNull(first + 6);
+        row.require("pack", first + 7);
+        return new Stored(id, IntentCodec.remote(object), live, filled, notes, worn);
     }
 
     /** The id of the next one. */
@@ -73,10 +107,10 @@ final class PackTable {
      * @param first what proved it
      * @param dead when the living bytes are to leave, if there are dead ones beside them already
      */
-    static void insert(Transaction tx, long id, RemoteObject object, Evidence first, long versions,
+    static void insert(Transaction tx, long id, RemoteObject object, Evidence first, Share live,
             Optional<Instant> dead) {
         Long worn = dead.isPresent() ? Long.valueOf(GarbageTable.noteDead(tx, object, dead.get())) : null;
-        new Stored(id, object, versions, 0, worn).store(tx);
+        new Stored(id, object, live, live.bytes, 0, worn).store(tx);
         ProofTable.insert(tx, id, first);
     }
 
@@ -88,25 +122,25 @@ final class PackTable {
      * Counts one more version that is read from an object of another site. That may be known here: then one row counts all that
      * need it, or somebody would remove it under the others.
      */
-    static long point(Transaction tx, RemoteObject object, Evidence first) {
+    static long point(Transaction tx, RemoteObject object, Evidence first, Share version) {
         Optional<Stored> known = find(tx.file(), object);
         if (known.isPresent()) {
             Stored pack = known.get();
-            new Stored(pack.id, pack.object, pack.versions + 1, pack.notes, pack.worn).store(tx);
+            revive(tx, pack.with(pack.live.plus(version), pack.notes));
             return pack.id;
         }
         long id = next(tx.file());
-        insert(tx, id, object, first, 1, Optional.empty());
+        insert(tx, id, object, first, version, Optional.empty());
         return id;
     }
 
     /** More versions point there. Once all its entries are in use, nothing in it is dead. */
-    static void grow(Transaction tx, Stored pack, long versions, long entries) {
-        boolean whole = pack.versions + versions == entries;
+    static void grow(Transaction tx, Stored pack, Share more, long entries) {
+        boolean whole = pack.versions() + more.versions == entries;
         if (whole && pack.worn != null) {
             GarbageTable.forget(tx, pack.worn);
         }
-        new Stored(pack.id, pack.object, pack.versions + versions, pack.notes, whole ? null : pack.worn).store(tx);
+        pack.with(pack.live.plus(more), pack.notes).wornBy(whole ? null : pack.worn).store(tx);
     }
 
     static Optional<Stored> find(Database file, RemoteObject object) {
@@ -125,7 +159,7 @@ final class PackTable {
 
     /** The same bytes are called otherwise from now on, since one of their copies is elsewhere. */
     static void rename(Transaction tx, Stored pack, RemoteObject object, Evidence first) {
-        new Stored(pack.id, object, pack.versions, pack.notes, pack.worn).store(tx);
+        new Stored(pack.id, object, pack.live, pack.filled, pack.notes, pack.worn).store(tx);
         ProofTable.insert(tx, pack.id, first);
         if (pack.worn != null) {
             GarbageTable.rename(tx, pack.worn, object);
@@ -138,33 +172,52 @@ final class PackTable {
     }
 
     /** Versions point there no more, and a note keeps their bytes for a while. */
-    static RemoteObject leave(Transaction tx, long id, long versions) {
+    static RemoteObject leave(Transaction tx, long id, Share leaving) {
         Stored pack = get(tx.file(), id);
-        new Stored(id, pack.object, pack.versions - versions, pack.notes + 1, pack.worn).store(tx);
+        pack.with(pack.live.minus(leaving), pack.notes + 1).store(tx);
         return pack.object;
     }
 
     /** So many versions that kept it, each for itself, leave it to one note. */
     static RemoteObject join(Transaction tx, long id, long versions) {
         Stored pack = get(tx.file(), id);
-        new Stored(id, pack.object, pack.versions, pack.notes - versions + 1, pack.worn).store(tx);
+        pack.with(pack.live, pack.notes - versions + 1).store(tx);
         return pack.object;
     }
 
-    /** The version of a note points there again. Its dead neighbours are noted anew when the next one dies. */
-    static void comeBack(Transaction tx, long id) {
+    /** The version of a note points there again. */
+    static void comeBack(Transaction tx, long id, Share version) {
         Stored pack = get(tx.file(), id);
-        boolean noted = pack.worn != null && GarbageTable.isThere(tx.file(), pack.worn);
-        new Stored(id, pack.object, pack.versions + 1, pack.notes - 1, noted ? pack.worn : null)
-                .store(tx);
+        revive(tx, pack.with(pack.live.plus(version), pack.notes - 1));
     }
 
-    /** A note keeps it no more. Where versions still do, the dead bytes go when {@code due}, at the latest. */
+    /** Its dead bytes may have been due while nothing was alive beside them. Then they are due again now. */
+    private static void revive(Transaction tx, Stored pack) {
+        boolean isOverdue = pack.worn != null && !GarbageTable.isThere(tx.file(), pack.worn);
+        (isOverdue ? pack.wornBy(GarbageTable.noteDead(tx, pack.object, tx.instant())) : pack).store(tx);
+    }
+
+    /** A note keeps it no more. If it stays for others, the dead bytes go when {@code due}, at the latest. */
     static void settle(Transaction tx, long id, Optional<Instant> due) {
         Stored pack = get(tx.file(), id);
-        Long worn = pack.worn == null && pack.versions > 0 && due.isPresent()
+        // Also while no version points there: one that is on its way elsewhere may come back.
+        Long worn = pack.worn == null && pack.isShared() && due.isPresent()
                 ? Long.valueOf(GarbageTable.noteDead(tx, pack.object, due.get()))
                 : pack.worn;
-        new Stored(id, pack.object, pack.versions, pack.notes - 1, worn).store(tx);
+        pack.with(pack.live, pack.notes - 1).wornBy(worn).store(tx);
+    }
+
+    /** The note of its dead bytes was settled. A version that has come back since the rewrite began still has to leave. */
+    static void rewritten(Transaction tx, RemoteObject object) {
+        find(tx.file(), object).filter(pack -> pack.versions() > 0).ifPresent(pack -> pack
+                .wornBy(GarbageTable.noteDead(tx, object, tx.instant().plus(Duration.ofDays(1)))).store(tx));
+    }
+
+    /** As {@link Garbage#worn}. */
+    static Optional<Garbage.Worn> worn(Database file, RemoteObject object) {
+        return find(file, object).filter(pack -> pack.versions() > 0 && pack.notes == 0 && pack.filled > 0)
+                .flatMap(pack -> Optional.ofNullable(pack.worn).flatMap(note -> GarbageTable.dead(file, note))
+                        .map(note -> new Garbage.Worn(note, (double) pack.live.bytes / pack.filled,
+                                ProofTable.find(file, pack.id).orElseThrow().first().at())));
     }
 }

@@ -27,7 +27,7 @@ final class ProofTable {
             + ", f.pack, f.kind, f.value, f.first, f.grade, f.at, f.doubt, f.since, f.crc"
             + " FROM pack p JOIN proof f ON f.pack=p.id ";
     /** Where the columns of this table begin. */
-    private static final int FIRST = 7;
+    private static final int FIRST = 9;
     /** Versions that one read looks at, so that it is short. */
     private static final int WALKED = 2000;
 

@@ -20,6 +20,7 @@ import io.spillway.cluster.api.transition.TransitionState.PackEntry;
 import io.spillway.cluster.directory.ContainerCommand.Graces;
 import io.spillway.cluster.directory.Metachunk;
 import io.spillway.cluster.directory.WriteId;
+import io.spillway.cluster.directory.container.PackTable.Share;
 import io.spillway.cluster.directory.container.VersionRow.Placement;
 
 /** What a step of a transition does to a version's locations, with the garbage note and the change that go with it. */
@@ -38,7 +39,7 @@ final class Relocation {
     static Tiered toTarget(Transaction tx, VersionRow version, List<PackEntry> entries, Committed committed,
             Movement.Tier tier) {
         long pack = PackTable.next(tx.file());
-        PackTable.insert(tx, pack, committed.remote(), committed.evidence(), 1, Optional.empty());
+        PackTable.insert(tx, pack, committed.remote(), committed.evidence(), Share.of(entries), Optional.empty());
         return toTarget(tx, version, pack, entries, tier);
     }
 
@@ -62,15 +63,16 @@ final class Relocation {
     private static Former leaveTarget(Transaction tx, VersionRow version) {
         long pack = MetachunkTable.pack(tx.file(), version.raw());
         String storageClass = version.value().storageClass();
-        return new Former(pack, PackTable.leave(tx, pack, 1), storageClass == null ? "" : storageClass,
-                places(tx, version));
+        List<PackEntry> places = places(tx, version);
+        return new Former(pack, PackTable.leave(tx, pack, Share.of(places)), storageClass == null ? "" : storageClass,
+                places);
     }
 
     /** The copy in the new target did not stand up to its second proof, and the former one is still there. */
     static void backToFormer(Transaction tx, VersionRow version, Former former, Graces graces) {
-        GarbageTable.noteShare(tx, MetachunkTable.pack(tx.file(), version.raw()), 1, Optional.empty(),
+        GarbageTable.noteShare(tx, version.raw(), Optional.empty(),
                 tx.after(graces.remote()));
-        PackTable.comeBack(tx, former.pack());
+        PackTable.comeBack(tx, former.pack(), Share.of(former.places()));
         MetachunkTable.setRemote(tx, version.raw(), former.pack(), former.places());
         // One of two copies may be in another target than it was.
         VersionTable.place(tx, version, Placement.REMOTE, PackTable.get(tx.file(), former.pack()).object().target(),
@@ -91,7 +93,7 @@ final class Relocation {
     /** Points a version whose local bytes are lost at those that it came back from. */
     static void backToRemote(Transaction tx, VersionRow version, RemoteBytes note, WayBack wayBack) {
         long pack = GarbageTable.pack(tx.file(), note);
-        PackTable.comeBack(tx, pack);
+        PackTable.comeBack(tx, pack, Share.of(wayBack.entries()));
         MetachunkTable.setRemote(tx, version.raw(), pack, wayBack.entries());
         // One of two copies may have moved to another target since.
         toRemote(tx, version, PackTable.get(tx.file(), pack).object().target(), wayBack.storageClass());
@@ -125,24 +127,24 @@ final class Relocation {
     static void toLocal(Transaction tx, VersionRow version, WriteId writeId, List<List<ChunkReplica>> chunks,
             Graces graces) {
         byte[] id = version.raw();
-        long pack = MetachunkTable.pack(tx.file(), id);
         Optional<WayBack> wayBack = VersionTable.wholeKept(tx.file(), version.key(), version.version())
                 .map(found -> wayBack(tx, version, found.storageClass()));
+        GarbageTable.noteShare(tx, id, wayBack, tx.after(graces.remote()));
         byte[] write = Ids.raw(writeId);
         MetachunkTable.delete(tx, write);
         for (int index = 0; index < chunks.size(); index++) {
             MetachunkTable.setLocal(tx, id, index, chunks.get(index), write);
         }
         WriteTable.commit(tx, write, chunks.size());
-        localOnly(tx, version, pack, wayBack, graces);
+        localOnly(tx, version);
     }
 
     /** The remote copy did not stand up to its second proof, or is not wanted: the local bytes are all there is. */
     static void revoke(Transaction tx, VersionRow version, Movement.Tier tier, Graces graces) {
         WayBack wayBack = wayBack(tx, version, tier.storageClass());
-        long pack = MetachunkTable.pack(tx.file(), version.raw());
+        GarbageTable.noteShare(tx, version.raw(), Optional.of(wayBack), tx.after(graces.remote()));
         MetachunkTable.forgetRemote(tx, version.raw());
-        localOnly(tx, version, pack, Optional.of(wayBack), graces);
+        localOnly(tx, version);
     }
 
     private static WayBack wayBack(Transaction tx, VersionRow version, String storageClass) {
@@ -161,9 +163,7 @@ final class Relocation {
                 }).map(copy -> new PackEntry(copy.offset(), copy.stored())).toList();
     }
 
-    private static void localOnly(Transaction tx, VersionRow version, long pack, Optional<WayBack> wayBack,
-            Graces graces) {
-        GarbageTable.noteShare(tx, pack, 1, wayBack, tx.after(graces.remote()));
+    private static void localOnly(Transaction tx, VersionRow version) {
         VersionTable.place(tx, version, Placement.LOCAL, null, null);
         tx.record(Change.Kind.RECALLED, version);
     }

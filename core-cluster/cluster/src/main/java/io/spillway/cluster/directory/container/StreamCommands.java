@@ -222,7 +222,7 @@ final class StreamCommands {
     /** Points a version at other bytes than those that it has here, which become garbage. */
     private VersionRow replaceBytes(Item.Version version, VersionRow row) {
         if (row.value().placement() != Placement.LOCAL) {
-            GarbageTable.noteShare(tx, MetachunkTable.pack(tx.file(), row.raw()), 1, Optional.empty(),
+            GarbageTable.noteShare(tx, row.raw(), Optional.empty(),
                     tx.after(graces.remote()));
         }
         int _ = MetachunkTable.dropAll(tx, row.raw());
@@ -279,7 +279,8 @@ final class StreamCommands {
             WriteTable.commit(tx, from, inFiles);
         }
         version.pointer().ifPresent(pointer -> {
-            MetachunkTable.point(tx, id, PackTable.point(tx, pointer.object(), pointer.evidence()));
+            MetachunkTable.point(tx, id, PackTable.point(tx, pointer.object(), pointer.evidence(),
+                    MetachunkTable.share(tx.file(), id)));
             pointer.move().ifPresent(move -> IntentTable.arrive(tx,
                     IntentCommands.at(move, new Released(pointer.object(), pointer.evidence()))));
         });

@@ -278,7 +278,7 @@ final class VersionTable {
     static void remove(Transaction tx, VersionRow version, Graces graces) {
         byte[] id = version.raw();
         if (version.value().placement() == Placement.BOTH || version.value().placement() == Placement.REMOTE) {
-            GarbageTable.noteShare(tx, MetachunkTable.pack(tx.file(), id), 1, Optional.empty(),
+            GarbageTable.noteShare(tx, id, Optional.empty(),
                     tx.after(graces.remote()));
         }
         MetachunkTable.dropAll(tx, id);

@@ -12,6 +12,7 @@ import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.Garbage;
 import io.spillway.cluster.api.transition.GarbageNote;
+import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 import io.spillway.cluster.directory.ContainerCommand.DeferGarbage;
 import io.spillway.cluster.directory.ContainerCommand.GiveUpShares;
 import io.spillway.cluster.directory.ContainerCommand.RemoveExpired;
@@ -59,6 +60,11 @@ final class DirectoryGarbage implements Garbage {
                     .notes());
         }
         return last;
+    }
+
+    @Override
+    public Optional<Worn> worn(ContainerRef container, RemoteObject pack) throws ObjectStoreException {
+        return group.read(container, reads -> reads.worn(pack));
     }
 
     @Override

@@ -1,0 +1,117 @@
+package io.spillway.tier.collect;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import java.util.function.Function;
+
+import io.spillway.cloud.api.CloudException;
+import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.object.ObjectStat;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.transition.Garbage.Worn;
+import io.spillway.cluster.api.transition.GarbageNote.DeadBytes;
+import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
+import io.spillway.policy.bill.MovePrice;
+import io.spillway.policy.price.Tariff;
+import io.spillway.tier.alarm.AlarmBook;
+import io.spillway.tier.archive.ArchiveRestores;
+import io.spillway.tier.move.MoveOut;
+import io.spillway.tier.target.Target;
+
+/**
+ * Moves the living objects of a pack into a new one, so that the dead bytes beside them can go. That happens when those are due, and
+ * earlier if it costs less than to keep them.
+ */
+public final class PackRewrites {
+    /** Each holds a pack in memory. There are two, for one may hang. */
+    private static final int AT_ONCE = 2;
+    /** So all early rewrites of an object's packs together move less than the first pack had. */
+    private static final double MOST_ALIVE = 0.5;
+    /** Room on a disk is worth something, and its requests nothing. */
+    private static final Tariff FOLDER = Tariff.disks(1, "");
+
+    private final MoveOut moves;
+    private final ArchiveRestores restores;
+    private final Function<String, Optional<MovePrice>> prices;
+    private final Duration grace;
+    private final AlarmBook alarms;
+    private final Semaphore places = new Semaphore(AT_ONCE);
+
+    /**
+     * @param restores of packs that cannot be read at once
+     * @param prices by target
+     * @param grace for which a pack stays after its rewrite
+     */
+    public PackRewrites(MoveOut moves, ArchiveRestores restores, Function<String, Optional<MovePrice>> prices,
+            Duration grace, AlarmBook alarms) {
+        this.moves = moves;
+        this.restores = restores;
+        this.prices = prices;
+        this.grace = grace;
+        this.alarms = alarms;
+    }
+
+    /** When bytes that die now are due. */
+    Instant deadUntil() {
+        return moves.deadUntil();
+    }
+
+    /** Whether a pack is mostly dead, and a rewrite now is cheaper than to wait. Never in an archive class, or at unknown prices. */
+    boolean pays(Target target, Worn pack, Instant now) {
+        if (pack.alive() >= MOST_ALIVE
+                || target.members().stream().map(Target::storageClass).anyMatch(ObjectStat::isArchive)) {
+            return false;
+        }
+        boolean isFolder = target.members().stream()
+                .allMatch(member -> member.store().identity().isFolder());
+        return prices.apply(target.name()).map(MovePrice::there).or(() -> Optional.of(FOLDER).filter(_ -> isFolder))
+                .filter(tariff -> tariff.rewritePays(pack.note().remote().length(), pack.alive(),
+                        Duration.between(pack.stored(), now), Duration.between(now, pack.note().due()), grace))
+                .isPresent();
+    }
+
+    /**
+     * Answers whether all living objects have left the pack.
+     *
+     * @throws IOException if something else than the target keeps them from it
+     */
+    boolean rewrite(Target target, ContainerRef container, RemoteObject pack) throws CloudException, IOException {
+        places.acquireUninterruptibly();
+        try {
+            try {
+                return moves.repack(target, container, pack);
+            } catch (CloudException.Archived _) {
+                return restores.prepare(pack) && moves.repack(target, container, pack);
+            }
+        } catch (ObjectStoreException e) {
+            throw new IOException(e.getMessage(), e);
+        } finally {
+            places.release();
+        }
+    }
+
+    /**
+     * A rewrite that was due has failed. Once is no alarm: {@code tier.erase-within} leaves some days for it. Nor is a key that was
+     * destroyed, which has made the dead bytes unreadable.
+     */
+    void failed(Optional<Target> target, DeadBytes note, String reason) {
+        if (note.refusal().isPresent()
+                && target.map(known -> known.canRead(note.remote())).orElse(true)) {
+            alarms.raise(alarm(note.remote()), "are due to leave target " + note.remote().target()
+                    + " (tier.erase-within), and the objects beside them cannot be moved out of their pack: " + reason
+                    + ". It is tried again each day");
+        }
+    }
+
+    /** Nothing is alive in a pack any more. */
+    void emptied(RemoteObject pack) {
+        alarms.clear(alarm(pack));
+    }
+
+    private static String alarm(RemoteObject pack) {
+        return "deleted objects in " + pack.key();
+    }
+}
