@@ -38,7 +38,8 @@ final class AuditAlarms {
                         + " %s. Find out who changes the target"));
         tell("objects of nobody in target " + target, counted(report, Figure.UNOWNED,
                 "nothing here refers to %s that Spillway once wrote, such as %s. A restore from an old backup leaves such."
-                        + " Spillway does not remove them; delete them there if no other node needs them"));
+                        + " Spillway does not remove them; delete them there if no other node needs them, and"
+                        + " spillway lost names nothing"));
         tell("objects of others in target " + target, counted(report, Figure.FOREIGN,
                 "somebody else has put %s there, such as %s. Spillway leaves them alone; give it a prefix of its own"));
     }

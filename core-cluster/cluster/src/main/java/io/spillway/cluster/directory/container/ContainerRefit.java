@@ -109,6 +109,7 @@ public final class ContainerRefit {
             long aborted = switch (fate) {
                 case STAYS -> {
                     long uploads = giveUp(tx, manner.volumes());
+                    keepExpectedPacks(tx, made);
                     takeWaysBack(tx, made, manner);
                     IntentCommands.releaseLost(tx, manner.volumes());
                     yield uploads;
@@ -136,6 +137,24 @@ public final class ContainerRefit {
                 .toList();
         lost.forEach(upload -> UploadCommands.discardUnheard(tx, upload));
         return lost.size();
+    }
+
+    /**
+     * A pack that was on its way may have been committed after the copy was made. By now it may hold the only copies of its
+     * objects, so it is no garbage. The audit names it.
+     */
+    private static void keepExpectedPacks(Transaction tx, Instant made) {
+        List<GarbageNote> page = GarbageTable.all(tx.file(), 0, PAGE);
+        while (!page.isEmpty()) {
+            for (GarbageNote note : page) {
+                if (note instanceof GarbageNote.RemoteAttempt attempt && attempt.mark().isEmpty()
+                        && attempt.due().isAfter(made) && attempt.absentSince().isEmpty()
+                        && attempt.refusal().isEmpty()) {
+                    GarbageTable.forget(tx, note.id());
+                }
+            }
+            page = GarbageTable.all(tx.file(), page.getLast().id(), PAGE);
+        }
     }
 
     /**
