@@ -7,8 +7,10 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
@@ -25,10 +27,12 @@ import io.spillway.cloud.api.UploadJournal.InMemoryUploadJournal;
 import io.spillway.cloud.directory.DirectoryCloudStore;
 import io.spillway.cloud.directory.DirectoryTarget;
 import io.spillway.cluster.api.name.AccountName;
+import io.spillway.tier.node.FaultyCloud;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -205,6 +209,41 @@ class EncryptedObjectTest {
         }
         put(new BytesSource(Arrays.copyOf(all, all.length - EncryptedObject.BLOCK)));
         assertThatExceptionOfType(CloudException.Corrupt.class).isThrownBy(() -> read(ReadRange.WHOLE));
+    }
+
+    /** Both have the same key of the account and the same bytes, and the block keeps its number. */
+    @Test
+    void aBlockOfAnotherPackDoesNotDecrypt() throws Exception {
+        byte[] bytes = bytes(50_000);
+        var other = new CloudKey(NAME.value().replace("i-1", "i-2"));
+        byte[] mixed = EncryptedSource.under(NAME, new BytesSource(bytes), KEY).open(0).readAllBytes();
+        int second = EncryptedObject.HEADER_BYTES + EncryptedObject.BLOCK;
+        System.arraycopy(EncryptedSource.under(other, new BytesSource(bytes), KEY).open(0).readAllBytes(), second,
+                mixed, second, EncryptedObject.BLOCK);
+        put(new BytesSource(mixed));
+
+        assertThatExceptionOfType(CloudException.Corrupt.class).isThrownBy(() -> read(ReadRange.of(20_000, 1)));
+        assertThat(read(ReadRange.of(0, 10))).as("a block of its own").isEqualTo(Arrays.copyOf(bytes, 10));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0,1,0,1", "16383,1,0,1", "16383,2,0,2", "16384,16384,1,1", "40000,30000,2,3", "99999,1,6,1"})
+    void aRangeFetchesOnlyTheBlocksThatHoldIt(int from, int length, int firstBlock, int blocks) throws Exception {
+        byte[] bytes = bytes(100_000);
+        put(EncryptedSource.under(NAME, new BytesSource(bytes), KEY));
+        List<ReadRange> asked = new ArrayList<>();
+        var faults = new FaultyCloud.Faults();
+        faults.onOpen((target, ref, range) -> {
+            asked.add(range);
+            return target.open(ref, range);
+        });
+        reader = new DecryptingReader(faults.apply(store), new OneKey(Optional.of(KEY)));
+
+        assertThat(read(ReadRange.of(from, length))).isEqualTo(Arrays.copyOfRange(bytes, from, from + length));
+
+        assertThat(asked).containsExactly(ReadRange.of(
+                EncryptedObject.HEADER_BYTES + (long) firstBlock * EncryptedObject.BLOCK,
+                (long) blocks * EncryptedObject.BLOCK));
     }
 
     @Test

@@ -1,18 +1,23 @@
 package io.spillway.tier.engine;
 
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 
 import io.spillway.cloud.api.CloudException;
+import io.spillway.cloud.api.CloudReader.ReadRange;
 import io.spillway.cloud.api.Listing.ListCursor;
 import io.spillway.cluster.api.location.Location;
+import io.spillway.cluster.api.object.ObjectContent;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.tier.alarm.Alarm;
 import io.spillway.tier.move.PackLimits;
@@ -60,6 +65,36 @@ class EncryptedTargetTest extends EngineScenario {
         node.clock().advance(TestNode.GARBAGE_GRACE.plus(TestNode.LONGEST_UPLOAD).plusHours(1));
         node.engine().collect();
         assertThat(node.cloud().uploads("", ListCursor.START, 10).uploads()).isEmpty();
+    }
+
+    /** The store checks 256 KiB at a time, so it needs those, and the blocks of the encryption around them. */
+    @Test
+    void aClientsRangeAsksTheTargetOnlyForTheBlocksAroundIt() throws Exception {
+        node.close();
+        node = TestNode.open(folder, setup().withMetachunks(4 << 20));
+        byte[] film = bytes(5, 3 << 20);
+        node.put("k", film);
+        release();
+        List<ReadRange> asked = new CopyOnWriteArrayList<>();
+        faults.onOpen((store, ref, range) -> {
+            asked.add(range);
+            return store.open(ref, range);
+        });
+        int from = (1 << 20) + 70_000;
+
+        ByteBuffer read = ByteBuffer.allocate(4096);
+        try (ObjectContent content = node.open("k")) {
+            content.select(new ObjectContent.ByteRange(from, read.capacity()));
+            while (read.hasRemaining()) {
+                assertThat(content.read(read)).isPositive();
+            }
+        }
+
+        assertThat(read.array()).isEqualTo(Arrays.copyOfRange(film, from, from + read.capacity()));
+        assertThat(asked).singleElement().isInstanceOfSatisfying(ReadRange.Part.class, part -> {
+            assertThat(part.offset()).isBetween(1L << 20, (long) from + 2_000);
+            assertThat(part.length()).isLessThanOrEqualTo(17 * 16_400);
+        });
     }
 
     /** One bad sector at the provider. */
