@@ -75,6 +75,28 @@ class ArchiveClassTest extends EngineScenario {
     }
 
     @Test
+    void theTargetIsAskedLessAndLessOftenWhetherARestoreIsDone() throws Exception {
+        archived();
+        restore("k", 1);
+
+        assertThat(pollsDuring(Duration.ofMinutes(1))).as("the first minute").isBetween(5, 12);
+        assertThat(pollsDuring(Duration.ofMinutes(119))).as("until two hours are over").isBetween(15, 25);
+        assertThat(pollsDuring(Duration.ofMinutes(150))).as("then every half an hour").isBetween(4, 6);
+        assertThat(pollsDuring(Duration.ofMinutes(61))).as("until it is done").isBetween(1, 2);
+        assertThat(node.read("k")).isEqualTo(BYTES);
+        assertThat(pollsDuring(Duration.ofHours(1))).isZero();
+    }
+
+    /** The engine looks every five seconds meanwhile. */
+    private int pollsDuring(Duration time) {
+        int before = cloud.polls();
+        for (long second = 0; second < time.toSeconds(); second += 5) {
+            pass(Duration.ofSeconds(5));
+        }
+        return cloud.polls() - before;
+    }
+
+    @Test
     void movesReadNothingFromThere() throws Exception {
         archived();
 

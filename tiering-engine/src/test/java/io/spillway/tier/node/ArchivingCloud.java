@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 
 import io.spillway.cloud.api.CloudException;
@@ -26,6 +27,7 @@ public final class ArchivingCloud implements UnaryOperator<CloudStore> {
     private final Duration takes;
     private final Map<CloudKey, Copy> copies = new ConcurrentHashMap<>();
     private final List<CloudKey> requests = new ArrayList<>();
+    private final AtomicInteger polls = new AtomicInteger();
 
     private record Copy(Instant from, Instant until) {}
 
@@ -37,6 +39,11 @@ public final class ArchivingCloud implements UnaryOperator<CloudStore> {
     /** What was asked to be restored, as often as it was. */
     public synchronized List<CloudKey> requests() {
         return List.copyOf(requests);
+    }
+
+    /** How often somebody has asked whether an object can be read. */
+    public int polls() {
+        return polls.get();
     }
 
     /** Moves ask in threads of their own, for which nobody waits who waits for all other work. */
@@ -78,6 +85,7 @@ public final class ArchivingCloud implements UnaryOperator<CloudStore> {
 
             @Override
             public Readable readable(ExactRef ref) throws CloudException {
+                polls.incrementAndGet();
                 stat(ref.ref());
                 return readable(ref.key());
             }
