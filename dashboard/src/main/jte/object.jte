@@ -53,7 +53,13 @@
 <div><dt>ETag</dt><dd>${object.placement().etag()}</dd></div>
 <div><dt>Version</dt><dd>${object.placement().version()}</dd></div>
 @if(object.history().last() != null && object.history().last().proof() != null)
-<div><dt>Last proof</dt><dd>${object.history().last().proof()}</dd></div>
+<div><dt>Moved with</dt><dd>${object.history().last().proof()}</dd></div>
+@endif
+@if(object.history().proof() != null)
+<div><dt>Last proof</dt><dd>${Words.sentence(object.history().proof().text(Words::ago))}</dd></div>
+@if(object.history().proof().failed() == null)
+<div><dt>Last listed</dt><dd>${Words.sentence(object.history().proof().listing(Words::ago))}</dd></div>
+@endif
 @endif
 </dl>
 </section>

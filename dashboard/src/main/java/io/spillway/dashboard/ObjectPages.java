@@ -247,6 +247,11 @@ public class ObjectPages {
                 return "Its bytes are on these disks.";
             }
             String there = Words.list(targets());
+            HistoryAnswer.Proof proof = history.proof();
+            if (proof != null && proof.failed() != null) {
+                return "Its copy in " + there + " has failed its last proof: it is " + proof.failed() + "."
+                        + (isHere() ? " Its bytes are still on these disks." : "");
+            }
             // One target of a pair is enough.
             Optional<String> trouble = pointers().stream().map(Places::members).filter(troubles.keySet()::containsAll)
                     .map(List::getFirst).findFirst();

@@ -102,6 +102,11 @@ public final class Words {
                 : seconds < 172_800 ? seconds / 3600 + " h" : seconds / 86_400 + " days";
     }
 
+    /** {@code 3 days ago (4 May, 14:02)}. */
+    public static String ago(Instant at) {
+        return duration(Duration.between(at, Instant.now())) + " ago (" + when(at) + ")";
+    }
+
     /** A text of the API, which writes instants for programs, with times for people. */
     public static String timed(String text) {
         return INSTANT.matcher(text).replaceAll(instant -> when(Instant.parse(instant.group())));

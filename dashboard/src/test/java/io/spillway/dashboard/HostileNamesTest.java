@@ -72,11 +72,11 @@ class HostileNamesTest {
                 new HistoryAnswer(
                         new HistoryAnswer.Transition("i", "tier to cold", "abandoned", "p", 1L, name, now, now,
                                 name, now, null, name),
-                        null, null, null, null, null,
+                        new HistoryAnswer.Proof("whole", now, name, now, null), null, null, null, null, null,
                         List.of(new ExpiredAnswer.Expired(name, name, 5, false, now, now, name, name)), name),
                 true, PLACES, Map.of())));
         String gone = page(out -> JtegoneGenerated.render(out, null, VISIT, new Gone("photos", name,
-                new HistoryAnswer(null, null, null, null, null, new HistoryAnswer.Deleted(name, now, name, name),
+                new HistoryAnswer(null, null, null, null, null, null, new HistoryAnswer.Deleted(name, now, name, name),
                         List.of(), name),
                 name)));
         String webhooks = page(out -> JtewebhooksGenerated.render(out, null, VISIT, new Webhooks(List.of(new Row(

@@ -2,12 +2,14 @@ package io.spillway.admin;
 
 import java.time.Instant;
 import java.util.List;
+import java.util.function.Function;
 
 import io.micronaut.serde.annotation.Serdeable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Why an object's bytes are where they are ({@code last}, null if nothing ever moved them), and what comes next. Rules
+ * Why an object's bytes are where they are ({@code last}, null if nothing ever moved them), and what comes next.
+ * {@code proof} is null unless a target has them. Rules
  * leave a recalled object here until {@code stays}. {@code lifecycle} is what the bucket's S3 lifecycle
  * rules say, null if it has none. {@code reading} is the most that it costs to read its bytes from where
  * they are; null where they are here, or no price is known. {@code deleted} is null unless a delete marker hides the
@@ -15,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  * and keeps it.
  */
 @Serdeable
-public record HistoryAnswer(@Nullable Transition last, @Nullable Instant stays, @Nullable Outlook outlook,
+public record HistoryAnswer(@Nullable Transition last, @Nullable Proof proof, @Nullable Instant stays,
+        @Nullable Outlook outlook,
         @Nullable Outlook lifecycle, @Nullable Cost reading, @Nullable Deleted deleted,
         List<ExpiredAnswer.Expired> expired, @Nullable String keeper) {
     /** Whether there is something to tell of an object that is not there. */
@@ -34,6 +37,41 @@ public record HistoryAnswer(@Nullable Transition last, @Nullable Instant stays, 
         /** {@code access key AKIA…}, or the part of the appliance. */
         public String who() {
             return by.matches("[A-Z0-9]+") ? "access key " + by : by;
+        }
+    }
+
+    /**
+     * The last proof of the remote object that holds the bytes.
+     *
+     * @param grade of the last proof that it passed: {@code digest}, {@code sample} or {@code whole}
+     * @param at when it passed that
+     * @param failed what a later proof has found: {@code missing}, {@code altered} or {@code archived}; null if none failed
+     * @param listed when a listing of the target last found it with its length; null if none has yet, or a proof failed
+     */
+    @Serdeable
+    public record Proof(String grade, Instant at, @Nullable String failed, @Nullable Instant failedSince,
+            @Nullable Instant listed) {
+        /** For people; {@code when} writes a time. */
+        public String text(Function<Instant, String> when) {
+            String passed = switch (grade) {
+                case "digest" -> "the target's stored digest";
+                case "sample" -> "a sampled range";
+                default -> "a full read";
+            } + ", " + when.apply(at);
+            if (failed == null || failedSince == null) {
+                return passed;
+            }
+            return "FAILED: the copy in the target is %s. That was found %s. The last good proof was %s"
+                    .formatted(failed.equals("archived") ? "in an archive class" : failed, when.apply(failedSince),
+                            passed);
+        }
+
+        /** The same of the last listing; null if a proof has failed. */
+        public @Nullable String listing(Function<Instant, String> when) {
+            if (listed == null) {
+                return failed == null ? "not yet; each target is listed once a day" : null;
+            }
+            return "there with its length, " + when.apply(listed);
         }
     }
 

@@ -2,6 +2,7 @@ package io.spillway.appliance.admin;
 
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Locale;
 import java.util.Optional;
 
 import io.micronaut.http.annotation.Controller;
@@ -20,6 +21,7 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.Intent;
 import io.spillway.cluster.api.transition.Intent.Cause;
 import io.spillway.cluster.api.transition.Intent.Movement;
+import io.spillway.cluster.api.transition.RemoteObjects.Doubt;
 import io.spillway.cluster.api.transition.TransitionState;
 import io.spillway.cluster.api.transition.TransitionState.Evidence;
 import io.spillway.policy.due.Outlook.Due;
@@ -46,6 +48,7 @@ public class HistoryController {
                 Parameter.read(ObjectKey::new, key), Optional.ofNullable(version).map(
                         id -> Parameter.read(VersionId::parse, id)));
         return new HistoryAnswer(story.latest().map(HistoryController::transition).orElse(null),
+                story.proven().map(HistoryController::proof).orElse(null),
                 story.stays().orElse(null),
                 story.outlook().map(HistoryController::outlook).orElse(null),
                 story.lifecycle().map(HistoryController::outlook).orElse(null),
@@ -66,7 +69,7 @@ public class HistoryController {
         return new HistoryAnswer.Transition(intent.id().value(), movement(intent.movement()),
                 IntentCounts.name(intent.state()), rule == null ? null : rule.policy(),
                 rule == null ? null : rule.policyVersion(), rule == null ? null : rule.rule(),
-                intent.cause().instant(), intent.planned(), evidence.map(HistoryController::proof).orElse(null),
+                intent.cause().instant(), intent.planned(), evidence.map(HistoryController::digest).orElse(null),
                 evidence.map(Evidence::at).orElse(null), releaseDue(intent.state()), reason(intent.state()));
     }
 
@@ -77,7 +80,14 @@ public class HistoryController {
         };
     }
 
-    private static String proof(Evidence evidence) {
+    private static HistoryAnswer.Proof proof(ObjectHistory.Proven proven) {
+        Optional<Doubt> doubt = proven.proof().doubt();
+        return new HistoryAnswer.Proof(proven.proof().grade().name().toLowerCase(Locale.ROOT), proven.proof().at(),
+                doubt.map(found -> found.cause().name().toLowerCase(Locale.ROOT)).orElse(null),
+                doubt.map(Doubt::since).orElse(null), proven.listed().orElse(null));
+    }
+
+    private static String digest(Evidence evidence) {
         return evidence.kind() + " " + evidence.value();
     }
 

@@ -1,6 +1,9 @@
 package io.spillway.appliance.command;
 
 import java.io.PrintWriter;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -9,6 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import io.spillway.admin.AdminClient;
 import io.spillway.admin.AdminClient.RefusedException;
@@ -21,6 +25,7 @@ import io.spillway.admin.StatusAnswer;
 import io.spillway.appliance.text.Paragraph;
 import io.spillway.appliance.text.TextTable;
 import io.spillway.cluster.api.registry.TargetRecords;
+import io.spillway.policy.DurationText;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
@@ -135,9 +140,14 @@ final class ExplainCommand implements Callable<Integer> {
             text.append(line("why here", "it has never been moved"));
         } else {
             text.append(line("why here", last.movement() + ": " + last.state() + ", " + cause(last)));
-            text.append(line("proof", last.proof() == null ? null : last.proof() + " at " + last.proven()));
+            text.append(line("moved with", last.proof() == null ? null : last.proof() + " at " + last.proven()));
             text.append(line("local until", last.releaseDue()));
             text.append(line("given up", last.reason()));
+        }
+        HistoryAnswer.Proof proof = history.proof();
+        if (proof != null) {
+            text.append(line("last proof", proof.text(ExplainCommand::ago)));
+            text.append(line("last listed", proof.listing(ExplainCommand::ago)));
         }
         text.append(
                 line("stays until",
@@ -163,6 +173,14 @@ final class ExplainCommand implements Callable<Integer> {
                             + " the first midnight after the object has reached its age."));
         }
         return text.toString();
+    }
+
+    private static String ago(Instant at) {
+        Duration age = Duration.between(at, Instant.now());
+        ChronoUnit unit = Stream.of(ChronoUnit.DAYS, ChronoUnit.HOURS, ChronoUnit.MINUTES)
+                .filter(large -> age.compareTo(large.getDuration()) >= 0).findFirst().orElse(ChronoUnit.SECONDS);
+        return DurationText.written(age.isNegative() ? Duration.ZERO : age.truncatedTo(unit)) + " ago ("
+                + at.truncatedTo(ChronoUnit.SECONDS) + ")";
     }
 
     private static void outlook(StringBuilder text, HistoryAnswer.Outlook outlook) {

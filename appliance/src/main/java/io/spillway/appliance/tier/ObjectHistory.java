@@ -21,8 +21,13 @@ import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
 import io.spillway.cluster.api.transition.Expiry.Expired;
 import io.spillway.cluster.api.transition.Intent;
 import io.spillway.cluster.api.transition.Intent.Generation;
+import io.spillway.cluster.api.transition.RemoteObjects;
+import io.spillway.cluster.api.transition.RemoteObjects.Grade;
+import io.spillway.cluster.api.transition.RemoteObjects.Held;
+import io.spillway.cluster.api.transition.RemoteObjects.Proof;
 import io.spillway.cluster.api.transition.SiteCopies.Answer;
 import io.spillway.cluster.api.transition.SiteCopies.Copy;
+import io.spillway.cluster.api.transition.TransitionState.Released;
 import io.spillway.cluster.api.transition.Transitions;
 import io.spillway.cluster.directory.Directory;
 import io.spillway.cluster.directory.ObjectVersion;
@@ -56,15 +61,17 @@ public final class ObjectHistory {
     private final Directory directory;
     private final Candidates candidates;
     private final Transitions transitions;
+    private final RemoteObjects objects;
     private final RegisteredPolicies policies;
     private final TieringEngine engine;
     private final Clock clock;
 
-    public ObjectHistory(Directory directory, Candidates candidates, Transitions transitions,
+    public ObjectHistory(Directory directory, Candidates candidates, Transitions transitions, RemoteObjects objects,
             RegisteredPolicies policies, TieringEngine engine, Clock clock) {
         this.directory = directory;
         this.candidates = candidates;
         this.transitions = transitions;
+        this.objects = objects;
         this.policies = policies;
         this.engine = engine;
         this.clock = clock;
@@ -74,6 +81,7 @@ public final class ObjectHistory {
      * What is known of one version of an object.
      *
      * @param latest intent that was planned for it
+     * @param proven what is known of its bytes in a target; empty if none has them
      * @param stays until when rules leave it here, because somebody recalled it or brought it back
      * @param outlook what the policy that governs its container says; empty if none does
      * @param lifecycle what the bucket's S3 lifecycle configuration says beside it; empty if it has none that does anything
@@ -82,9 +90,17 @@ public final class ObjectHistory {
      * @param expired versions of the key that rules have expired, and that can be brought back
      * @param keeper the other site, if it still has what expired last
      */
-    public record Story(Optional<Intent> latest, Optional<Instant> stays, Optional<Prospect> outlook,
+    public record Story(Optional<Intent> latest, Optional<Proven> proven, Optional<Instant> stays,
+            Optional<Prospect> outlook,
             Optional<Prospect> lifecycle, Optional<Cost> reading, Optional<Deletion> deleted,
             List<Expired> expired, Optional<String> keeper) {}
+
+    /**
+     * The last proof of a remote object.
+     *
+     * @param listed when a listing last found it with its length
+     */
+    public record Proven(Proof proof, Optional<Instant> listed) {}
 
     /**
      * A delete marker.
@@ -164,11 +180,15 @@ public final class ObjectHistory {
         if (container.isEmpty() || candidate.isEmpty() || place.isEmpty()) {
             Optional<Deletion> deletion = deletion(ref, key, version);
             return new Story(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(),
+                    Optional.empty(),
                     deletion, expired, keeper(ref, key, expired, deletion.flatMap(Deletion::behind)));
         }
         Facts facts = ObjectFacts.of(container.get(), candidate.get()).withPlace(place.get());
         Optional<PolicyVersion> governing = policies.governing(container.get().account().value(), bucket.value());
-        return new Story(transitions.latest(ref, candidate.get().generation()),
+        Optional<Intent> latest = transitions.latest(ref, candidate.get().generation());
+        return new Story(latest,
+                objects.holding(ref, candidate.get().generation().version())
+                        .map(held -> new Proven(lastProof(held, latest), engine.auditor().listed(held))),
                 candidate.get().stays().filter(clock.instant()::isBefore),
                 governing.isPresent()
                         ? Optional.of(prospect(governing.get(), ref, facts, candidate.get(), clock.instant()))
@@ -178,6 +198,15 @@ public final class ObjectHistory {
                         .map(price -> new Cost(price.there().readingOne(candidate.get().generation().length()),
                                 price.currency())),
                 Optional.empty(), expired, keeper(ref, key, expired, version));
+    }
+
+    /** A release asks for the digest again, and only its intent keeps that. */
+    private static Proof lastProof(Held held, Optional<Intent> latest) {
+        return latest.isPresent() && latest.get().state() instanceof Released released
+                && released.remote().equals(held.object()) && held.proof().doubt().isEmpty()
+                && released.evidence().at().isAfter(held.proof().at())
+                        ? new Proof(Grade.DIGEST, released.evidence().at(), Optional.empty())
+                        : held.proof();
     }
 
     private Optional<Deletion> deletion(ContainerRef ref, ObjectKey key, Optional<VersionId> version)

@@ -58,11 +58,14 @@ import io.spillway.cluster.chunk.VolumeOwner;
 import io.spillway.cluster.chunk.VolumeOwner.VolumeIdentity;
 import io.spillway.cluster.directory.SealedSite.Role;
 import io.spillway.cluster.directory.engine.DirectoryEngine;
+import io.spillway.cluster.placement.StoragePolicies;
 import io.spillway.cluster.registry.SealedSites;
 import io.spillway.cluster.registry.SealedSites.Site;
 import io.spillway.cluster.registry.SealedTargets;
 import io.spillway.cluster.registry.SealedWebhooks;
 import io.spillway.cluster.registry.StoredPolicies;
+import io.spillway.cluster.store.AccountAuthoriser;
+import io.spillway.cluster.view.NodeView;
 import io.spillway.policy.lifecycle.Lifecycle.SmallObjects;
 import io.spillway.replication.SitePair;
 import io.spillway.tier.read.CloudRemoteChunks;
@@ -172,6 +175,12 @@ public final class TierOnDisk implements AutoCloseable {
     /** What the administration's routes ask. */
     public AdminServer.Tier routes() {
         return tier.routes();
+    }
+
+    /** The cluster as it is, for tests that need more than a view that is made up. */
+    public ClusterView view(NodeIdentity identity) {
+        return new NodeView(new VolumeOwner(identity.cluster(), identity.node()), StoragePolicies.single(),
+                cluster.conscience(), cluster.directory(), new AccountAuthoriser());
     }
 
     /** Metrics of this cluster, with a view that a test gives. */

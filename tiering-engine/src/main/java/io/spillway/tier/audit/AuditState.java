@@ -26,6 +26,10 @@ final class AuditState {
     private static final String REACHED = "reached";
     private static final String LOOK = "look";
     private static final String LOOKED = "looked";
+    /** When the listing began that is under way; absent if it leaves out a bucket. */
+    private static final String LISTING = "listing";
+    /** The same of the last one that came to its end. */
+    private static final String COMPARED = "compared";
     private static final String DOUBTFUL = "doubtful ";
     private static final String EXAMPLE = "example ";
 
@@ -70,15 +74,17 @@ final class AuditState {
 
     /** Begins a new audit. What the last one found doubtful stays so until it is proven. */
     synchronized void begin(Instant now) {
-        values.keySet().removeIf(name -> !name.startsWith(DOUBTFUL) && !name.equals(ENDED));
+        values.keySet().removeIf(name -> !name.startsWith(DOUBTFUL) && !name.equals(ENDED) && !name.equals(COMPARED));
         values.put(REACHED, "");
+        values.put(LISTING, now.toString());
         renew(now);
     }
 
     /** Begins to look through the target again, within the budget of the last audit, and without new proofs. */
-    synchronized void look() {
+    synchronized void look(Instant now) {
         LISTED.forEach(this::forget);
         values.put(REACHED, "");
+        values.put(LISTING, now.toString());
         values.put(LOOK, "");
     }
 
@@ -97,6 +103,7 @@ final class AuditState {
 
     synchronized void end(Instant now) {
         values.remove(REACHED);
+        Optional.ofNullable(values.remove(LISTING)).ifPresent(began -> values.put(COMPARED, began));
         values.put(isLook() ? LOOKED : ENDED, now.toString());
         waits = Optional.empty();
     }
@@ -114,6 +121,16 @@ final class AuditState {
     synchronized Optional<Instant> listed() {
         return Stream.of(ENDED, LOOKED).flatMap(name -> Stream.ofNullable(values.get(name))).map(Instant::parse)
                 .max(Comparator.naturalOrder());
+    }
+
+    /** A bucket cannot be read, so this listing says nothing of its objects. */
+    synchronized void leavesOut() {
+        values.remove(LISTING);
+    }
+
+    /** All that versions pointed to at this time was compared with a listing afterwards. */
+    synchronized Optional<Instant> compared() {
+        return Optional.ofNullable(values.get(COMPARED)).map(Instant::parse);
     }
 
     synchronized Optional<Instant> began() {

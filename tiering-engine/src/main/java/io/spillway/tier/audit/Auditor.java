@@ -113,6 +113,26 @@ public final class Auditor {
     }
 
     /**
+     * When a listing last found a remote object with its length, in both targets if it is in a pair. Nothing is kept of that for
+     * each object: a listing that misses one makes its proof fail.
+     *
+     * @return when that listing began; empty if the object came later, or its last proof failed
+     */
+    public Optional<Instant> listed(Held held) {
+        List<Instant> listings = new ArrayList<>();
+        for (String name : TargetRecords.members(held.object().target())) {
+            Optional<Instant> listing = ports.targets().find(name)
+                    .filter(target -> target.own(held.object()).filter(target::canRead).isPresent())
+                    .flatMap(target -> state(target).compared()).filter(held.first().at()::isBefore);
+            if (listing.isEmpty() || held.proof().doubt().isPresent()) {
+                return Optional.empty();
+            }
+            listings.add(listing.get());
+        }
+        return listings.stream().min(Comparator.naturalOrder());
+    }
+
+    /**
      * A page of objects that cannot be read, since their only bytes are in remote objects that are not in order. It may be
      * empty and not the last.
      *
@@ -233,7 +253,7 @@ public final class Auditor {
             begin(state);
         } else if (state.isOver() && state.listed().filter(listed -> listed.plus(LOOK_THROUGH).isAfter(now)).isEmpty()
                 && new Budget(settings, state).allows(Budget.listing(state.count(Figure.OBJECTS)), 0)) {
-            state.look();
+            state.look(now);
         }
         return !state.isOver() && state.count(Figure.REQUESTS) < settings.requests();
     }

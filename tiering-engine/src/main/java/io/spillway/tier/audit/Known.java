@@ -79,6 +79,7 @@ final class Known implements AutoCloseable {
             part.read(container);
         } catch (ObjectStoreException.Damaged | ObjectStoreException.Unavailable e) {
             complete = false;
+            state.leavesOut();
             LOG.warn("the remote objects of bucket {} are not audited in full: {}", container, e.getMessage());
         }
     }

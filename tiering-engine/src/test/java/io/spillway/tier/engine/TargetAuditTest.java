@@ -181,6 +181,40 @@ class TargetAuditTest extends EngineScenario {
         return node.engine().alarms();
     }
 
+    private Held ofK() throws Exception {
+        return node.directory().objects().holding(node.bucket().ref(), node.candidate("k").generation().version())
+                .orElseThrow();
+    }
+
+    @Test
+    void aListingCountsForWhatWasThereBeforeItAndIsInOrder() throws Exception {
+        audit();
+        node.clock().advance(Duration.ofMinutes(1));
+        release();
+        assertThat(node.engine().auditor().listed(ofK())).as("it came after the last listing").isEmpty();
+
+        node.clock().advance(Duration.ofHours(25));
+        Instant daily = now();
+        Held before = ofK();
+        node.engine().auditor().look();
+        assertThat(ofK()).as("a listing writes nothing of an object").isEqualTo(before);
+        Optional<Instant> listed = node.engine().auditor().listed(ofK());
+        assertThat(listed.orElseThrow()).isBetween(daily.minusSeconds(1), now());
+        restart(setup);
+        node.engine().auditor().ask("cold").orElseThrow();
+        assertThat(node.engine().auditor().listed(ofK())).as("until the next one is over").isEqualTo(listed);
+
+        Held held = ofK();
+        node.damage(node.bucket().ref());
+        node.engine().auditor().look();
+        assertThat(node.engine().auditor().listed(held)).as("this one left the bucket out").isEqualTo(listed);
+
+        restart(setup);
+        Files.delete(packs().getFirst());
+        audit();
+        assertThat(node.engine().auditor().listed(ofK())).as("it is missing").isEmpty();
+    }
+
     /** Such as those of a node that was lost after its last backup. */
     @Test
     void anUploadThatNothingKnowsOfGoesAndOneThatCanGoOnStays() throws Exception {

@@ -53,6 +53,9 @@ public interface RemoteObjects {
 
     Optional<Held> find(ContainerRef container, long id) throws ObjectStoreException;
 
+    /** The one that holds the bytes of a version; empty if none does. */
+    Optional<Held> holding(ContainerRef container, VersionId version) throws ObjectStoreException;
+
     /** Keeps what became of proofs. A note of an object that is gone changes nothing. */
     void note(ContainerRef container, List<Note> notes) throws ObjectStoreException;
 

@@ -316,6 +316,10 @@ public final class ContainerReads {
         return ProofTable.find(file, id);
     }
 
+    public Optional<Held> remoteObject(VersionId version) {
+        return ProofTable.holding(file, Ids.raw(version));
+    }
+
     public Unreadable unreadable(Optional<ObjectKey> after) {
         return ProofTable.unreadable(file, after.map(ObjectKey::utf8).orElse(new byte[0]));
     }

@@ -84,6 +84,12 @@ final class ProofTable {
         return file.one(SELECT + "WHERE p.id=?", ProofTable::read, id);
     }
 
+    /** All of a version is in one remote object. */
+    static Optional<Held> holding(Database file, byte[] version) {
+        return file.one(SELECT + "WHERE p.id=(SELECT pack FROM metachunk WHERE owner=? AND idx=0)", ProofTable::read,
+                version);
+    }
+
     static Outcome note(Transaction tx, NoteProofs command) {
         command.notes().forEach(note -> find(tx.file(), note.id())
                 .filter(held -> held.object().key().equals(note.key()))

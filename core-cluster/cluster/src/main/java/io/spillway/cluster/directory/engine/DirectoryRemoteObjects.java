@@ -5,6 +5,7 @@ import java.util.Optional;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.RemoteObjects;
 import io.spillway.cluster.directory.ContainerCommand.NoteProofs;
@@ -34,6 +35,11 @@ final class DirectoryRemoteObjects implements RemoteObjects {
     @Override
     public Optional<Held> find(ContainerRef container, long id) throws ObjectStoreException {
         return group.read(container, reads -> reads.remoteObject(id));
+    }
+
+    @Override
+    public Optional<Held> holding(ContainerRef container, VersionId version) throws ObjectStoreException {
+        return group.read(container, reads -> reads.remoteObject(version));
     }
 
     @Override
