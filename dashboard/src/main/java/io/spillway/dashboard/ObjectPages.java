@@ -290,6 +290,9 @@ public class ObjectPages {
 
         /** What comes next, and what holds it up. */
         public String next() {
+            if (history.staysForGood()) {
+                return "It was recalled for good, so no rule moves it out or deletes it. A recall with --stay 0s ends that.";
+            }
             HistoryAnswer.Outlook outlook = history.outlook();
             if (outlook == null) {
                 return "Nothing: no policy governs this bucket.";

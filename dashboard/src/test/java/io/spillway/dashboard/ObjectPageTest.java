@@ -36,4 +36,9 @@ class ObjectPageTest {
                 .contains("FAILED: the copy in the target is altered. That was found 3 h ago")
                 .doesNotContain("Last listed");
     }
+
+    @Test
+    void aStayForGoodIsSaidInWords() {
+        assertThat(page(null, Instant.parse("9999-12-31T23:59:59.999Z"))).contains("It was recalled for good");
+    }
 }

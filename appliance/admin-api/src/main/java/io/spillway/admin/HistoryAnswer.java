@@ -5,12 +5,14 @@ import java.util.List;
 import java.util.function.Function;
 
 import io.micronaut.serde.annotation.Serdeable;
+import io.spillway.cluster.api.transition.Transitions;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Why an object's bytes are where they are ({@code last}, null if nothing ever moved them), and what comes next.
  * {@code proof} is null unless a target has them. Rules
- * leave a recalled object here until {@code stays}. {@code lifecycle} is what the bucket's S3 lifecycle
+ * leave a recalled object here until {@code stays}; the last instant of the year 9999 means for good.
+ * {@code lifecycle} is what the bucket's S3 lifecycle
  * rules say, null if it has none. {@code reading} is the most that it costs to read its bytes from where
  * they are; null where they are here, or no price is known. {@code deleted} is null unless a delete marker hides the
  * object. {@code expired} versions were deleted by rules, and can be brought back. The site {@code keeper} has the last of them too,
@@ -21,6 +23,11 @@ public record HistoryAnswer(@Nullable Transition last, @Nullable Proof proof, @N
         @Nullable Outlook outlook,
         @Nullable Outlook lifecycle, @Nullable Cost reading, @Nullable Deleted deleted,
         List<ExpiredAnswer.Expired> expired, @Nullable String keeper) {
+    /** Whether rules leave the object here for good. */
+    public boolean staysForGood() {
+        return Transitions.FOREVER.equals(stays);
+    }
+
     /** Whether there is something to tell of an object that is not there. */
     public boolean tellsOfDeletion() {
         return deleted != null || !expired.isEmpty();

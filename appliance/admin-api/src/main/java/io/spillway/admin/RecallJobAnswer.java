@@ -10,24 +10,39 @@ import org.jspecify.annotations.Nullable;
  * {@code running}, {@code paused}, {@code cancelling}, {@code cancelled} or {@code done}. Its objects are those of
  * {@code bucket} (null for all) with the {@code prefix} that a {@code rule} of a {@code policy} moved, by a run at
  * {@code since} or later and earlier than {@code before}, and that have all the {@code tags}; what is null does not matter. Rules leave them here until
- * {@code stays}. Of {@code objects}, {@code left} are not here yet.
+ * {@code stays}, an instant or {@code forever}. Of {@code objects}, {@code left} are not here yet. Besides them, {@code staying}
+ * are here already, and only get the new stay.
  */
 @Serdeable
 public record RecallJobAnswer(String recall, String state, @Nullable String bucket, String prefix,
         @Nullable String policy, @Nullable String rule, @Nullable String since, @Nullable String before,
-        List<String> tags, String stays, String speed, String begun, long objects, long bytes, long left,
+        List<String> tags, String stays, String speed, String begun, long objects, long bytes, long staying, long left,
         @Nullable String problem,
         List<Part> targets) {
+    /** The stay that has no end. */
+    public static final String FOREVER = "forever";
+
     /**
      * What comes from one target. {@code restores} are requests that make archived objects readable, which takes up to
      * {@code hours}; both are 0 where all is read at once, and {@code hours} is null where nobody knows. {@code cost}
      * is what the provider asks for that, in the {@code currency} and at least if it is not {@code complete}; null if no price is
      * known. The class is paid for {@code leastDays}, so that younger objects cost up to {@code early} besides.
+     * {@code download} comes after the restores.
      */
     @Serdeable
     public record Part(String target, long objects, long bytes, long restores, @Nullable Integer hours,
             @Nullable Double cost, boolean complete, @Nullable String currency, int leastDays,
-            @Nullable Double early) {}
+            @Nullable Double early, Download download) {}
+
+    /**
+     * An estimate of fetching the bytes.
+     *
+     * @param leastRequests if the objects lie side by side in their packs
+     * @param mostRequests if each needs its own
+     * @param pace what {@code seconds} rests on, for people
+     */
+    @Serdeable
+    public record Download(long leastRequests, long mostRequests, long seconds, String pace) {}
 
     public boolean isOver() {
         return state.equals("done") || state.equals("cancelled");

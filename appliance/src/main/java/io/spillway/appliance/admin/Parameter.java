@@ -10,6 +10,8 @@ import java.util.function.Function;
 import io.micronaut.core.annotation.Nullable;
 import io.micronaut.http.HttpStatus;
 import io.micronaut.http.exceptions.HttpStatusException;
+import io.spillway.admin.RecallJobAnswer;
+import io.spillway.cluster.api.transition.Transitions;
 import io.spillway.policy.DurationText;
 
 /** Turns what a request names into the names of the house. */
@@ -35,6 +37,11 @@ final class Parameter {
     static Duration duration(String text) {
         return DurationText.parse(text).orElseThrow(() -> new HttpStatusException(HttpStatus.BAD_REQUEST,
                 "\"" + text + "\" is no duration; " + DurationText.REMEDY));
+    }
+
+    /** Until when rules leave a recalled object here: an instant, or the word {@code forever}. */
+    static Optional<Instant> stay(@Nullable String text) {
+        return RecallJobAnswer.FOREVER.equals(text) ? Optional.of(Transitions.FOREVER) : instant(text);
     }
 
     /** In whole milliseconds, which is what the directory keeps. */

@@ -1,8 +1,5 @@
 package io.spillway.appliance.admin;
 
-import java.time.Clock;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.UUID;
 
 import io.micronaut.core.annotation.Nullable;
@@ -21,16 +18,14 @@ import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.tier.recall.RecallRequests.Answer;
 
-/** Bringing tiered bytes back for good. */
+/** Bringing tiered bytes back. */
 @Controller("/v1/recalls")
 @ExecuteOn(TaskExecutors.BLOCKING)
 public class RecallController {
     private final Recalls recalls;
-    private final Clock clock;
 
-    RecallController(Recalls recalls, Clock clock) {
+    RecallController(Recalls recalls) {
         this.recalls = recalls;
-        this.clock = clock;
     }
 
     /** Asks for one object. Many are a job of their own. */
@@ -38,10 +33,9 @@ public class RecallController {
     @Needs(Role.AUTHOR)
     RecallAnswer recall(@Body Wanted wanted) throws ObjectStoreException {
         ContainerName bucket = Parameter.read(ContainerName::new, wanted.bucket());
-        Instant stays = Parameter.instant(wanted.stays())
-                .orElseGet(() -> clock.instant().plus(Recalls.STAY).truncatedTo(ChronoUnit.MILLIS));
-        return answer(recalls.recall(bucket, Parameter.read(ObjectKey::new, wanted.key()), stays,
-                UUID.randomUUID().toString(), RecallJobController.speed(wanted.speed())));
+        return answer(
+                recalls.recall(bucket, Parameter.read(ObjectKey::new, wanted.key()), Parameter.stay(wanted.stays()),
+                        UUID.randomUUID().toString(), RecallJobController.speed(wanted.speed())));
     }
 
     private static RecallAnswer answer(Answer answer) {
@@ -54,7 +48,8 @@ public class RecallController {
     }
 
     /**
-     * What to bring back. Rules leave it here until {@code stays}, an instant; for 30 days without one. If it is in an archive
+     * What to bring back. Rules leave it here until {@code stays}, an instant or {@code forever}. Without one it is
+     * 30 days, unless the object has a longer stay. If it is in an archive
      * class, {@code speed} says how fast it is restored: {@code bulk} (as without one), {@code standard} or {@code expedited}.
      */
     @Serdeable

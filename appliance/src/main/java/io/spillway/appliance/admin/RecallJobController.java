@@ -1,8 +1,6 @@
 package io.spillway.appliance.admin;
 
-import java.time.Clock;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -27,6 +25,7 @@ import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.object.ArchivedObjects.Speed;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
+import io.spillway.cluster.api.transition.Transitions;
 import io.spillway.tier.recall.RecallJob;
 import io.spillway.tier.recall.RecallJobs;
 import io.spillway.tier.recall.RecallSelection;
@@ -36,11 +35,9 @@ import io.spillway.tier.recall.RecallSelection;
 @ExecuteOn(TaskExecutors.BLOCKING)
 public class RecallJobController {
     private final Recalls recalls;
-    private final Clock clock;
 
-    RecallJobController(Recalls recalls, Clock clock) {
+    RecallJobController(Recalls recalls) {
         this.recalls = recalls;
-        this.clock = clock;
     }
 
     /** Something that is asked of a job. */
@@ -52,8 +49,7 @@ public class RecallJobController {
     @Post
     @Needs(Role.AUTHOR)
     RecallJobAnswer plan(@Body Wanted wanted) throws ObjectStoreException {
-        Instant stays = Parameter.instant(wanted.stays())
-                .orElseGet(() -> clock.instant().plus(Recalls.STAY).truncatedTo(ChronoUnit.MILLIS));
+        Instant stays = Parameter.stay(wanted.stays()).orElseGet(recalls::usualStay);
         Speed speed = speed(wanted.speed());
         RecallSelection selection = selection(wanted);
         return change(() -> recalls.jobs().plan(selection, stays, speed));
@@ -67,7 +63,7 @@ public class RecallJobController {
             return new RecallSelection(bucket, wanted.prefix() == null ? "" : wanted.prefix(),
                     Optional.ofNullable(wanted.policy()), Optional.ofNullable(wanted.rule()),
                     Parameter.instant(wanted.since()), Parameter.instant(wanted.before()),
-                    wanted.tags() == null ? List.of() : wanted.tags());
+                    wanted.tags() == null ? List.of() : wanted.tags(), wanted.stays() != null);
         } catch (IllegalArgumentException e) {
             throw new HttpStatusException(HttpStatus.BAD_REQUEST, e.getMessage());
         }
@@ -137,14 +133,15 @@ public class RecallJobController {
                 selection.bucket().map(bucket -> bucket.name().value()).orElse(null), selection.prefix(),
                 selection.policy().orElse(null), selection.rule().orElse(null),
                 selection.since().map(Instant::toString).orElse(null),
-                selection.before().map(Instant::toString).orElse(null), selection.tags(), job.stays().toString(),
+                selection.before().map(Instant::toString).orElse(null), selection.tags(),
+                job.stays().equals(Transitions.FOREVER) ? RecallJobAnswer.FOREVER : job.stays().toString(),
                 name(job.speed()),
                 job.begun().toString(), job.objects(),
-                job.found().values().stream().mapToLong(RecallJob.Amount::bytes).sum(), job.left(),
+                job.found().values().stream().mapToLong(RecallJob.Amount::bytes).sum(), job.staying(), job.left(),
                 job.problem().orElse(null), recalls.parts(job));
     }
 
-    /** Which objects (each of the {@code tags} is {@code project=apollo} or {@code project}), how long rules leave them here (30 days if nothing is said), and how fast archives are to be read. */
+    /** Which objects (each of the {@code tags} is {@code project=apollo} or {@code project}), until when rules leave them here (an instant or {@code forever}; 30 days if nothing is said), and how fast archives are to be read. If {@code stays} is given, objects that are here with a stay get it too. */
     @Serdeable
     record Wanted(@Nullable String bucket, @Nullable String prefix, @Nullable String policy, @Nullable String rule,
             @Nullable String since, @Nullable String before, @Nullable List<String> tags, @Nullable String stays,

@@ -149,9 +149,11 @@ final class ExplainCommand implements Callable<Integer> {
             text.append(line("last proof", proof.text(ExplainCommand::ago)));
             text.append(line("last listed", proof.listing(ExplainCommand::ago)));
         }
-        text.append(
-                line("stays until",
-                        history.stays() == null ? null : history.stays() + ", because somebody brought it back"));
+        if (history.staysForGood()) {
+            text.append(line("stays", "for good, because somebody brought it back; a recall with --stay 0s ends that"));
+        } else if (history.stays() != null) {
+            text.append(line("stays until", history.stays() + ", because somebody brought it back"));
+        }
         HistoryAnswer.Cost reading = history.reading();
         text.append(line("a read costs", reading == null
                 ? null

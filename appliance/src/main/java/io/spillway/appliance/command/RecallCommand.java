@@ -3,6 +3,7 @@ package io.spillway.appliance.command;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -29,6 +30,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
+import picocli.CommandLine.TypeConversionException;
 
 @Command(name = "recall", description = {"Brings the bytes of tiered objects back to local volumes.",
         "Rules leave them here for 30 days, or as long as --stay says. A move out that is under way is given up.",
@@ -37,7 +39,7 @@ import picocli.CommandLine.Spec;
                         "%nExamples:",
                         "  spillway recall photos/2026/07/beach.jpg",
                         "  spillway recall photos --prefix 2026/ --stay 90d --wait",
-                        "  spillway recall --tag project=apollo",
+                        "  spillway recall --tag project=apollo --stay forever",
                         "  spillway recall --rule archive/old --moved-since 7d --plan"})
 final class RecallCommand implements Callable<Integer> {
     /** Counting a hundred million objects takes minutes. */
@@ -66,8 +68,8 @@ final class RecallCommand implements Callable<Integer> {
     @Option(names = "--speed", paramLabel = "SPEED", defaultValue = "bulk", description = "How fast objects of an archive class are restored: bulk, standard or expedited (default: ${DEFAULT-VALUE}, which costs least).")
     private String speed = "";
 
-    @Option(names = "--stay", paramLabel = "DURATION", defaultValue = "30d", converter = Waiting.DurationConverter.class, description = "How long rules leave the objects here, such as 12h, 90d or 1y (default: ${DEFAULT-VALUE}); 0s ends an earlier stay.")
-    private Duration stay = Duration.ZERO;
+    @Option(names = "--stay", paramLabel = "DURATION", converter = StayConverter.class, description = "How long rules leave the objects here, such as 12h, 90d, 1y or forever (default: 30d). It replaces an earlier stay, and 0s ends that.")
+    private Optional<String> stays = Optional.empty();
 
     @Option(names = "--plan", description = "Only count the objects, and tell what the way back takes.")
     private boolean plan;
@@ -104,6 +106,17 @@ final class RecallCommand implements Callable<Integer> {
         }
     }
 
+    /** One instant for all requests, so that asking again changes nothing. */
+    static final class StayConverter implements ITypeConverter<String> {
+        @Override
+        public String convert(String text) {
+            return text.equals(RecallJobAnswer.FOREVER)
+                    ? text
+                    : DurationText.parse(text).map(Instant.now()::plus).orElseThrow(() -> new TypeConversionException(
+                            "\"" + text + "\" is no stay; " + DurationText.REMEDY + ", or forever")).toString();
+        }
+    }
+
     @Override
     public Integer call() throws Exception {
         what = ObjectPath.plain(what);
@@ -119,12 +132,13 @@ final class RecallCommand implements Callable<Integer> {
                     + "\" is no object; write BUCKET/KEY, or BUCKET --prefix PREFIX (--prefix= for all of it)");
         }
         try (AdminClient client = appliance.connect()) {
-            // One instant for all requests, so that asking again changes nothing.
-            String stays = Instant.now().plus(stay).toString();
-            return many
-                    ? job(client, stays)
-                    : one(client, Map.of("bucket", what.substring(0, slash), "key", what.substring(slash + 1), "stays",
-                            stays, "speed", speed));
+            Map<String, Object> request = new HashMap<>(Map.of("speed", speed));
+            stays.ifPresent(until -> request.put("stays", until));
+            if (many) {
+                return job(client, selecting(request));
+            }
+            request.putAll(Map.of("bucket", what.substring(0, slash), "key", what.substring(slash + 1)));
+            return one(client, request);
         }
     }
 
@@ -179,9 +193,9 @@ final class RecallCommand implements Callable<Integer> {
                         + " again%n").formatted();
     }
 
-    private int job(AdminClient client, String stays) throws Exception {
+    private int job(AdminClient client, Map<String, Object> request) throws Exception {
         PrintWriter err = spec.commandLine().getErr();
-        RecallJobAnswer begun = AdminClient.read(client.post("/v1/recall-jobs", request(stays)),
+        RecallJobAnswer begun = AdminClient.read(client.post("/v1/recall-jobs", request),
                 RecallJobAnswer.class);
         String route = "/v1/recall-jobs/" + begun.recall();
         Waiting.Question<RecallJobAnswer> question = () -> AdminClient.read(client.get(route, Map.of()),
@@ -190,7 +204,7 @@ final class RecallCommand implements Callable<Integer> {
                 System.nanoTime() + COUNTING.toNanos(), begun, question,
                 now -> "%,d objects so far".formatted(now.objects()), err);
         if (plan || counted.isOver()) {
-            if (!counted.isOver()) {
+            if (plan) {
                 client.post(route + "/cancel", Map.of());
             }
             answer.print(out, AdminClient.write(counted), () -> plan(counted));
@@ -217,8 +231,7 @@ final class RecallCommand implements Callable<Integer> {
         return last.isOver() && last.left() > 0 ? ExitCode.PARTLY : ExitCode.DONE;
     }
 
-    private Map<String, Object> request(String stays) {
-        Map<String, Object> request = new HashMap<>(Map.of("stays", stays, "speed", speed));
+    private Map<String, Object> selecting(Map<String, Object> request) {
         if (!what.isEmpty()) {
             request.put("bucket", what);
         }
@@ -238,13 +251,18 @@ final class RecallCommand implements Callable<Integer> {
 
     /** What there is to bring back, and what that takes. */
     private static String plan(RecallJobAnswer job) {
-        if (job.objects() == 0) {
+        if (job.objects() == 0 && job.staying() == 0) {
             return "nothing of this is in a target%n".formatted();
         }
         StringBuilder text = new StringBuilder();
         for (RecallJobAnswer.Part part : job.targets()) {
-            text.append(Paragraph.of("%,d objects, %s, come from target %s%s. %s".formatted(part.objects(),
-                    new DataSize(part.bytes()), part.target(), restores(part, job.speed()), price(part))));
+            text.append(Paragraph.of("%,d objects, %s, come from target %s%s. %s %s".formatted(part.objects(),
+                    new DataSize(part.bytes()), part.target(), restores(part, job.speed()), download(part),
+                    price(part))));
+        }
+        if (job.staying() > 0) {
+            text.append(Paragraph.of("%,d objects are here already with a stay. They now stay %s.".formatted(
+                    job.staying(), job.stays().equals(RecallJobAnswer.FOREVER) ? "for good" : "until " + job.stays())));
         }
         return text.toString();
     }
@@ -256,6 +274,19 @@ final class RecallCommand implements Callable<Integer> {
                         .formatted(
                                 part.restores(), part.hours() == null ? "hours" : "up to " + part.hours() + " hours",
                                 speed);
+    }
+
+    private static String download(RecallJobAnswer.Part part) {
+        RecallJobAnswer.Download download = part.download();
+        Duration time = Duration.ofSeconds(download.seconds());
+        return "The download takes %s requests and about %s%s, by %s.".formatted(
+                download.leastRequests() == download.mostRequests()
+                        ? "%,d".formatted(download.mostRequests())
+                        : "%,d to %,d".formatted(download.leastRequests(), download.mostRequests()),
+                DurationText.written(time.truncatedTo(time.toDays() > 0
+                        ? ChronoUnit.HOURS
+                        : time.toMinutes() > 0 ? ChronoUnit.MINUTES : ChronoUnit.SECONDS)),
+                part.restores() == 0 ? "" : " more", download.pace());
     }
 
     private static String price(RecallJobAnswer.Part part) {

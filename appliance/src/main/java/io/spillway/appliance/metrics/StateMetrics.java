@@ -155,7 +155,8 @@ public final class StateMetrics {
     private void tier() {
         sources.moves().sinceStart().forEach((target, moves) -> {
             if (target.equals(CountedTransitions.HERE)) {
-                count("tier.recalled.objects", "Objects that were brought back for good.", Tags.empty(),
+                count("tier.recalled.objects", "Objects that were brought back from a target by a recall.",
+                        Tags.empty(),
                         moves.recalled());
             } else {
                 moves(Tags.of(TARGET, target), moves);

@@ -103,7 +103,7 @@ public final class CountedTransitions implements Transitions, AutoCloseable {
      *
      * @param moved copied to the target, with their bytes
      * @param released whose local bytes were then deleted
-     * @param recalled brought back for good
+     * @param recalled brought back from a target
      * @param givenUp moves that were abandoned
      */
     public record Moves(long moved, long bytes, long released, long recalled, long givenUp) {

@@ -1,17 +1,26 @@
 package io.spillway.appliance.tier;
 
+import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 
+import io.spillway.admin.DataSize;
+import io.spillway.admin.RecallJobAnswer.Download;
 import io.spillway.admin.RecallJobAnswer.Part;
+import io.spillway.cluster.ClusterConfiguration.Storage;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.ArchivedObjects.Speed;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.registry.TargetRecords;
+import io.spillway.cluster.api.registry.TargetRecords.TargetRecord;
 import io.spillway.cluster.api.transition.Candidates;
 import io.spillway.cluster.api.transition.Candidates.Candidate;
 import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
@@ -29,28 +38,47 @@ import io.spillway.tier.recall.RecallRequests.Answer;
 public final class Recalls {
     /** How long rules leave a recalled object here when the request does not say. */
     public static final Duration STAY = Duration.ofDays(30);
+    /** Nobody knows the line to a target. This is about a gigabit a second. */
+    private static final DataSize ASSUMED_BYTES = new DataSize(100 << 20);
+    /** Each object takes several entries of the log, so small ones do not fill the line. */
+    private static final int ASSUMED_OBJECTS = 100;
 
     private final TieringEngine engine;
     private final ContainerEntries containers;
     private final Candidates candidates;
     private final Transitions transitions;
     private final KnownPrices prices;
+    private final TargetRecords targets;
+    private final Clock clock;
 
     public Recalls(TieringEngine engine, ContainerEntries containers, Candidates candidates, Transitions transitions,
-            KnownPrices prices) {
+            KnownPrices prices, TargetRecords targets, Clock clock) {
         this.engine = engine;
         this.containers = containers;
         this.candidates = candidates;
         this.transitions = transitions;
         this.prices = prices;
+        this.targets = targets;
+        this.clock = clock;
     }
 
-    /** Asks for one object. Rules leave it here until {@code stays}. */
-    public Answer recall(ContainerName bucket, ObjectKey key, Instant stays, String requestId, Speed speed)
+    /** In whole minutes, so that whoever asks again and again writes it seldom. */
+    public Instant usualStay() {
+        return clock.instant().plus(STAY).truncatedTo(ChronoUnit.MINUTES);
+    }
+
+    /**
+     * Asks for one object.
+     *
+     * @param wanted until when rules leave it here; if that is not said, a stay is never made shorter
+     */
+    public Answer recall(ContainerName bucket, ObjectKey key, Optional<Instant> wanted, String requestId, Speed speed)
             throws ObjectStoreException {
         ContainerRef container = bucket(bucket).ref();
         Candidate candidate = candidates.current(container, key)
                 .orElseThrow(() -> new ObjectStoreException.NoSuchKey(bucket, key));
+        Instant usual = usualStay();
+        Instant stays = wanted.or(() -> candidate.stays().filter(usual::isBefore)).orElse(usual);
         if (!candidate.stays().equals(Optional.of(stays))) {
             // Before anything moves: otherwise a run between the two would move the object out again.
             transitions.stay(container, List.of(candidate.generation()), stays);
@@ -83,12 +111,34 @@ public final class Recalls {
         long restores = prices.isArchive(target) ? Math.round(Math.ceil(amount.remoteObjects())) : 0;
         if (tariff.isEmpty()) {
             return new Part(target, amount.objects(), amount.bytes(), restores, restores == 0 ? 0 : null, null, false,
-                    null, 0, null);
+                    null, 0, null, download(target, amount));
         }
         Recall recall = tariff.get().recalling(amount.objects(), amount.remoteObjects(), amount.bytes(),
                 job.speed().name().toLowerCase(Locale.ROOT));
         return new Part(target, amount.objects(), amount.bytes(), restores, recall.hours(), recall.cost().amount(),
                 recall.cost().complete(), tariff.get().book().currency(), tariff.get().least().days(),
-                recall.early().amount());
+                recall.early().amount(), download(target, amount));
+    }
+
+    private Download download(String target, Amount amount) {
+        // A large object comes slice by slice.
+        long slices = amount.bytes() / Storage.DEFAULT.metachunkBytes();
+        long least = Math.clamp(Math.round(Math.ceil(amount.remoteObjects())), 1, amount.objects());
+        long most = amount.objects() + slices;
+        // Either target of a pair may be the one that is read.
+        return TargetRecords.members(target).stream()
+                .map(name -> TargetPace.of(targets.find(name).map(TargetRecord::settings).orElse(Map.of())))
+                .map(pace -> download(pace, amount, Math.max(least, slices), most))
+                .max(Comparator.comparingLong(Download::seconds)).orElseThrow();
+    }
+
+    private Download download(TargetPace pace, Amount amount, long least, long most) {
+        Instant now = clock.instant();
+        double seconds = Math.max(pace.seconds(amount.bytes(), now, ASSUMED_BYTES.bytes()),
+                Math.max(least / pace.at(now).calls(), (double) amount.objects() / ASSUMED_OBJECTS));
+        return new Download(least, most, Math.round(Math.ceil(seconds)),
+                pace.limits().map(limits -> "the target's limit of " + limits + ", and ").orElse("") + "an assumed "
+                        + (pace.limitsBytesAlways() ? "" : ASSUMED_BYTES + " and ") + ASSUMED_OBJECTS
+                        + " objects a second");
     }
 }

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 import io.spillway.admin.DataSize;
 import io.spillway.cloud.api.PacedCloudStore.Pace;
@@ -19,7 +20,7 @@ import io.spillway.policy.Weekdays;
 import io.spillway.policy.Window;
 
 /**
- * How fast moves and backups may use a target, as an operator wrote it. What clients and recalls read from there is never held
+ * How fast moves, recalls and backups may use a target, as an operator wrote it. What clients read from there is never held
  * back.
  */
 final class TargetPace {
@@ -33,6 +34,10 @@ final class TargetPace {
             .compile("(\\S+?) ?([A-Za-z]*)/s(?: +([a-z]{3}(?:-[a-z]{3})?))?(?: +(\\d\\d:\\d\\d)-(\\d\\d:\\d\\d))?");
     /** A target gives up a body that takes minutes. */
     private static final DataSize LEAST = new DataSize(512 << 10);
+    /** Seconds after which the rates repeat. */
+    private static final long WEEK = 7 * 24 * 3600;
+    /** Seconds of which an estimate takes one rate. */
+    private static final long STEP = 15 * 60;
     private static final String REMEDY = "write it like 20MiB/s, or with other rates for some hours: \"20MiB/s, 5MiB/s mon-fri 08:00-18:00\"; none lifts it";
 
     private final Map<String, String> settings;
@@ -165,8 +170,38 @@ final class TargetPace {
         return new Pace(bytes, calls == null ? Double.POSITIVE_INFINITY : Double.parseDouble(calls));
     }
 
+    /**
+     * How long so many bytes take from now on, by the rates of each time.
+     *
+     * @param otherwise bytes a second at times without a rate
+     */
+    double seconds(long bytes, Instant now, double otherwise) {
+        double left = bytes;
+        for (long second = 0; second < WEEK; second += STEP) {
+            double limit = at(now.plusSeconds(second)).bytes();
+            double rate = Double.isFinite(limit) ? limit : otherwise;
+            if (left <= rate * STEP) {
+                return second + left / rate;
+            }
+            left -= rate * STEP;
+        }
+        // Each week is like the first.
+        return WEEK * (bytes / (bytes - left));
+    }
+
+    /** Whether there is a rate for all times. */
+    boolean limitsBytesAlways() {
+        return rates.stream().anyMatch(rate -> rate.when().isEmpty());
+    }
+
     /** For people; empty if nothing holds the target back. */
     Optional<String> text() {
+        return Stream.concat(limits().stream(), Stream.ofNullable(settings.get(BUDGET)))
+                .reduce((limits, budgets) -> limits + "; " + budgets);
+    }
+
+    /** The same without the budget, for which recalls do not wait. */
+    Optional<String> limits() {
         List<String> parts = new ArrayList<>();
         if (settings.containsKey(BANDWIDTH)) {
             parts.add(settings.get(BANDWIDTH) + (rates.stream().anyMatch(rate -> rate.when().isPresent())
@@ -175,9 +210,6 @@ final class TargetPace {
         }
         if (settings.containsKey(CALLS)) {
             parts.add(settings.get(CALLS) + " calls a second");
-        }
-        if (settings.containsKey(BUDGET)) {
-            parts.add(settings.get(BUDGET));
         }
         return parts.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", parts));
     }

@@ -4,6 +4,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -55,7 +56,7 @@ class TieredObjectCommandsTest {
     /** What the command prints, in one line. */
     private static String spillway(Object... words) {
         CommandRun run = CommandRun.of(Stream.concat(Stream.of(words), Stream.of("--data", folder)).toArray());
-        assertThat(run.err()).doesNotContain("spillway:");
+        assertThat(run.code()).as(run.err()).isZero();
         return run.out().replaceAll("\\s+", " ");
     }
 
@@ -102,5 +103,41 @@ class TieredObjectCommandsTest {
         audit("proven");
         assertThat(spillway("explain", "proven/a")).doesNotContain("last listed")
                 .contains("last proof FAILED: the copy in the target is missing", "last good proof was a full read");
+    }
+
+    @Test
+    void aStayForGoodLastsUntilSomebodyNamesAnotherOne() throws Exception {
+        tiered("kept");
+        spillway("recall", "kept/a", "--stay", "forever", "--wait");
+        assertThat(spillway("recall", "kept", "--prefix=", "--stay", "forever", "--wait", "--json"))
+                .contains("\"stays\":\"forever\"", "\"state\":\"done\"");
+        spillway("recall", "kept/a");
+        spillway("recall", "kept", "--prefix=", "--wait");
+
+        for (String object : List.of("kept/a", "kept/b")) {
+            assertThat(spillway("explain", object)).contains("stays for good", "what next nothing")
+                    .doesNotContain("9999-");
+        }
+        assertThat(spillway("policy", "run", "kept", "--at", "+99y", "--wait")).doesNotContain("released");
+        assertThat(spillway("policy", "simulate", folder.resolve("kept.yaml"))).isNotEmpty();
+
+        spillway("recall", "kept/a", "--stay", "7d");
+        assertThat(spillway("explain", "kept/a")).contains("stays until");
+        assertThat(spillway("recall", "kept", "--prefix=", "--stay", "0s", "--wait"))
+                .contains("2 objects are here already");
+        assertThat(spillway("policy", "run", "kept", "--at", "+31d", "--wait")).contains("2 released");
+    }
+
+    @Test
+    void aPlanTellsRequestsAndTimeAndLeavesNoRecallBehind() throws Exception {
+        tiered("planned");
+
+        assertThat(spillway("recall", "planned", "--prefix=", "--plan")).contains(
+                "takes 1 to 2 requests and about 1 second, by an assumed 100 MiB and 100 objects a second");
+        spillway("target", "pace", "planned", "--bandwidth", "1MiB/s");
+        assertThat(spillway("recall", "planned", "--prefix=", "--plan"))
+                .contains("by the target's limit of 1MiB/s, and an assumed 100 objects a second");
+        assertThat(spillway("recall", "planned", "--prefix=none", "--plan")).contains("nothing of this");
+        assertThat(spillway("recalls", "list")).doesNotContain("planned");
     }
 }

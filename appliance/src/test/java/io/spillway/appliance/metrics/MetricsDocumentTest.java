@@ -86,7 +86,8 @@ class MetricsDocumentTest {
                 Thread.sleep(50);
             }
             assertThat(tier.routes().engine().settle("archive", later, Duration.ofSeconds(30))).isTrue();
-            tier.routes().recalls().recall(new ContainerName("raw-1"), new ObjectKey("film.mov"), Instant.now(), "r",
+            tier.routes().recalls().recall(new ContainerName("raw-1"), new ObjectKey("film.mov"),
+                    Optional.of(Instant.now()), "r",
                     Speed.BULK);
             assertThat(tier.routes().engine().settle("archive", Instant.now(), Duration.ofSeconds(30))).isTrue();
             metrics.ended(new RequestObserver.Request("1", Optional.empty(), Optional.of(S3Operation.GET_OBJECT),

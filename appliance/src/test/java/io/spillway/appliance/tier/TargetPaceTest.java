@@ -28,6 +28,15 @@ class TargetPaceTest {
     }
 
     @Test
+    void anEstimateFollowsTheHours() throws Exception {
+        TargetPace pace = FREE.with(Map.of("bandwidth", "1MiB/s 08:00-18:00"));
+        Instant five = Instant.parse("2026-12-21T17:00:00Z");
+
+        assertThat(pace.seconds(4200L << 20, five, 10 * MIB)).isEqualTo(3600 + 60);
+        assertThat(pace.seconds((14 * (10 + 14 * 10) * 3600L) << 20, five, 10 * MIB)).isEqualTo(14 * 86_400);
+    }
+
+    @Test
     void whatIsNotGivenStaysAndNoneLiftsIt() throws Exception {
         TargetPace both = FREE.with(Map.of("bandwidth", "1GB/s")).with(Map.of("calls", "50"));
 

@@ -260,7 +260,8 @@ public record PolicyPlan(Candidates candidates, Transitions transitions, SiteCop
                 candidate.storagePolicy().map(StoragePolicyName::value))).or(() -> outlook.nextDue(now))
                 .map(due -> candidate.stays()
                         .filter(until -> !(due.then() instanceof Action.Recall) && until.isAfter(due.at()))
-                        .map(until -> new Due(until, due.rule(), due.then())).orElse(due));
+                        .map(until -> new Due(until, due.rule(), due.then())).orElse(due))
+                .filter(due -> !due.at().equals(Transitions.FOREVER));
     }
 
     /** A locked version may be hidden by a delete marker, but an old one stays. */

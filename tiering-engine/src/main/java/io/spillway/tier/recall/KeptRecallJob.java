@@ -55,6 +55,8 @@ record KeptRecallJob(RecallJob job, Optional<Position> at, int round, long asked
         selection.since().ifPresent(since -> add(lines, "since", since));
         selection.before().ifPresent(before -> add(lines, "before", before));
         selection.tags().forEach(tag -> add(lines, TAG + URLEncoder.encode(tag, StandardCharsets.UTF_8), ""));
+        add(lines, "with-staying", selection.staying());
+        add(lines, "staying", job.staying());
         add(lines, "stays", job.stays());
         add(lines, "speed", job.speed());
         add(lines, "begun", job.begun());
@@ -91,7 +93,8 @@ record KeptRecallJob(RecallJob job, Optional<Position> at, int round, long asked
                 find(values, "rule"), find(values, "since").map(Instant::parse),
                 find(values, "before").map(Instant::parse),
                 values.keySet().stream().filter(name -> name.startsWith(TAG)).sorted()
-                        .map(name -> URLDecoder.decode(name.substring(TAG.length()), StandardCharsets.UTF_8)).toList());
+                        .map(name -> URLDecoder.decode(name.substring(TAG.length()), StandardCharsets.UTF_8)).toList(),
+                Boolean.parseBoolean(values.get("with-staying")));
         Map<String, Amount> found = new HashMap<>();
         values.forEach((name, value) -> {
             if (name.startsWith(TARGET)) {
@@ -102,7 +105,9 @@ record KeptRecallJob(RecallJob job, Optional<Position> at, int round, long asked
         });
         return new KeptRecallJob(new RecallJob(id, selection, Instant.parse(get(values, "stays")),
                 Speed.valueOf(get(values, "speed")), Instant.parse(get(values, "begun")),
-                RecallJob.State.valueOf(get(values, "state")), found, Long.parseLong(get(values, "left")),
+                RecallJob.State.valueOf(get(values, "state")), found,
+                Long.parseLong(values.getOrDefault("staying", "0")),
+                Long.parseLong(get(values, "left")),
                 find(values, "problem")),
                 find(values, "at.bucket")
                         .map(at -> new Position(at, get(values, "at.container"), get(values, "at.within"),

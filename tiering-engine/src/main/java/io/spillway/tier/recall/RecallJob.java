@@ -14,11 +14,12 @@ import io.spillway.cluster.api.object.ArchivedObjects.Speed;
  * @param stays until when rules leave the objects here
  * @param speed of the restores that archived objects need
  * @param found what there is to bring back, by target; while the job counts, what it has met so far
+ * @param staying objects that are here already, and only get the new stay
  * @param left objects that are not here yet, as far as that was counted
  * @param problem why it does not go on, or what it could not bring back
  */
 public record RecallJob(String id, RecallSelection selection, Instant stays, Speed speed, Instant begun, State state,
-        Map<String, Amount> found, long left, Optional<String> problem) {
+        Map<String, Amount> found, long staying, long left, Optional<String> problem) {
     /** How far a job is; a person decides what comes after {@link #READY} and {@link #PAUSED}. */
     public enum State {
         COUNTING, READY, RUNNING, PAUSED, CANCELLING, CANCELLED, DONE;
@@ -55,19 +56,24 @@ public record RecallJob(String id, RecallSelection selection, Instant stays, Spe
         return found.values().stream().mapToLong(Amount::objects).sum();
     }
 
-    RecallJob in(State next) {
-        return new RecallJob(id, selection, stays, speed, begun, next, found, left, Optional.empty());
+    /** Whether it has found nothing to do. */
+    boolean isEmpty() {
+        return objects() == 0 && staying == 0;
     }
 
-    RecallJob found(Map<String, Amount> amounts) {
-        return new RecallJob(id, selection, stays, speed, begun, state, amounts, left, problem);
+    RecallJob in(State next) {
+        return new RecallJob(id, selection, stays, speed, begun, next, found, staying, left, Optional.empty());
+    }
+
+    RecallJob found(Map<String, Amount> amounts, long here) {
+        return new RecallJob(id, selection, stays, speed, begun, state, amounts, here, left, problem);
     }
 
     RecallJob left(long objects) {
-        return new RecallJob(id, selection, stays, speed, begun, state, found, objects, problem);
+        return new RecallJob(id, selection, stays, speed, begun, state, found, staying, objects, problem);
     }
 
     RecallJob problem(Optional<String> why) {
-        return new RecallJob(id, selection, stays, speed, begun, state, found, left, why);
+        return new RecallJob(id, selection, stays, speed, begun, state, found, staying, left, why);
     }
 }

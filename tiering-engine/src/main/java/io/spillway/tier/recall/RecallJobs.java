@@ -168,7 +168,7 @@ public final class RecallJobs {
         }
         Instant now = clock.instant();
         RecallJob job = new RecallJob(HexId.inOrderOfTime(now.toEpochMilli(), random), selection, stays, speed, now,
-                State.COUNTING, Map.of(), 0, Optional.empty());
+                State.COUNTING, Map.of(), 0, 0, Optional.empty());
         keep(new KeptRecallJob(job, Optional.of(Position.START), 0, 0));
         return job;
     }
@@ -185,8 +185,13 @@ public final class RecallJobs {
         return keep(kept.with(kept.job().in(State.PAUSED)));
     }
 
-    /** What is here stays here; the rest stays where it is. A mere plan is forgotten. */
+    /** What is here stays here; the rest stays where it is. A mere plan is forgotten, also one that found nothing. */
     public synchronized RecallJob cancel(String id) throws ObjectStoreException, RefusedException {
+        Optional<RecallJob> empty = find(id).filter(job -> job.state() == State.DONE && job.isEmpty());
+        if (empty.isPresent()) {
+            forget(empty.get());
+            return empty.get();
+        }
         KeptRecallJob kept = expect(id, "cancelled", State.COUNTING, State.READY, State.RUNNING, State.PAUSED);
         if (kept.state() == State.COUNTING || kept.state() == State.READY) {
             forget(kept.job());
@@ -300,21 +305,21 @@ public final class RecallJobs {
     }
 
     private boolean count(KeptRecallJob kept) throws ObjectStoreException {
-        Page page = walk.next(kept.job().selection(), kept.at().orElse(Position.START));
+        Page page = walk.next(kept.job(), kept.at().orElse(Position.START));
         Map<String, Amount> found = new HashMap<>(kept.job().found());
         for (Found object : page.objects()) {
             long length = object.generation().length();
             found.merge(object.target(), new Amount(1, length, share(length, packs.apply(object.target()))),
                     Amount::plus);
         }
-        RecallJob counted = kept.job().found(found);
+        RecallJob counted = kept.job().found(found, kept.job().staying() + page.staying().size());
         if (page.next().isPresent()) {
             // After a restart it counts anew.
             note(kept, new KeptRecallJob(counted, page.next(), 0, 0));
             return true;
         }
         return advance(kept, new KeptRecallJob(
-                counted.left(counted.objects()).in(counted.objects() == 0 ? State.DONE : State.READY),
+                counted.left(counted.objects()).in(counted.isEmpty() ? State.DONE : State.READY),
                 Optional.of(Position.START), 0, 0));
     }
 
@@ -324,7 +329,10 @@ public final class RecallJobs {
     }
 
     private boolean ask(KeptRecallJob kept, Position at) throws ObjectStoreException {
-        Page page = walk.next(kept.job().selection(), at);
+        Page page = walk.next(kept.job(), at);
+        if (!page.staying().isEmpty()) {
+            recalls.stay(kept.job(), page.container().orElseThrow(), page.staying());
+        }
         long coming = page.objects().isEmpty()
                 ? 0
                 : recalls.ask(kept.job(), page.container().orElseThrow(), page.objects());

@@ -54,14 +54,17 @@ public final class RecallWalk {
     /**
      * Some objects of one bucket.
      *
+     * @param staying those that are here already, and are to get the job's stay instead of their own
      * @param next empty at the end of the walk
      */
-    record Page(Optional<ContainerRef> container, List<Found> objects, Optional<Position> next) {}
+    record Page(Optional<ContainerRef> container, List<Found> objects, List<Generation> staying,
+            Optional<Position> next) {}
 
-    Page next(RecallSelection selection, Position from) throws ObjectStoreException {
+    Page next(RecallJob job, Position from) throws ObjectStoreException {
+        RecallSelection selection = job.selection();
         Optional<ContainerEntry> entry = container(selection, from);
         if (entry.isEmpty()) {
-            return new Page(Optional.empty(), List.of(), Optional.empty());
+            return new Page(Optional.empty(), List.of(), List.of(), Optional.empty());
         }
         ContainerRef container = entry.get().ref();
         String bucket = entry.get().name().value();
@@ -73,20 +76,20 @@ public final class RecallWalk {
                     moved.add(found(intent));
                 }
             }
-            return new Page(Optional.of(container), moved,
+            return new Page(Optional.of(container), moved, List.of(),
                     Optional.of(new Position(bucket, container.value(),
                             page.isEmpty() ? "" : page.getLast().id().value(), false)));
         }
         if (from.former()) {
             List<Candidate> page = candidates.former(container, Optional.of(new VersionId(from.within())), PAGE);
-            return new Page(Optional.of(container), found(selection, page),
+            return new Page(Optional.of(container), found(selection, page), staying(job, page),
                     Optional.of(new Position(bucket, container.value(),
                             page.isEmpty() ? "" : page.getLast().generation().version().value(), !page.isEmpty())));
         }
         var filter = new CandidateFilter.Matching(new Predicate.KeyStartsWith(selection.prefix()), Instant.EPOCH);
         List<Candidate> page = candidates.page(container, filter,
                 Optional.of(from.within()).filter(key -> !key.isEmpty()).map(ObjectKey::new), PAGE);
-        return new Page(Optional.of(container), found(selection, page),
+        return new Page(Optional.of(container), found(selection, page), staying(job, page),
                 Optional.of(page.isEmpty()
                         ? new Position(bucket, container.value(), VersionId.NULL.value(), true)
                         : new Position(bucket, container.value(), page.getLast().generation().key().value(), false)));
@@ -94,9 +97,20 @@ public final class RecallWalk {
 
     private static List<Found> found(RecallSelection selection, List<Candidate> page) {
         return page.stream()
-                .filter(object -> object.target().isPresent() && selection.isTagged(object.tags())
-                        && object.generation().key().value().startsWith(selection.prefix()))
+                .filter(object -> object.target().isPresent() && isMeant(selection, object))
                 .map(object -> new Found(object.generation(), object.target().orElseThrow(), object.local())).toList();
+    }
+
+    private static List<Generation> staying(RecallJob job, List<Candidate> page) {
+        return page.stream()
+                .filter(object -> job.selection().staying() && object.target().isEmpty()
+                        && isMeant(job.selection(), object) && object.stays()
+                                .filter(until -> until.isAfter(job.begun()) && !until.equals(job.stays())).isPresent())
+                .map(Candidate::generation).toList();
+    }
+
+    private static boolean isMeant(RecallSelection selection, Candidate object) {
+        return selection.isTagged(object.tags()) && object.generation().key().value().startsWith(selection.prefix());
     }
 
     /** What a move knows of its object has no tags, since those may change. */

@@ -9,6 +9,7 @@ import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.Intent;
 import io.spillway.cluster.api.transition.Intent.Cause;
+import io.spillway.cluster.api.transition.Intent.Generation;
 import io.spillway.cluster.api.transition.Intent.IntentId;
 import io.spillway.cluster.api.transition.TransitionState.Abandonable;
 import io.spillway.cluster.api.transition.Transitions;
@@ -50,7 +51,7 @@ public final class RequestedRecalls {
     /** Asks for objects of one bucket; answers how many were not here at once. */
     long ask(RecallJob job, ContainerRef container, List<Found> objects) throws ObjectStoreException {
         // Before anything moves: otherwise a run between the two would move the object out again.
-        transitions.stay(container, objects.stream().map(Found::generation).toList(), job.stays());
+        stay(job, container, objects.stream().map(Found::generation).toList());
         Cause cause = new Cause.ByRequest(job.id(), clock.instant());
         long coming = 0;
         for (Found object : objects) {
@@ -61,6 +62,10 @@ public final class RequestedRecalls {
         return coming;
     }
 
+    void stay(RecallJob job, ContainerRef container, List<Generation> versions) throws ObjectStoreException {
+        transitions.stay(container, versions, job.stays());
+    }
+
     /** How many objects are on their way for the job. */
     long count(RecallJob job) throws ObjectStoreException {
         return each(job, _ -> {});
@@ -69,8 +74,12 @@ public final class RequestedRecalls {
     /** Gives up what is on its way for the job; answers how much there was. */
     long giveUp(RecallJob job) throws ObjectStoreException {
         return each(job, intent -> {
-            if (intent.state() instanceof Abandonable state) {
-                journal.advance(Step.ABANDON, intent, state.abandon("the recall was cancelled"));
+            if (intent.state() instanceof Abandonable state
+                    && journal.advance(Step.ABANDON, intent,
+                            state.abandon("the recall was cancelled")) instanceof Transitions.Advance.Advanced
+                    && job.stays().equals(Transitions.FOREVER)) {
+                // It remains in its target, where no rule could ever move or delete it.
+                transitions.stay(intent.container(), List.of(intent.generation()), clock.instant());
             }
         });
     }

@@ -17,6 +17,7 @@ import io.spillway.cluster.api.transition.Intent;
 import io.spillway.cluster.api.transition.Intent.Cause;
 import io.spillway.cluster.api.transition.Intent.Movement;
 import io.spillway.cluster.api.transition.TransitionState;
+import io.spillway.cluster.api.transition.Transitions;
 import io.spillway.policy.Policy.PolicyVersion;
 import io.spillway.policy.Rule;
 import io.spillway.policy.Rule.Action;
@@ -185,7 +186,8 @@ public final class PolicyGate implements CommitGate {
         Instant instant = cause.instant().isAfter(now) ? cause.instant() : now;
         Optional<Instant> stays = candidate.stays().filter(instant::isBefore);
         if (movement instanceof Movement.Tier && stays.isPresent()) {
-            return Optional.of("somebody recalled the object; it stays here until " + stays.get());
+            return Optional.of("somebody recalled the object; it stays here "
+                    + (stays.get().equals(Transitions.FOREVER) ? "for good" : "until " + stays.get()));
         }
         Verdict verdict = verdict(version.get(), container, candidate, cause, now);
         return verdict.action().equals(Optional.of(action(movement)))

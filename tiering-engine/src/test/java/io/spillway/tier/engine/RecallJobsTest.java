@@ -14,6 +14,7 @@ import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.ArchivedObjects.Speed;
 import io.spillway.cluster.api.object.ObjectRef;
 import io.spillway.cluster.api.object.Tags;
+import io.spillway.cluster.api.transition.Transitions;
 import io.spillway.tier.node.ArchivingCloud;
 import io.spillway.tier.node.TestNode;
 import io.spillway.tier.recall.RecallJob;
@@ -64,7 +65,7 @@ class RecallJobsTest extends EngineScenario {
 
     private RecallSelection prefix(String prefix) throws Exception {
         return new RecallSelection(Optional.of(node.bucket()), prefix, Optional.empty(), Optional.empty(),
-                Optional.empty(), Optional.empty(), List.of());
+                Optional.empty(), Optional.empty(), List.of(), false);
     }
 
     private RecallJob planned(RecallSelection selection) throws Exception {
@@ -139,7 +140,7 @@ class RecallJobsTest extends EngineScenario {
 
     private static RecallSelection tagged(Optional<String> rule, String... tags) {
         return new RecallSelection(Optional.empty(), "", rule.map(_ -> "archive"), rule, Optional.empty(),
-                Optional.empty(), List.of(tags));
+                Optional.empty(), List.of(tags), false);
     }
 
     @Test
@@ -175,7 +176,7 @@ class RecallJobsTest extends EngineScenario {
 
     private static RecallSelection moved(String rule, Optional<Instant> since, Optional<Instant> before) {
         return new RecallSelection(Optional.empty(), "", Optional.of("archive"), Optional.of(rule), since, before,
-                List.of());
+                List.of(), false);
     }
 
     @Test
@@ -243,5 +244,21 @@ class RecallJobsTest extends EngineScenario {
         restored();
         await(again, now -> now.state() == State.DONE);
         assertThat(here()).isEqualTo(MANY);
+    }
+
+    @Test
+    void whatACancelledRecallLeavesInItsTargetDoesNotStayForGood() throws Exception {
+        archived();
+        jobs().start();
+        RecallJob job = await(jobs().plan(prefix("2026/"), Transitions.FOREVER, Speed.STANDARD),
+                now -> now.state() == State.READY);
+        jobs().resume(job.id());
+        await(job, _ -> cloud.requests().size() == MANY);
+        assertThat(node.candidate("2026/3").stays()).contains(Transitions.FOREVER);
+
+        jobs().cancel(job.id());
+
+        await(job, now -> now.state() == State.CANCELLED);
+        assertThat(node.candidate("2026/3").stays().orElseThrow()).isBeforeOrEqualTo(now());
     }
 }

@@ -7,6 +7,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 
 import io.spillway.cluster.api.registry.PolicyRunRecord.RunReport;
+import io.spillway.cluster.api.transition.Transitions;
 import io.spillway.tier.node.Policies;
 import io.spillway.tier.node.TestNode;
 import io.spillway.tier.run.RunRequest;
@@ -28,11 +29,15 @@ class RestoredStayTest {
             node.createBucket();
             node.put("k", new byte[1000]);
             node.directory().transitions().stay(node.bucket().ref(), List.of(node.candidate("k").generation()), until);
+            node.put("for-good", new byte[1000]);
+            node.directory().transitions().stay(node.bucket().ref(), List.of(node.candidate("for-good").generation()),
+                    Transitions.FOREVER);
             assertThat(node.engine().backUp("cold", _ -> {})).isPresent();
         }
         LostNode.of(folder, setup.clock()).restore();
         try (TestNode node = TestNode.open(folder, setup)) {
             assertThat(node.candidate("k").stays()).contains(until);
+            assertThat(node.candidate("for-good").stays()).contains(Transitions.FOREVER);
         }
     }
 

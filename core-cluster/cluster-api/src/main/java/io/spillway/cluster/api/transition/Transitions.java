@@ -25,6 +25,9 @@ import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
  * returns.
  */
 public interface Transitions {
+    /** The end of a {@link #stay} that has none: the last instant whose year has four digits. */
+    Instant FOREVER = Instant.parse("9999-12-31T23:59:59.999Z");
+
     /**
      * Plans an intent, in the state {@link TransitionState.Planned}.
      *
