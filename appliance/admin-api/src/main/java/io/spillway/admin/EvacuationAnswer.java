@@ -15,10 +15,11 @@ import org.jspecify.annotations.Nullable;
  * @param archive null if all is read at once
  * @param cost of moving them, as a text; null if nobody knows
  * @param policies in force with a rule that moves objects there
+ * @param waits why some or all of it does not move now, for people; empty unless it is running
  */
 @Serdeable
 public record EvacuationAnswer(String target, String state, @Nullable String to, long objects, long requests,
-        long bytes, @Nullable Archive archive, @Nullable String cost, List<String> policies) {
+        long bytes, @Nullable Archive archive, @Nullable String cost, List<String> policies, List<String> waits) {
     /**
      * Objects of an archive class, which are restored before they move.
      *

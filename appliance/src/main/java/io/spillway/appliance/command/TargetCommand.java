@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.spillway.admin.AdminClient;
@@ -278,7 +279,8 @@ final class TargetCommand {
             EvacuationAnswer end = waiting.wanted()
                     ? Waiting.until(then -> !then.state().equals("running"), waiting.end(), now,
                             () -> AdminClient.read(client.get(path, Map.of()), EvacuationAnswer.class),
-                            then -> "%,d objects are left, %s".formatted(then.objects(), new DataSize(then.bytes())),
+                            then -> "%,d objects are left, %s%s".formatted(then.objects(), new DataSize(then.bytes()),
+                                    then.waits().isEmpty() ? "" : "; it waits: " + then.waits().getFirst()),
                             new PrintWriter(System.err, true, StandardCharsets.UTF_8))
                     : now;
             answer.print(out, AdminClient.write(end), () -> text(end));
@@ -319,14 +321,9 @@ final class TargetCommand {
                 "nothing is read from target " + now.target() + " any more. Its copies go after the last proofs"
                         + " and tier.garbage-grace; then remove it with: spillway target remove " + now.target();
             case "paused" -> left + "; the move to target " + now.to() + " is paused";
-            default -> left + " still; they move to target " + now.to()
-                    + (now.archive() == null || now.archive().restoring() == 0
-                            ? ""
-                            : ", and wait for %,d restores from the archive class%s".formatted(
-                                    now.archive().restoring(), now.archive().hours() == null
-                                            ? ""
-                                            : ", each of which takes up to " + now.archive().hours() + " hours"));
-        } + "." + rules(now));
+            default -> left + " still; they move to target " + now.to();
+        } + "." + rules(now))
+                + now.waits().stream().map(why -> Paragraph.of("it waits: ", why)).collect(Collectors.joining());
     }
 
     @Command(name = "take-over", description = {

@@ -1,8 +1,10 @@
 package io.spillway.appliance.tier;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 import io.spillway.appliance.tier.ObjectHistory.Cost;
 import io.spillway.cluster.api.name.ContainerName;
@@ -23,6 +25,8 @@ import io.spillway.tier.target.Targets.Evacuation;
 public record Evacuations(TargetAdministration targets, RegisteredPolicies policies, Candidates candidates,
         RemoteObjects objects, TieringEngine engine) {
     private static final int PAGE = 1000;
+    /** Each damaged object may have an alarm of its own, and the status shows all. */
+    private static final int REASONS = 10;
 
     /**
      * How a target stands.
@@ -32,9 +36,10 @@ public record Evacuations(TargetAdministration targets, RegisteredPolicies polic
      * @param archived what has to happen before they are read; empty if they are read at once
      * @param cost of moving those to the other target; empty if nobody knows
      * @param policies in force that have a rule for it, which moves nothing there meanwhile
+     * @param waits why some or all of it does not move now, for people
      */
     public record Look(String target, Optional<Evacuation> evacuation, Amount left, Optional<Archived> archived,
-            Optional<Cost> cost, List<String> policies) {}
+            Optional<Cost> cost, List<String> policies, List<String> waits) {}
 
     /**
      * Remote objects of an archive class.
@@ -85,8 +90,35 @@ public record Evacuations(TargetAdministration targets, RegisteredPolicies polic
                     + " the two alone");
         }
         Amount all = left;
-        return new Look(target, evacuation, left, archived(target, archived),
-                other.flatMap(name -> cost(target, name, all)), policies.movingTo(target));
+        Optional<Archived> restores = archived(target, archived);
+        return new Look(target, evacuation, left, restores, other.flatMap(name -> cost(target, name, all)),
+                policies.movingTo(target), evacuation.filter(wanted -> !wanted.paused() && all.objects() > 0)
+                        .map(wanted -> waits(target, wanted.to(), restores)).orElse(List.of()));
+    }
+
+    /** Asks no target, since one may hang. */
+    private List<String> waits(String from, String to, Optional<Archived> archived) {
+        List<String> waits = new ArrayList<>();
+        Set<String> subjects = Set.of("target " + from, "target " + to, "room in target " + to,
+                "restores in target " + from, "objects missing in target " + from, "objects altered in target " + from,
+                "objects archived in target " + from);
+        engine.alarms().stream()
+                .filter(alarm -> subjects.contains(alarm.subject()) || alarm.message().startsWith("cannot be moved")
+                        && alarm.message().contains("target " + from + ":"))
+                .limit(REASONS).forEach(alarm -> waits.add(alarm.subject() + ": " + alarm.message()));
+        for (String name : List.of(from, to)) {
+            // It becomes an alarm only after a minute.
+            engine.silentSince(name)
+                    .filter(_ -> waits.stream().noneMatch(told -> told.startsWith("target " + name + ":")))
+                    .ifPresent(_ -> waits.add("target " + name + " does not answer"));
+        }
+        engine.waits(to).ifPresent(budget -> waits
+                .add(budget.reason() + budget.until().map(until -> " until " + until).orElse("")));
+        archived.filter(archive -> archive.restoring() > 0)
+                .ifPresent(archive -> waits.add("%,d restores from the archive class are under way%s".formatted(
+                        archive.restoring(),
+                        archive.hours().map(hours -> "; each takes up to " + hours + " hours").orElse(""))));
+        return waits;
     }
 
     private Optional<Archived> archived(String target, Amount held) {

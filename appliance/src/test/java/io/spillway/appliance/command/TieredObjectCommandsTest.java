@@ -140,4 +140,22 @@ class TieredObjectCommandsTest {
         assertThat(spillway("recall", "planned", "--prefix=none", "--plan")).contains("nothing of this");
         assertThat(spillway("recalls", "list")).doesNotContain("planned");
     }
+
+    @Test
+    void anEvacuationSaysWhyItWaits() throws Exception {
+        tiered("leaving");
+        spillway("target", "add", "next", "--type", "directory", "--path", folder.resolve("next"), "--budget",
+                "1 calls/month");
+        assertThat(tier.routes().engine().backUp("next", _ -> {})).isPresent();
+        assertThat(spillway("target", "evacuate", "leaving")).doesNotContain("waits");
+
+        assertThat(spillway("target", "evacuate", "leaving", "--to", "next", "--yes"))
+                .contains("it waits: the budget of target next is used up until ");
+
+        Files.move(folder.resolve("leaving"), folder.resolve("unmounted"));
+        tier.routes().engine().lookAtTargets();
+        assertThat(spillway("target", "evacuate", "leaving")).contains("it waits: target leaving: paused: ");
+        assertThat(spillway("target", "evacuate", "leaving", "--json")).contains("\"waits\":[\"target leaving");
+        assertThat(spillway("target", "evacuate", "leaving", "--pause")).doesNotContain("waits");
+    }
 }
