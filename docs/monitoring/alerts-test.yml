@@ -11,6 +11,7 @@ tests:
       - { series: 'spillway_volume_score{instance="a",volume="v"}', values: '97x600' }
       - { series: 'spillway_alarms{instance="a",about="target"}', values: '0x600' }
       - { series: 'spillway_target_unproven_objects{instance="a",target="cold",cause="missing"}', values: '0x600' }
+      - { series: 'spillway_target_unowned_objects{instance="a",target="cold"}', values: '0x600' }
       - { series: 'spillway_backup_age_seconds{instance="a",target="cold"}', values: '90000x600' }
       - { series: 'spillway_certificate_left_seconds{instance="a",port="s3"}', values: '2592000x600' }
       - { series: 'spillway_s3_requests_total{instance="a",operation="GetObject",status="200"}', values: '0+600x600' }
@@ -23,6 +24,7 @@ tests:
       - { eval_time: 10h, alertname: SpillwayVolumeOut }
       - { eval_time: 10h, alertname: SpillwayAlarm }
       - { eval_time: 10h, alertname: SpillwayObjectsLost }
+      - { eval_time: 10h, alertname: SpillwayObjectsUnowned }
       - { eval_time: 10h, alertname: SpillwayRequestsFail }
       - { eval_time: 10h, alertname: SpillwayMovesStandStill }
       - { eval_time: 10h, alertname: SpillwayBackupOld }
@@ -34,6 +36,7 @@ tests:
       - { series: 'spillway_directory_free_bytes{instance="a"}', values: '1e9x600' }
       - { series: 'spillway_alarms{instance="a",about="target"}', values: '2x600' }
       - { series: 'spillway_target_unproven_objects{instance="a",target="cold",cause="missing"}', values: '2x600' }
+      - { series: 'spillway_target_unowned_objects{instance="a",target="cold"}', values: '3x100 0x20 3x100' }
       - { series: 'spillway_backup_age_seconds{instance="a",target="cold"}', values: '259200x600' }
       - { series: 'spillway_certificate_left_seconds{instance="a",port="s3"}', values: '864000x600' }
       - { series: 'spillway_s3_requests_total{instance="a",operation="GetObject",status="200"}', values: '0+600x900' }
@@ -63,6 +66,11 @@ tests:
         exp_alerts:
           - exp_labels: { severity: page, instance: a, target: cold }
             exp_annotations: { summary: 2 objects in target cold are missing or not as they were written; spillway lost tells whose they are }
+      - eval_time: 110m
+        alertname: SpillwayObjectsUnowned
+        exp_alerts:
+          - exp_labels: { severity: ticket, instance: a, target: cold }
+            exp_annotations: { summary: '3 objects in target cold were written by Spillway, and nothing refers to them' }
       - eval_time: 2h
         alertname: SpillwayBackupOld
         exp_alerts:

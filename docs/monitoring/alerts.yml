@@ -44,6 +44,13 @@ groups:
         labels: { severity: page }
         annotations:
           summary: '{{ $value }} objects in target {{ $labels.target }} are missing or not as they were written; spillway lost tells whose they are'
+      - alert: SpillwayObjectsUnowned
+        # Each daily listing counts from 0 again, which must not end the alert.
+        expr: max_over_time(spillway_target_unowned_objects[1h]) > 0
+        for: 5m
+        labels: { severity: ticket }
+        annotations:
+          summary: '{{ $value }} objects in target {{ $labels.target }} were written by Spillway, and nothing refers to them'
       - alert: SpillwayRequestsFail
         expr: >
           sum by (instance) (rate(spillway_s3_requests_total{status=~"5.."}[5m]))

@@ -2,8 +2,11 @@ package io.spillway.appliance.command;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.security.SecureRandom;
 import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -17,6 +20,7 @@ import io.spillway.appliance.credentials.AdminKeys;
 import io.spillway.appliance.credentials.AdminToken;
 import io.spillway.appliance.datadirectory.NodeIdentity;
 import io.spillway.appliance.datadirectory.RunFile;
+import io.spillway.appliance.metrics.Metrics;
 import io.spillway.appliance.node.TierOnDisk;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -157,5 +161,18 @@ class TieredObjectCommandsTest {
         assertThat(spillway("target", "evacuate", "leaving")).contains("it waits: target leaving: paused: ");
         assertThat(spillway("target", "evacuate", "leaving", "--json")).contains("\"waits\":[\"target leaving");
         assertThat(spillway("target", "evacuate", "leaving", "--pause")).doesNotContain("waits");
+    }
+
+    @Test
+    void aPackThatNothingRefersToIsCountedByAMetric() throws Exception {
+        tiered("stray");
+        Path stray = Files.copy(pack("stray"), pack("stray").resolveSibling("0123-1.pack.object"));
+        Files.setLastModifiedTime(stray, FileTime.from(Instant.now().minus(Duration.ofDays(30))));
+
+        audit("stray");
+
+        try (Metrics metrics = tier.metrics(new OneObjectView())) {
+            assertThat(metrics.scrape().lines()).contains("spillway_target_unowned_objects{target=\"stray\"} 1.0");
+        }
     }
 }
