@@ -62,9 +62,9 @@ public final class Recalls {
         this.clock = clock;
     }
 
-    /** In whole minutes, so that whoever asks again and again writes it seldom. */
+    /** Rounded up to a minute, so that whoever asks again and again writes it seldom. */
     public Instant usualStay() {
-        return clock.instant().plus(STAY).truncatedTo(ChronoUnit.MINUTES);
+        return clock.instant().plus(STAY).truncatedTo(ChronoUnit.MINUTES).plus(Duration.ofMinutes(1));
     }
 
     /**

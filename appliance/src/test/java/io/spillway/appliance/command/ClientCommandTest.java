@@ -139,7 +139,7 @@ class ClientCommandTest {
         assertThat(CommandRun.of("explain", "photos/" + OneObjectView.KEY, "--data", data, "--json").out())
                 .startsWith("{\"placement\":{\"bucket\":\"photos\"")
                 .contains(
-                        "\"history\":{\"last\":null,\"stays\":null,\"outlook\":null,\"lifecycle\":null,\"reading\":null,"
+                        "\"history\":{\"last\":null,\"proof\":null,\"stays\":null,\"outlook\":null,\"lifecycle\":null,\"reading\":null,"
                                 + "\"deleted\":null,\"expired\":[],\"keeper\":null}}");
     }
 
