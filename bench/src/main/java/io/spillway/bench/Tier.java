@@ -108,6 +108,15 @@ final class Tier {
         begin(bucket);
     }
 
+    /** No move begins until {@link #goOn}. */
+    void hold() throws IOException, InterruptedException {
+        run(List.of("target", "pace", TARGET, "--budget", "1 calls/day"));
+    }
+
+    void goOn() throws IOException, InterruptedException {
+        run(List.of("target", "pace", TARGET, "--budget", "none"));
+    }
+
     void letMove(String bucket) throws IOException, InterruptedException {
         apply(bucket, "");
     }
