@@ -75,6 +75,7 @@ final class Keys {
                     + "A place is a target, or the local volumes.");
     static final Key<DataSize> BESIDE_CLIENTS = new Key<>("tier.beside-clients", SINGLE, ValueType.SIZE, "10MiB",
             "How much of small objects moves in a second while clients use the appliance, so that their requests take hardly longer."
+                    + " Large ones are read eight times as fast."
                     + " Otherwise moves are as fast as they can be. With 0B, nothing begins to move until clients have been quiet for a second.");
     static final Key<Duration> TIER_INTERVAL = new Key<>("tier.interval", SINGLE, ValueType.DURATION, "30s",
             "How often releases and garbage that have become due are looked for.");

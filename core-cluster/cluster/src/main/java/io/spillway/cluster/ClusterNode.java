@@ -170,7 +170,9 @@ public final class ClusterNode implements AutoCloseable {
         StoreSettings settings = new StoreSettings(configuration.identity().node(), storage.metachunkBytes(),
                 storage.inlineBytes(), storage.policies(), storage.graces(), storage.longestRetention(), readBuffers,
                 new BlockBuffers(configuration.profile().writeBuffers(), BUFFER_PATIENCE));
+        clients = new ClientUse(around.authoriser());
         collector = new LocalCollector(directory.garbage(), new LocalReplicas(conscience), this::openReads,
+                clients::isRecent,
                 around.clock());
         LocalNode local = new LocalNode(settings, directory, conscience, reads, around.remote(),
                 directory::hasRoomForBytes, threads, around.clock(), around.random());
@@ -178,7 +180,6 @@ public final class ClusterNode implements AutoCloseable {
         NodeId self = configuration.identity().node();
         repair = new Repair(directory, conscience, storage.policies(), self, around.clock(), around.random());
         verification = new Verification(directory, conscience, repair, self, services.verifyEvery(), around.clock());
-        clients = new ClientUse(around.authoriser());
         store = new ClusterObjectStore(local, new QuotaCheck(clients, directory, collector::stillRead),
                 notes);
         readers = remote -> new ClusterObjectStore(local.reading(remote), around.authoriser(), notes);

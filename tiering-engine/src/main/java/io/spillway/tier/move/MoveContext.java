@@ -7,6 +7,7 @@ import java.time.temporal.ChronoUnit;
 import io.spillway.tier.fault.Failpoints;
 import io.spillway.tier.journal.IntentJournal;
 import io.spillway.tier.pace.ClientsFirst;
+import io.spillway.tier.pack.PackContent;
 
 /** What every drive needs. */
 record MoveContext(IntentJournal journal, Packer packer, Attempts attempts, CommitGate gate,
@@ -14,6 +15,11 @@ record MoveContext(IntentJournal journal, Packer packer, Attempts attempts, Comm
     /** Whole milliseconds, which is what rows keep; a state must be equal to itself after it was stored. */
     Instant now() {
         return time.instant().truncatedTo(ChronoUnit.MILLIS);
+    }
+
+    /** Bytes that are read so that clients do not wait. */
+    PackContent gently(PackContent content) {
+        return clients.gently(content, settings.longestUpload().dividedBy(4));
     }
 
     /** When the living bytes leave a pack of which some bytes have died now. */

@@ -375,7 +375,7 @@ final class Mover {
                     : Optional.empty();
             if (smaller.isPresent()) {
                 keep(smaller.get().bytes());
-                return Target.clear(key, smaller.get().layout(), smaller.get().bytes());
+                return Target.clear(key, smaller.get().layout(), around.gently(smaller.get().bytes()));
             }
             if (Target.isEncrypted(key)) {
                 return Pack.unread(layout, content);
@@ -398,14 +398,15 @@ final class Mover {
     }
 
     private PackContent content(PackLayout layout) throws IOException {
+        PackContent content = around.gently(around.packer().content(intent, layout.entries().getFirst().identity()));
         Optional<Spool> fetched = ((Movement.Tier) intent.movement()).from().isPresent()
-                ? around.packer().fetch(intent, layout)
+                ? around.packer().fetch(intent, content)
                 : Optional.empty();
         if (fetched.isPresent()) {
             keep(fetched.get());
-            return fetched.get();
+            return around.gently(fetched.get());
         }
-        return around.packer().content(intent, layout.entries().getFirst().identity());
+        return content;
     }
 
     /**

@@ -23,6 +23,7 @@ import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 import io.spillway.tier.fault.Step;
 import io.spillway.tier.pack.BlockCompressor;
 import io.spillway.tier.pack.Pack;
+import io.spillway.tier.pack.PackContent;
 import io.spillway.tier.pack.PackIdentity;
 import io.spillway.tier.pack.PackLayout;
 import io.spillway.tier.proof.Proofs;
@@ -80,7 +81,7 @@ final class PackSender implements AutoCloseable {
     Sent send(ContainerRef container, IntentId named) throws ObjectStoreException, CloudException, IOException {
         Attempt attempt = around.attempts().shared(named, identities.getFirst().account(), target);
         CloudKey key = target.cloudKey(attempt.remoteKey());
-        Pack pack = Target.clear(key, PackLayout.of(identities), objects);
+        Pack pack = Target.clear(key, PackLayout.of(identities), around.gently(objects));
         long expected = around.journal().expect(container, target, attempt,
                 around.now().plus(around.settings().longestUpload()));
         try (OffHeapBytes encrypted = new OffHeapBytes()) {
@@ -129,14 +130,14 @@ final class PackSender implements AutoCloseable {
     }
 
     /** Encrypts once, since an adapter reads the bytes two or three times. */
-    private static CloudSource kept(CloudSource encrypted, OffHeapBytes empty) throws IOException {
+    private CloudSource kept(CloudSource encrypted, OffHeapBytes empty) throws IOException {
         try (InputStream in = encrypted.open(0)) {
             empty.add(in);
         }
-        return new Kept(encrypted.length(), encrypted.crc32c(), empty);
+        return new Kept(encrypted.length(), encrypted.crc32c(), around.gently(empty));
     }
 
-    private record Kept(long length, String crc32c, OffHeapBytes bytes) implements CloudSource {
+    private record Kept(long length, String crc32c, PackContent bytes) implements CloudSource {
         @Override
         public Optional<byte[]> knownCrc32c(long from, long count) {
             return from == 0 && count == length ? Optional.of(HexFormat.of().parseHex(crc32c)) : Optional.empty();
@@ -149,7 +150,7 @@ final class PackSender implements AutoCloseable {
         }
 
         @Override
-        public InputStream open(long offset) {
+        public InputStream open(long offset) throws IOException {
             return bytes.open(offset);
         }
     }

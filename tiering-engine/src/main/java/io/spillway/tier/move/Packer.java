@@ -194,9 +194,8 @@ public final class Packer {
     }
 
     /** Fetches a version that another target holds. Empty if there is no room for it here. */
-    Optional<Spool> fetch(Intent intent, PackLayout layout) throws IOException {
-        return Spool.of(scratch, content(intent, layout.entries().getFirst().identity()),
-                intent.generation().length());
+    Optional<Spool> fetch(Intent intent, PackContent content) throws IOException {
+        return Spool.of(scratch, content, intent.generation().length());
     }
 
     /** As {@link LocalChunks#read}, of versions in one container. */

@@ -1,14 +1,17 @@
 package io.spillway.tier.pace;
 
+import java.io.FilterInputStream;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
+import io.spillway.tier.pack.PackContent;
+
 /**
- * Holds packs back while clients use the store. Each pack takes the directory, the processors and perhaps a disk for some
- * milliseconds, and requests wait for them. So packs come at a pace, and their work is done in short steps with rests
- * between them. A large object is one short commit, so it is not held back.
+ * Holds moves back while clients use the store. A move takes the directory, the processors and perhaps a disk, and requests wait for
+ * them. So packs come at a pace, and all work is done in short steps with rests between them.
  */
 public final class ClientsFirst {
     /** For engines that share the store with nobody. */
@@ -19,9 +22,17 @@ public final class ClientsFirst {
     /** A step that took longer says more about the disk than about the step. */
     private static final Duration LONGEST_REST = Duration.ofMillis(50);
 
+    /** Streaming a byte costs an eighth of what a small object's byte does, with its rows and its file. */
+    private static final int STREAMED = 8;
+    /** Of what streams while no move may begin. */
+    private static final long LEAST_STREAMED = 8 << 20;
+    /** Read at a time: half a millisecond of work. */
+    private static final int STEP_BYTES = 256 << 10;
+
     private final BooleanSupplier inUse;
     private final long perSecond;
-    private long next = System.nanoTime();
+    private final Turns packs;
+    private final Turns streams;
 
     /**
      * @param inUse whether clients use the store now
@@ -30,6 +41,8 @@ public final class ClientsFirst {
     public ClientsFirst(BooleanSupplier inUse, long perSecond) {
         this.inUse = inUse;
         this.perSecond = perSecond;
+        this.packs = new Turns(perSecond);
+        this.streams = new Turns(Math.max(LEAST_STREAMED, (double) STREAMED * perSecond));
     }
 
     /**
@@ -43,7 +56,7 @@ public final class ClientsFirst {
         if (!inUse.getAsBoolean() || !isPack && perSecond > 0) {
             return;
         }
-        long turn = perSecond == 0 ? 0 : turn(bytes);
+        long turn = perSecond == 0 ? 0 : packs.take(bytes);
         while ((perSecond == 0 || turn - System.nanoTime() > 0) && inUse.getAsBoolean() && !isOver.getAsBoolean()) {
             try {
                 TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
@@ -71,10 +84,46 @@ public final class ClientsFirst {
         }
     }
 
-    private synchronized long turn(long bytes) {
-        long now = System.nanoTime();
-        long turn = next - now < 0 ? now : next;
-        next = turn + (long) (bytes * 1e9 / perSecond);
-        return turn;
+    /**
+     * The same bytes, whose readers take turns and rest while clients are there. Whatever they compress, encrypt and send is spread
+     * over time with that.
+     *
+     * @param patience after which nobody rests any more, so that a very large object arrives in time
+     */
+    public PackContent gently(PackContent content, Duration patience) {
+        long end = System.nanoTime() + patience.toNanos();
+        return offset -> new FilterInputStream(content.open(offset)) {
+            private int read;
+
+            @Override
+            public int read(byte[] into, int from, int length) throws IOException {
+                if (read >= STEP_BYTES) {
+                    if (inUse.getAsBoolean() && System.nanoTime() - end < 0) {
+                        LockSupport.parkNanos(streams.take(read) - System.nanoTime());
+                    }
+                    read = 0;
+                }
+                int more = in.read(into, from, length);
+                read += Math.max(0, more);
+                return more;
+            }
+        };
+    }
+
+    /** Hands out times at which to begin, so that all together keep a pace. */
+    private static final class Turns {
+        private final double perSecond;
+        private long next = System.nanoTime();
+
+        Turns(double perSecond) {
+            this.perSecond = perSecond;
+        }
+
+        synchronized long take(long bytes) {
+            long now = System.nanoTime();
+            long turn = next - now < 0 ? now : next;
+            next = turn + (long) (bytes * 1e9 / perSecond);
+            return turn;
+        }
     }
 }

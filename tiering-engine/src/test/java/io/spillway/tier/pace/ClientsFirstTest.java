@@ -1,11 +1,21 @@
 package io.spillway.tier.pace;
 
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.SequenceInputStream;
+import java.time.Duration;
+import java.util.Collections;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 
+import io.spillway.tier.pack.PackContent;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -38,6 +48,32 @@ class ClientsFirstTest {
         assertThat(second.getCount()).isOne();
         inUse.set(false);
         assertThat(second.await(10, TimeUnit.SECONDS)).isTrue();
+    }
+
+    private static Duration timeToRead(PackContent content, int bytes) throws IOException {
+        long begun = System.nanoTime();
+        try (InputStream in = content.open(0)) {
+            assertThat(in.readAllBytes()).hasSize(bytes);
+        }
+        return Duration.ofNanos(System.nanoTime() - begun);
+    }
+
+    /** At the least pace, which is 8 MiB a second, the rests of 1 GiB would take two minutes. */
+    @Test
+    @Timeout(60)
+    void largeObjectsAreReadWithRestsWhileClientsAreThereAndThereIsTime() throws Exception {
+        PackContent some = _ -> new ByteArrayInputStream(new byte[2 << 20]);
+        assertThat(timeToRead(clients.gently(some, Duration.ofHours(1)), 2 << 20))
+                .isGreaterThan(Duration.ofMillis(150));
+
+        byte[] mebibyte = new byte[1 << 20];
+        PackContent much = _ -> new SequenceInputStream(Collections
+                .enumeration(Stream.generate(() -> new ByteArrayInputStream(mebibyte)).limit(1024).toList()));
+        assertThat(clients.gently(much, Duration.ZERO).open(0).transferTo(OutputStream.nullOutputStream()))
+                .isEqualTo(1 << 30);
+        inUse.set(false);
+        assertThat(clients.gently(much, Duration.ofHours(1)).open(0).transferTo(OutputStream.nullOutputStream()))
+                .isEqualTo(1 << 30);
     }
 
     @Test

@@ -7,16 +7,20 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.location.Location.ChunkReplica;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.Garbage;
 import io.spillway.cluster.api.transition.GarbageNote;
+import io.spillway.cluster.placement.DataSecurity;
 import io.spillway.cluster.store.LocalReplicas;
 import io.spillway.cluster.store.OpenReads;
 import org.slf4j.Logger;
@@ -34,11 +38,17 @@ public final class LocalCollector {
     /** A volume that is away may come back; until then its notes wait. */
     private static final Duration RETRY = Duration.ofMinutes(10);
 
+    /** While clients are there, a run leaves the files of packs to the next one after this time, so that other garbage does not wait. */
+    private static final Duration LONGEST_BESIDE_CLIENTS = Duration.ofSeconds(20);
+    /** As many times as long as the removal took. With that, files still go faster than their objects move beside clients. */
+    private static final int RESTS = 2;
+    private static final Duration LONGEST_REST = Duration.ofMillis(100);
     private static final Logger LOG = LoggerFactory.getLogger(LocalCollector.class);
 
     private final Garbage garbage;
     private final LocalReplicas replicas;
     private final Readers reads;
+    private final BooleanSupplier inUse;
     private final InstantSource clock;
     private volatile Map<ContainerRef, Long> stillRead = Map.of();
 
@@ -52,7 +62,10 @@ public final class LocalCollector {
         Map<ChunkReplica, Long> files() throws IOException;
     }
 
-    public LocalCollector(Garbage garbage, LocalReplicas replicas, Readers reads, InstantSource clock) {
+    /** @param inUse whether clients use the store now */
+    public LocalCollector(Garbage garbage, LocalReplicas replicas, Readers reads, BooleanSupplier inUse,
+            InstantSource clock) {
+        this.inUse = inUse;
         this.garbage = garbage;
         this.replicas = replicas;
         this.reads = reads;
@@ -104,7 +117,7 @@ public final class LocalCollector {
                             .orElse(0);
                     if (bytes > 0) {
                         read.merge(container, bytes, Long::sum);
-                    } else {
+                    } else if (!waitsForClients(chunks) || clock.instant().isBefore(now.plus(LONGEST_BESIDE_CLIENTS))) {
                         free.add(chunks);
                         freeFiles += chunks.replicas().size();
                     }
@@ -131,14 +144,35 @@ public final class LocalCollector {
         }
     }
 
+    /** The release of a pack frees thousands of files at once, and clients' syncs would wait behind their removal. */
+    private boolean waitsForClients(GarbageNote.LocalChunks note) {
+        return note.replicas().size() > DataSecurity.Copies.MAX && inUse.getAsBoolean();
+    }
+
+    /** Answers the files that are left. */
+    private Set<ChunkReplica> delete(List<GarbageNote.LocalChunks> notes) {
+        Set<ChunkReplica> left = new HashSet<>();
+        List<ChunkReplica> together = new ArrayList<>();
+        for (GarbageNote.LocalChunks note : notes) {
+            if (waitsForClients(note)) {
+                long begun = System.nanoTime();
+                left.addAll(replicas.delete(note.replicas()));
+                LockSupport.parkNanos(Math.min(RESTS * (System.nanoTime() - begun), LONGEST_REST.toNanos()));
+            } else {
+                together.addAll(note.replicas());
+            }
+        }
+        left.addAll(replicas.delete(together));
+        return left;
+    }
+
     private int remove(ContainerRef container, List<GarbageNote.LocalChunks> notes, Instant now)
             throws ObjectStoreException {
         if (notes.isEmpty()) {
             return 0;
         }
         int removed = 0;
-        Set<ChunkReplica> left = Set.copyOf(
-                replicas.delete(notes.stream().flatMap(note -> note.replicas().stream()).toList()));
+        Set<ChunkReplica> left = delete(notes);
         List<Long> done = new ArrayList<>();
         for (GarbageNote.LocalChunks note : notes) {
             if (Collections.disjoint(note.replicas(), left)) {

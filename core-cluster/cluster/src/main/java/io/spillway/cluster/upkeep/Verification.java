@@ -193,7 +193,7 @@ public final class Verification implements AutoCloseable {
         ChunkDigest digest = new ChunkDigest(Math.toIntExact(copies.length()),
                 BlockChecksums.fromBytes(copies.blocks().bytes()));
         try (ChunkReader reader = volume.open(copy.chunk(), digest)) {
-            ByteBuffer buffer = ByteBuffer.allocate(BlockChecksums.BLOCK_BYTES);
+            ByteBuffer buffer = ByteBuffer.allocate(Math.min(BlockChecksums.BLOCK_BYTES, digest.length()));
             for (int at = 0; at < digest.length();) {
                 at += reader.read(at, digest.length() - at, buffer.clear());
             }

@@ -7,13 +7,19 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.NodeOnDisk;
 import io.spillway.cluster.Zeros;
+import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.location.Location.ChunkId;
+import io.spillway.cluster.api.location.Location.ChunkReplica;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
@@ -25,7 +31,10 @@ import io.spillway.cluster.api.object.ObjectWriter.PutRequest;
 import io.spillway.cluster.api.object.ObjectWriter.WriteCondition;
 import io.spillway.cluster.api.object.RequestContext;
 import io.spillway.cluster.api.object.RequestContext.Principal;
+import io.spillway.cluster.chunk.ChunkVolume;
+import io.spillway.cluster.directory.ContainerCommand.ExpectCopies;
 import io.spillway.cluster.store.AccountAuthoriser;
+import io.spillway.cluster.store.LocalReplicas;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -93,6 +102,29 @@ class LocalCollectorTest {
         }
         node.collector().run();
         assertThat(chunkFiles()).as("what was put last").hasSize(2);
+    }
+
+    /** A note with more files than an object has copies is one of a pack. */
+    @Test
+    void besideClientsARunLeavesTheFilesOfPacksToTheNextWhenItsTimeIsOver() throws Exception {
+        put(1000);
+        ContainerRef bucket = node.directory().findContainer(REF.container()).orElseThrow().ref();
+        ChunkVolume volume = node.conscience().own().getFirst();
+        List<ChunkReplica> ofPack = IntStream.range(0, 64)
+                .mapToObj(i -> new ChunkReplica(new ChunkId("%032x".formatted(i)), volume.node(), volume.id()))
+                .toList();
+        node.directory().propose(new ExpectCopies(bucket, ofPack, Instant.now())).applied();
+        node.store().delete(CONTEXT, REF, WriteCondition.ALWAYS);
+
+        assertThat(besideClients(Duration.ofMinutes(1)).run()).as("those of the deleted object").isEqualTo(2);
+        assertThat(besideClients(Duration.ZERO).run()).isEqualTo(64);
+    }
+
+    /** @param step by which its clock goes on whenever it is asked */
+    private LocalCollector besideClients(Duration step) {
+        AtomicReference<Instant> now = new AtomicReference<>(Instant.now().plusSeconds(1));
+        return new LocalCollector(node.directory().garbage(), new LocalReplicas(node.conscience()), Map::of, () -> true,
+                () -> now.getAndUpdate(last -> last.plus(step)));
     }
 
     @Test
