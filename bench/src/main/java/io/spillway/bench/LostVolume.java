@@ -5,18 +5,17 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
- * How fast three nodes make the copies of a lost volume anew, beside what the plain disk writes in as many files. Two volumes are
+ * How fast three nodes make the copies of a lost volume anew, beside how fast the plain disk copies the same files. Two volumes are
  * drained and filled again before, so that it is not the compiler that is measured.
  *
- * @param objects on the nodes, with two copies each; as many bytes are measured in large ones
+ * @param objects with a copy on the volume, at least; as many bytes are measured in large ones
  */
 record LostVolume(Bed bed, long objects) implements Scenario {
     private static final Size SMALL = Size.parse("256KiB");
@@ -28,8 +27,8 @@ record LostVolume(Bed bed, long objects) implements Scenario {
             .compile("\"volume\" ?: ?\"([^\"]+)\", ?\"node\" ?: ?\"[^\"]+\", ?\"folder\" ?: ?\"([^\"]+)\"");
     private static final Pattern WHOLE = Pattern.compile(
             "\"running\" ?: ?false.*\"waiting\" ?: ?0,.*\"single\" ?: ?0,");
-    /** By then all nodes have begun to look. */
-    private static final Duration NOTICED = Duration.ofSeconds(5);
+    /** Looking must not take the cores from the nodes. */
+    private static final Duration LOOK_EVERY = Duration.ofMillis(500);
 
     @Override
     public void round(Report report) throws IOException, InterruptedException {
@@ -40,33 +39,48 @@ record LostVolume(Bed bed, long objects) implements Scenario {
     private void round(Size size, long count, Report report) throws IOException, InterruptedException {
         bed.withFolder("lost", folder -> {
             Body body = new Body(size.bytes());
+            Measurement repair;
+            List<Path> lost;
             try (Nodes nodes = Nodes.start(bed.launcher(), folder)) {
-                lose(nodes, body, count, report);
+                List<Volume> volumes = fill(nodes, body, count);
+                lost = copies(volumes.getFirst());
+                repair = lose(nodes, volumes, lost.size(), size);
             }
-            report.add(new Load("the plain disk writes files of " + size, COPIES_AT_ONCE, count, LONGEST,
-                    OptionalLong.empty()).run(() -> new DiskBaseline(folder).writes(body)));
+            report.add(repair, new Load("the plain disk copies files of " + size, COPIES_AT_ONCE, lost.size(), LONGEST,
+                    OptionalLong.empty()).run(() -> new DiskBaseline(folder).copies(lost)));
+            report.add(new Load("the plain disk writes files of " + size + " from memory", COPIES_AT_ONCE, lost.size(),
+                    LONGEST, OptionalLong.empty()).run(() -> new DiskBaseline(folder).writes(body)));
         });
     }
 
-    private static void lose(Nodes nodes, Body body, long count, Report report)
-            throws IOException, InterruptedException {
+    /** Each object is on two of the three volumes, and the first keeps what it got while another one was drained. */
+    private static List<Volume> fill(Nodes nodes, Body body, long count) throws IOException, InterruptedException {
         List<Volume> volumes = VOLUME.matcher(nodes.spillway("services", "--json")).results()
                 .map(found -> new Volume(found.group(1), Path.of(found.group(2)))).toList();
-        put(nodes, "warm-up", body, count / 4);
+        put(nodes, "warm-up", body, count / 3);
         for (Volume volume : volumes.subList(1, volumes.size())) {
             nodes.spillway("services", "drain", volume.id());
-            awaitEmpty(volume);
+            await(volume.folder() + " is not empty", () -> copies(volume).isEmpty());
             nodes.spillway("services", "unlock", volume.id());
         }
-        put(nodes, "lost", body, count);
-        long made = copies(volumes.getFirst().folder());
-        long begun = System.nanoTime();
+        for (int more = 0; copies(volumes.getFirst()).size() < count; more++) {
+            put(nodes, "lost-" + more, body, more == 0 ? count : count / 50);
+        }
+        return volumes;
+    }
+
+    /** From the answer to the operator's command until the last copy is there. */
+    private static Measurement lose(Nodes nodes, List<Volume> volumes, long lost, Size size)
+            throws IOException, InterruptedException {
+        long all = lost + copies(volumes.get(1)).size() + copies(volumes.get(2)).size();
         nodes.spillway("services", "lost", volumes.getFirst().id(), "--yes");
-        await(nodes, false, NOTICED);
-        await(nodes, true, LONGEST);
+        long begun = System.nanoTime();
+        await("copies are missing", () -> copies(volumes.get(1)).size() + copies(volumes.get(2)).size() >= all);
         double seconds = (System.nanoTime() - begun) / 1e9;
-        report.add(new Measurement("copies of %s made anew after the loss of a volume".formatted(new Size(body.size())),
-                made, made * body.size(), seconds, 0, new Latencies(), Optional.empty()));
+        await("the appliance still misses copies",
+                () -> WHOLE.matcher(nodes.spillway("cluster", "status", "--json")).find());
+        return new Measurement("copies of %s made anew after the loss of a volume".formatted(size), lost,
+                lost * size.bytes(), seconds, 0, new Latencies(), Optional.empty());
     }
 
     private record Volume(String id, Path folder) {}
@@ -78,37 +92,30 @@ record LostVolume(Bed bed, long objects) implements Scenario {
         Measurement _ = new Load(bucket, 16, count, LONGEST, OptionalLong.empty()).run(() -> s3.puts(body));
     }
 
-    private static void awaitEmpty(Volume volume) throws IOException, InterruptedException {
-        long end = System.nanoTime() + LONGEST.toNanos();
-        while (copies(volume.folder()) > 0) {
-            if (System.nanoTime() > end) {
-                throw new IOException(volume.folder() + " is not empty after " + LONGEST);
-            }
-            TimeUnit.MILLISECONDS.sleep(200);
-        }
-    }
-
-    /** By the names of the chunk files, which may go meanwhile. */
-    private static long copies(Path volume) throws IOException {
-        long count = 0;
-        try (DirectoryStream<Path> folders = Files.newDirectoryStream(volume.resolve("chunks"))) {
+    /** The chunk files, which may go meanwhile. */
+    private static List<Path> copies(Volume volume) throws IOException {
+        List<Path> copies = new ArrayList<>();
+        try (DirectoryStream<Path> folders = Files.newDirectoryStream(volume.folder().resolve("chunks"))) {
             for (Path folder : folders) {
-                try (Stream<Path> files = Files.list(folder)) {
-                    count += files.count();
+                try (DirectoryStream<Path> files = Files.newDirectoryStream(folder)) {
+                    files.forEach(copies::add);
                 }
             }
         }
-        return count;
+        return copies;
     }
 
-    /** Waits until the appliance says that all copies are there, or that some are missing. */
-    private static void await(Nodes nodes, boolean whole, Duration longest) throws IOException, InterruptedException {
-        long end = System.nanoTime() + longest.toNanos();
-        while (WHOLE.matcher(nodes.spillway("cluster", "status", "--json")).find() != whole) {
+    private interface Condition {
+        boolean holds() throws IOException, InterruptedException;
+    }
+
+    private static void await(String otherwise, Condition condition) throws IOException, InterruptedException {
+        long end = System.nanoTime() + LONGEST.toNanos();
+        while (!condition.holds()) {
             if (System.nanoTime() > end) {
-                throw new IOException("after %s, copies are still %s".formatted(longest, whole ? "missing" : "there"));
+                throw new IOException("after %s, %s".formatted(LONGEST, otherwise));
             }
-            TimeUnit.MILLISECONDS.sleep(200);
+            Thread.sleep(LOOK_EVERY);
         }
     }
 }
