@@ -4,6 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.AccountName;
@@ -26,15 +27,18 @@ final class ChunkAttributes {
     static final String BLOCKS = "spillway.crc32c";
 
     private static final String FORMAT = "1";
+    private static final String FRAGMENT = "fragment";
     private static final String KEY = "key=";
 
     private ChunkAttributes() {}
 
     static byte[] encode(ChunkDescription chunk) {
         ChunkOwner owner = chunk.owner();
+        OptionalInt fragment = chunk.position().fragment();
         String text = "format=" + FORMAT + "\naccount=" + owner.account() + "\ncontainer=" + owner.container()
                 + "\nreference=" + owner.reference() + "\nwrite=" + owner.write() + "\npart="
-                + chunk.position().part() + "\nmetachunk=" + chunk.position().metachunk() + "\npolicy="
+                + chunk.position().part() + "\nmetachunk=" + chunk.position().metachunk()
+                + (fragment.isPresent() ? "\n" + FRAGMENT + "=" + fragment.getAsInt() : "") + "\npolicy="
                 + chunk.policy() + "\nlength=" + chunk.digest().length() + "\n"
                 + KEY + owner.key();
         return text.getBytes(StandardCharsets.UTF_8);
@@ -55,7 +59,8 @@ final class ChunkAttributes {
         ChunkOwner owner = new ChunkOwner(new AccountName(field(fields, "account")),
                 new ContainerName(field(fields, "container")), new ContainerRef(field(fields, "reference")),
                 new ObjectKey(text.substring(key + 1 + KEY.length())), new WriteId(field(fields, "write")));
-        return new ChunkDescription(owner, new ChunkPosition(number(fields, "part"), number(fields, "metachunk")),
+        return new ChunkDescription(owner, new ChunkPosition(number(fields, "part"), number(fields, "metachunk"),
+                fields.containsKey(FRAGMENT) ? OptionalInt.of(number(fields, FRAGMENT)) : OptionalInt.empty()),
                 new StoragePolicyName(field(fields, "policy")),
                 new ChunkDigest(number(fields, "length"), BlockChecksums.fromBytes(blocks)));
     }

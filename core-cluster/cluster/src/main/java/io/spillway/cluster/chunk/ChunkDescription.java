@@ -1,5 +1,7 @@
 package io.spillway.cluster.chunk;
 
+import java.util.OptionalInt;
+
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
@@ -25,8 +27,14 @@ public record ChunkDescription(ChunkOwner owner, ChunkPosition position, Storage
      *
      * @param part the part's number in a multipart object; 0 in any other
      * @param metachunk counted from 0 in the object or part
+     * @param fragment which piece of an erasure code it is, from 0; empty for a whole copy, which is all that is written so far
      */
-    public record ChunkPosition(int part, int metachunk) {
+    public record ChunkPosition(int part, int metachunk, OptionalInt fragment) {
+        /** Of a whole copy. */
+        public ChunkPosition(int part, int metachunk) {
+            this(part, metachunk, OptionalInt.empty());
+        }
+
         public ChunkPosition {
             if (part < 0 || metachunk < 0) {
                 throw new IllegalArgumentException("a position counts from 0, not part " + part + ", metachunk "

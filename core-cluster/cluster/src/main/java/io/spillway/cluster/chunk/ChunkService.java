@@ -15,6 +15,7 @@ import java.util.stream.Collectors;
 
 import io.spillway.cluster.api.location.Location.ChunkId;
 import io.spillway.cluster.api.name.VolumeId;
+import io.spillway.cluster.chunk.ChunkDescription.ChunkDigest;
 import io.spillway.cluster.chunk.ChunkVolume.StoredChunk;
 import io.spillway.cluster.link.NodeCall;
 import io.spillway.cluster.link.RefusedCall;
@@ -26,7 +27,7 @@ import io.spillway.cluster.link.RefusedCall;
  *   GET  /chunks/VOLUME?after=     its chunks, a line for each
  *   POST /chunks/VOLUME            removes the chunks named in the body
  *   PUT  /chunks/VOLUME/CHUNK      writes one; what it says of itself stands behind the bytes
- *   GET  /chunks/VOLUME/CHUNK      reads bytes of it: from=, length=
+ *   GET  /chunks/VOLUME/CHUNK      reads bytes of it: from=, length=; size= and the body say what the directory knows of it
  *   POST /chunks/VOLUME/CHUNK      what it says of itself
  * </pre>
  */
@@ -37,7 +38,7 @@ public final class ChunkService implements NodeCall.Service {
     /** Answers that tell one {@link ChunkException} from another. */
     static final int CORRUPT = 422;
     static final int READ_ONLY = 423;
-    private static final int BUFFER = 256 << 10;
+    private static final int BUFFER = 64 << 10;
     private static final int MOST_NAMES = 4 << 20;
 
     private final Collection<? extends ChunkVolume> volumes;
@@ -111,7 +112,10 @@ public final class ChunkService implements NodeCall.Service {
     private static void read(NodeCall call, ChunkVolume volume, ChunkId chunk) throws ChunkException, IOException {
         int from = Integer.parseInt(call.parameter("from").orElse("0"));
         int length = Integer.parseInt(call.parameter("length").orElse("0"));
-        try (ChunkReader reader = volume.open(chunk, volume.describe(chunk).digest())) {
+        // Not what the chunk says of itself: that may be damaged while its bytes are whole.
+        ChunkDigest expected = new ChunkDigest(Integer.parseInt(call.parameter("size").orElse("0")),
+                BlockChecksums.fromBytes(call.body().readNBytes(ChunkAttributes.MAX_BYTES)));
+        try (ChunkReader reader = volume.open(chunk, expected)) {
             ByteBuffer buffer = ByteBuffer.allocate(Math.min(BUFFER, length));
             // The first bytes before the answer begins, since what is wrong shows there.
             int at = reader.read(from, length, buffer);

@@ -147,7 +147,7 @@ public final class OtherNodeVolume implements ChunkVolume {
     private final class Writer implements ChunkWriter {
         private final ChunkId chunk;
         private final NodeClient.Upload upload;
-        private final byte[] part = new byte[PART];
+        private byte @Nullable [] part;
 
         Writer(ChunkId chunk, NodeClient.Upload upload) {
             this.chunk = chunk;
@@ -157,7 +157,12 @@ public final class OtherNodeVolume implements ChunkVolume {
         @Override
         public void write(ByteBuffer bytes) throws ChunkException {
             try {
+                if (bytes.hasArray()) {
+                    upload.write(bytes.array(), bytes.arrayOffset() + bytes.position(), bytes.remaining());
+                    bytes.position(bytes.limit());
+                }
                 while (bytes.hasRemaining()) {
+                    part = part == null ? new byte[PART] : part;
                     int length = Math.min(PART, bytes.remaining());
                     bytes.get(part, 0, length);
                     upload.write(part, 0, length);
@@ -245,7 +250,9 @@ public final class OtherNodeVolume implements ChunkVolume {
                 endBlock = Math.min(block + blocks, BlockChecksums.blocksOf(expected.length()));
                 int from = block * BLOCK;
                 int length = Math.min(endBlock * BLOCK, expected.length()) - from;
-                answer = client.open("GET", path(chunk) + "?from=" + from + "&length=" + length, new byte[0],
+                answer = client.open("GET",
+                        path(chunk) + "?from=" + from + "&length=" + length + "&size=" + expected.length(),
+                        expected.blocks().toBytes(),
                         PATIENCE);
                 open = answer;
             }

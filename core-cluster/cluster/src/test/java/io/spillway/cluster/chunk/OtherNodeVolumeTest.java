@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.net.ServerSocket;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
@@ -87,6 +88,19 @@ class OtherNodeVolumeTest implements ChunkVolumeContract {
             file.read(one, offset);
             one.put(0, (byte) (one.get(0) ^ 1));
             file.write(one.flip(), offset);
+        }
+    }
+
+    @Test
+    void wholeBytesAreReadThoughTheirDescriptionIsDamaged() throws Exception {
+        byte[] bytes = TestChunks.bytes(5000, 1);
+        ChunkId id = TestChunks.id(new Random(1));
+        TestChunks.store(volume, id, bytes);
+        Files.setAttribute(there.fileOf(id), "user:" + ChunkAttributes.DESCRIPTION, ByteBuffer.allocate(10));
+        try (ChunkReader reader = volume.open(id, TestChunks.digest(bytes))) {
+            ByteBuffer read = ByteBuffer.allocate(bytes.length);
+            assertThat(reader.read(0, bytes.length, read)).isEqualTo(bytes.length);
+            assertThat(read.array()).isEqualTo(bytes);
         }
     }
 

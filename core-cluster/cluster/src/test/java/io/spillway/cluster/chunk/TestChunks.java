@@ -3,6 +3,7 @@ package io.spillway.cluster.chunk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
+import java.util.OptionalInt;
 import java.util.Random;
 
 import io.spillway.cluster.api.change.ContainerRef;
@@ -50,7 +51,8 @@ final class TestChunks {
         ChunkOwner owner = new ChunkOwner(new AccountName("default"), new ContainerName("holiday"),
                 new ContainerRef("0123456789abcdef".repeat(4)), new ObjectKey(key),
                 new WriteId("0123456789abcdef0123456789abcdef"));
-        return new ChunkDescription(owner, new ChunkPosition(3, 7), new StoragePolicyName("single"), digest(bytes));
+        return new ChunkDescription(owner, new ChunkPosition(3, 7, OptionalInt.of(5)), new StoragePolicyName("single"),
+                digest(bytes));
     }
 
     static void store(ChunkVolume volume, ChunkId id, byte[] bytes) throws ChunkException {
