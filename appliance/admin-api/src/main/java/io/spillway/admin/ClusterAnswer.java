@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The nodes that are one appliance; none if there is only one.
  *
- * @param repair what the last look at all copies has found; null if there was none yet since another node leads
+ * @param repair what the last look at all copies has found; null if there was none yet since nodes or volumes have changed
  */
 @Serdeable
 public record ClusterAnswer(List<NodeAnswer> nodes, @Nullable RepairAnswer repair) {

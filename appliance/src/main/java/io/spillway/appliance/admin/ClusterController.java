@@ -56,14 +56,12 @@ class ClusterController {
     @Nullable
     private RepairAnswer repair() {
         ClusterNode own = nodes.cluster();
-        Job.Progress run = own.repair().progress();
         long made = Job.progress(own.directory(), Repair.NAME).values().stream()
                 .mapToLong(one -> one.count(Repair.MADE)).sum();
-        return run.reason().isEmpty()
-                ? null
-                : new RepairAnswer(run.ended().orElse(run.begun()).truncatedTo(ChronoUnit.SECONDS).toString(),
-                        run.ended().isEmpty(), run.count(Repair.EXAMINED), made, run.count(Repair.WAITING),
-                        run.count(Repair.SINGLE), run.count(Repair.SINGLE_BYTES), run.count(Repair.LOST));
+        return own.repair().counted().map(run -> new RepairAnswer(
+                run.ended().orElseThrow().truncatedTo(ChronoUnit.SECONDS).toString(),
+                own.repair().progress().ended().isEmpty(), run.count(Repair.EXAMINED), made, run.count(Repair.WAITING),
+                run.count(Repair.SINGLE), run.count(Repair.SINGLE_BYTES), run.count(Repair.LOST))).orElse(null);
     }
 
     /** Makes a token by which one node can join, within an hour. */

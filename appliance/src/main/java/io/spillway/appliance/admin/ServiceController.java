@@ -50,7 +50,7 @@ class ServiceController {
     @Needs(Role.VIEWER)
     ServicesAnswer services() {
         ClusterNode own = nodes.cluster();
-        Job.Progress looked = own.repair().progress();
+        Job.Progress looked = own.repair().counted().orElseGet(own.repair()::progress);
         return new ServicesAnswer(own.conscience().nodeScores().stream()
                 .map(node -> new NodeService(node.node().toString(), node.writing(), node.reading(), node.why(),
                         mark(own.conscience(), node.node()), node.facts().location(), node.facts().tags()))

@@ -102,10 +102,7 @@ final class ClusterCommand {
 
     private static String text(@Nullable RepairAnswer repair) {
         if (repair == null) {
-            return "The copies of objects are being looked at.";
-        }
-        if (repair.running()) {
-            return "Missing copies are being made.";
+            return "The copies of objects are being counted, and missing ones made.";
         }
         return "Copies at " + repair.time() + ", on one node only: "
                 + (repair.single() == 0
@@ -114,7 +111,8 @@ final class ClusterCommand {
                 + (repair.waiting() == 0
                         ? ""
                         : "; copies still to be made, as far as there are nodes and room: " + repair.waiting())
-                + (repair.lost() == 0 ? "" : "; lost: " + repair.lost()) + ".";
+                + (repair.lost() == 0 ? "" : "; lost: " + repair.lost()) + "."
+                + (repair.running() && repair.waiting() > 0 ? " Missing copies are being made." : "");
     }
 
     @Command(name = "remove", description = {"Takes a node out, which may be lost already.",

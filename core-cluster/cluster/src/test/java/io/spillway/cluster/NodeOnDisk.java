@@ -26,6 +26,8 @@ import io.spillway.cluster.placement.StoragePolicy;
 public record NodeOnDisk(Path folder, VolumeOwner owner, int inlineBytes) {
     public static final StoragePolicyName SINGLE = new StoragePolicyName("single");
     public static final StoragePolicyName TWO = new StoragePolicyName("two-copies");
+    public static final StoragePolicies POLICIES = new StoragePolicies(
+            Map.of(SINGLE, StoragePolicy.copies(1), TWO, StoragePolicy.copies(2)), SINGLE);
 
     public static NodeOnDisk in(Path folder) throws ChunkException {
         NodeOnDisk node = new NodeOnDisk(folder,
@@ -53,9 +55,8 @@ public record NodeOnDisk(Path folder, VolumeOwner owner, int inlineBytes) {
     /** @param ticks nanoseconds that pass, whatever the clock is set to */
     public ClusterNode open(Authoriser authoriser, Clock clock, LongSupplier ticks) throws Exception {
         ClusterConfiguration.Storage storage = new ClusterConfiguration.Storage(
-                new StoragePolicies(Map.of(SINGLE, StoragePolicy.copies(1), TWO, StoragePolicy.copies(2)),
-                        SINGLE),
-                1 << 20, inlineBytes, Duration.ofDays(7), Duration.ofDays(7), Duration.ofDays(1), 1 << 20, 1000,
+                POLICIES, 1 << 20, inlineBytes, Duration.ofDays(7), Duration.ofDays(7), Duration.ofDays(1), 1 << 20,
+                1000,
                 Duration.ofDays(36_500));
         return ClusterNode.open(
                 ClusterConfiguration.of(folder.resolve("directory"), volumes(), owner).withStorage(storage),

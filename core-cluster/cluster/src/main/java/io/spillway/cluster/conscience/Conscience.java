@@ -135,6 +135,11 @@ public final class Conscience {
         return Optional.ofNullable(marks.get(id.toString()));
     }
 
+    /** Whether this node is alone with one volume, and misses no other. */
+    public boolean hasOneVolume() {
+        return nodes() == 1 && volumes.size() == 1 && self.absent().isEmpty();
+    }
+
     /** How many nodes there are, also those that are away. */
     public int nodes() {
         return Math.max(1, nodes.size());
@@ -162,6 +167,20 @@ public final class Conscience {
         return replica.isMade() && !isGone(replica.node()) && (node == null || !node.isAway)
                 && !(mark(replica.volume()).orElse(null) instanceof Mark.Lost)
                 && (volumes.containsKey(replica.volume()) || isUnheard(replica.node(), node));
+    }
+
+    /** Whether a copy that is not good may be so again: its node is only away, or has started without a disk. */
+    public boolean mayReturn(ChunkReplica replica) {
+        OtherNode node = nodes.get(replica.node());
+        NodeFacts facts = node == null ? self : node.facts.orElse(NodeFacts.NOTHING);
+        return replica.isMade() && !isGone(replica.node()) && !isLost(replica.volume())
+                && (node != null && node.isAway || !facts.absent().isEmpty());
+    }
+
+    /** Whether a copy's volume has served reads in the last second. */
+    public boolean isReadable(ChunkReplica replica) {
+        return scores().stream().anyMatch(score -> score.volume().id().equals(replica.volume())
+                && !(score.status().state() instanceof VolumeStatus.State.Fenced));
     }
 
     /** Which volumes such a node has is not known here yet. */

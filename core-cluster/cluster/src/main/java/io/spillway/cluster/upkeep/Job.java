@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
@@ -119,6 +120,11 @@ public final class Job implements AutoCloseable {
         /** Returns when all that was begun for the visits so far is done. */
         default void await() throws InterruptedException {}
 
+        /** Counts that go on from one run to the next, as long as the reason is the same. */
+        default Set<String> sums() {
+            return Set.of();
+        }
+
         /** Whether to go on; if not, the next run begins anew. Asked once a second. */
         default boolean goesOn() {
             return true;
@@ -165,7 +171,8 @@ public final class Job implements AutoCloseable {
     /** As it is now, or was when it ended. */
     Progress state() {
         Progress last = progress;
-        return new Progress(last.reason, last.begun, last.ended, last.container, last.owner, last.index, counts);
+        return new Progress(last.reason, last.begun, last.ended, last.container, last.owner, last.index,
+                Map.copyOf(counts));
     }
 
     void count(String what, long more) {
@@ -179,8 +186,8 @@ public final class Job implements AutoCloseable {
      */
     boolean run(String reason, Visitor visitor) throws InterruptedException {
         if (progress.ended.isPresent() || !progress.reason.equals(reason)) {
+            counts.keySet().retainAll(progress.reason.equals(reason) ? visitor.sums() : Set.of());
             progress = Progress.begin(reason, now());
-            counts.clear();
         }
         Optional<ContainerRef> at = Optional.of(progress.container).filter(ref -> !ref.isEmpty())
                 .map(ContainerRef::new);

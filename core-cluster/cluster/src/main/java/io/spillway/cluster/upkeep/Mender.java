@@ -54,6 +54,8 @@ final class Mender {
     private static final Duration LONGEST = Duration.ofHours(1);
     /** As many as the connections that are kept to another node. */
     private static final int AT_ONCE = 16;
+    /** Copied at a time; the reader holds the block that it is of. */
+    private static final int PART = 64 << 10;
     /** Where nobody wants a certain place. */
     private static final StoragePolicy ANYWHERE = StoragePolicy.copies(1);
 
@@ -216,7 +218,7 @@ final class Mender {
     }
 
     private ChunkDescription describe(List<ChunkReplica> good) throws ChunkException {
-        ChunkException failure = gone(good.getFirst());
+        ChunkException failure = null;
         for (ChunkReplica from : conscience.nearestFirst(good)) {
             try {
                 return conscience.volume(from.volume()).orElseThrow(() -> gone(from)).describe(from.chunk());
@@ -224,20 +226,20 @@ final class Mender {
                 failure = e;
             }
         }
-        throw failure;
+        throw Objects.requireNonNull(failure, "a wish has a good copy");
     }
 
     private void copy(Wish wish, ChunkReplica to, ChunkDescription description)
             throws ChunkException, InterruptedException {
         ChunkDigest digest = description.digest();
         ChunkVolume target = conscience.volume(to.volume()).orElseThrow(() -> gone(to));
-        ChunkException failure = gone(to);
+        ChunkException failure = null;
         for (ChunkReplica from : conscience.nearestFirst(wish.good)) {
             Optional<ChunkVolume> source = conscience.volume(from.volume());
             if (source.isPresent()) {
                 try (ChunkReader reader = source.get().open(from.chunk(), digest);
                         ChunkWriter writer = target.create(to.chunk())) {
-                    ByteBuffer buffer = ByteBuffer.allocate(BlockChecksums.BLOCK_BYTES);
+                    ByteBuffer buffer = ByteBuffer.allocate(Math.min(PART, digest.length()));
                     for (int at = 0; at < digest.length();) {
                         int read = reader.read(at, digest.length() - at, buffer.clear());
                         at += read;
@@ -251,7 +253,7 @@ final class Mender {
                 }
             }
         }
-        throw failure;
+        throw failure == null ? gone(wish.good.getFirst()) : failure;
     }
 
     /** As the directory has it: what a chunk file says of itself may be damaged. */

@@ -7,6 +7,8 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
@@ -18,7 +20,6 @@ import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.name.VolumeId;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.chunk.ChunkException;
-import io.spillway.cluster.chunk.ChunkVolume;
 import io.spillway.cluster.conscience.Conscience;
 import io.spillway.cluster.directory.ContainerRows.Copies;
 import io.spillway.cluster.directory.engine.DirectoryEngine;
@@ -28,18 +29,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes the copies that are missing, and moves those that are in the wrong place: on a volume that is being emptied, or where the
- * object's storage policy does not want it. It reads the whole directory, and begins anew when something has changed. All nodes do this
- * side by side, each for what it can read from its own disks.
+ * Makes the copies that are missing, and then moves those that are in the wrong place: on a volume that is being emptied, or where the
+ * object's storage policy does not want it. All nodes do this side by side, each for what it can read from its own disks.
+ *
+ * <p>It goes through the whole directory in passes. A pass makes copies for a while, and only counts for the rest of its way. So the counts
+ * are fresh also during a repair of days, and a copy that is missing never waits long behind those that only move.
  */
 public final class Repair implements AutoCloseable {
     /** Its name for operators. */
     public static final String NAME = "repair";
     /** In {@link Job.Progress#counts}: metachunks that were looked at. */
     public static final String EXAMINED = "examined";
-    /** Copies that this node has made. */
+    /** Copies that this node has made since the last change of nodes or volumes. */
     public static final String MADE = "made";
-    /** Metachunks with fewer copies than they should have. */
+    /** Metachunks with fewer copies than they should have, or whose only ones are on a disk or node that is away. */
     public static final String WAITING = "waiting";
     /** Metachunks with a copy that is to go elsewhere. */
     public static final String LEAVING = "leaving";
@@ -60,6 +63,10 @@ public final class Repair implements AutoCloseable {
     /** Between two runs, while something waits. */
     private static final Duration PAUSE = Duration.ofSeconds(2);
     private static final Duration LONG_PAUSE = Duration.ofSeconds(10);
+    /** For which a pass makes copies, at least. */
+    private static final Duration TURN = Duration.ofSeconds(30);
+    /** A second more for so many metachunks, which a pass counts in a tenth of that. */
+    private static final long COUNTED = 20_000;
 
     private final DirectoryEngine directory;
     private final Conscience conscience;
@@ -72,6 +79,10 @@ public final class Repair implements AutoCloseable {
     private String state = "";
     /** What the last run has left. */
     private long waiting = Long.MAX_VALUE;
+    /** Writes with a missing copy, as of the beginning of the last run; and when more of them may begin the next. */
+    private long shortWrites;
+    private Instant rested = Instant.MIN;
+    private volatile Job.Progress counted;
 
     public Repair(DirectoryEngine directory, Conscience conscience, StoragePolicies policies, NodeId self,
             InstantSource clock, RandomGenerator random) {
@@ -82,6 +93,7 @@ public final class Repair implements AutoCloseable {
         this.clock = clock;
         this.random = random;
         this.job = new Job(NAME, directory, self, clock);
+        this.counted = job.state();
     }
 
     /** How far the run is, or how the last one ended. */
@@ -89,11 +101,14 @@ public final class Repair implements AutoCloseable {
         return job.state();
     }
 
+    /** The last pass that came to its end; empty if nodes or volumes have changed since. */
+    public Optional<Job.Progress> counted() {
+        return Optional.of(counted).filter(last -> last.ended().isPresent() && last.reason().equals(reason(look())));
+    }
+
     /** Whether the last look, which was at everything as it is now, has found no copy on this node, which is there. */
     public boolean isEmpty(NodeId node) {
-        Job.Progress last = job.state();
-        return last.ended().isPresent() && last.reason().equals(reason(look())) && conscience.reaches(node)
-                && last.count(at(node)) == 0;
+        return conscience.reaches(node) && counted().filter(last -> last.count(at(node)) == 0).isPresent();
     }
 
     /** In {@link Job.Progress#counts}: how many copies a volume has. */
@@ -113,22 +128,26 @@ public final class Repair implements AutoCloseable {
 
     /** Runs if something has changed, or it is time. A node with one volume has nothing to do. */
     public synchronized void runIfDue() throws InterruptedException {
-        if (conscience.nodes() == 1 && conscience.volumes().size() == 1 || !conscience.isComplete()) {
+        if (conscience.hasOneVolume() || !conscience.isComplete()) {
             return;
         }
         String now = look();
-        if (state.isEmpty() && job.state().ended().isPresent() && job.state().reason().equals(reason(now))) {
-            // All was well before this node was started again.
+        if (state.isEmpty() && conscience.nodes() == 1 && counted().isPresent()) {
+            // All was well before this node was started again. Among several, a write may have fallen short meanwhile.
             state = now;
-            next = clock.instant().plus(job.state().count(WAITING) + job.state().count(LEAVING) > 0 ? PAUSE : EVERY);
+            next = clock.instant().plus(waits(counted) > 0 ? PAUSE : EVERY);
         }
         if (!now.equals(state)) {
             waiting = Long.MAX_VALUE;
         }
-        if (!now.equals(state) || !clock.instant().isBefore(next)) {
+        if (!now.equals(state) || !clock.instant().isBefore(directory.shortWrites() == shortWrites ? next : rested)) {
             state = now;
             run(now);
         }
+    }
+
+    private static long waits(Job.Progress pass) {
+        return pass.count(WAITING) + pass.count(LEAVING);
     }
 
     /** Not the whole text: it is kept with the progress. */
@@ -137,25 +156,32 @@ public final class Repair implements AutoCloseable {
     }
 
     private void run(String now) throws InterruptedException {
-        Instant begun = clock.instant();
-        boolean whole;
+        shortWrites = directory.shortWrites();
+        long before = counted().map(last -> last.count(MADE)).orElse(0L);
+        Instant begun;
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-            whole = job.run(reason(now), new Pass(now, threads));
+            Pass pass = null;
+            do {
+                begun = clock.instant();
+                pass = new Pass(now, threads, pass != null && !pass.hasLeftMissing);
+                if (!job.run(reason(now), pass)) {
+                    next = Instant.MIN;
+                    return;
+                }
+                counted = job.state();
+            } while (pass.hasLeftMissing || pass.hasLeftMisplaced);
         }
-        Job.Progress ended = job.state();
-        long waits = ended.count(WAITING) + ended.count(LEAVING);
-        next = !whole ? Instant.MIN : clock.instant().plus(waits == 0 ? EVERY : pause(waits, begun));
+        long waits = waits(counted);
+        boolean hasMade = counted.count(MADE) > before;
+        // Looking takes a tenth of the time at most, unless this node or others get on.
+        Duration rest = Collections.max(List.of(LONG_PAUSE, Duration.between(begun, clock.instant()).multipliedBy(9)));
+        next = clock.instant().plus(hasMade || waits > 0 && waits < waiting ? PAUSE : waits > 0 ? rest : EVERY);
+        rested = Collections.min(List.of(next, clock.instant().plus(rest)));
         waiting = waits;
-        if (whole && ended.count(MADE) + ended.count(LOST) > 0) {
+        if (hasMade || counted.count(LOST) > 0) {
             LOG.info("repair: {} copies were made here, {} slices of objects wait for one, and {} are lost",
-                    ended.count(MADE), ended.count(WAITING), ended.count(LOST));
+                    counted.count(MADE), counted.count(WAITING), counted.count(LOST));
         }
-    }
-
-    /** Soon while others or this node get on; else looking takes a tenth of the time at most. */
-    private Duration pause(long waits, Instant begun) {
-        Duration looked = Duration.between(begun, clock.instant());
-        return waits < waiting ? PAUSE : Collections.max(List.of(LONG_PAUSE, looked.multipliedBy(9)));
     }
 
     private Mender mender() {
@@ -172,8 +198,16 @@ public final class Repair implements AutoCloseable {
         private long bytes;
         private @Nullable ContainerRef container;
         private int least = 1;
+        private final boolean moves;
+        private final Duration turn = TURN.plusSeconds(counted.count(EXAMINED) / COUNTED);
+        /** From its first copy on, so that what cannot be mended now keeps nothing else from its turn. */
+        private volatile Instant turnEnds = Instant.MAX;
+        private boolean hasLeftMissing;
+        private boolean hasLeftMisplaced;
 
-        Pass(String state, ExecutorService threads) {
+        /** @param moves whether it also sees to copies that are only in the wrong place */
+        Pass(String state, ExecutorService threads, boolean moves) {
+            this.moves = moves;
             this.state = state;
             this.threads = threads;
         }
@@ -181,6 +215,11 @@ public final class Repair implements AutoCloseable {
         @Override
         public boolean goesOn() {
             return state.equals(look());
+        }
+
+        @Override
+        public Set<String> sums() {
+            return Set.of(MADE);
         }
 
         @Override
@@ -207,8 +246,9 @@ public final class Repair implements AutoCloseable {
             });
             Mender.Wish wish = mender.wish(copies, least);
             if (wish.good().isEmpty()) {
-                job.count(LOST, copies.isRemote() ? 0 : 1);
-            } else if (mender.isFulfilled(wish, wish.good()) || !isOurs(wish.good())) {
+                job.count(copies.replicas().stream().anyMatch(conscience::mayReturn) ? WAITING : LOST,
+                        copies.isRemote() ? 0 : 1);
+            } else if (mender.isFulfilled(wish, wish.good()) || !isOurs(wish.good()) || !takes(wish)) {
                 count(wish, wish.good());
             } else {
                 wishes.add(wish);
@@ -217,6 +257,15 @@ public final class Repair implements AutoCloseable {
                     begin();
                 }
             }
+        }
+
+        /** Whether this pass sees to it, or leaves it to a later one. */
+        private boolean takes(Mender.Wish wish) {
+            boolean isMissing = wish.good().size() < wish.count();
+            boolean takes = (isMissing || moves) && clock.instant().isBefore(turnEnds);
+            hasLeftMissing |= !takes && isMissing;
+            hasLeftMisplaced |= !takes && !isMissing;
+            return takes;
         }
 
         /** Has the copies made that were found missing. */
@@ -234,6 +283,9 @@ public final class Repair implements AutoCloseable {
                     List<Mender.Result> results = mender.mend(of, all);
                     for (int i = 0; i < all.size(); i++) {
                         count(all.get(i), results.get(i).now());
+                        if (turnEnds.equals(Instant.MAX) && !all.get(i).good().containsAll(results.get(i).now())) {
+                            turnEnds = clock.instant().plus(turn);
+                        }
                     }
                 } catch (ObjectStoreException e) {
                     LOG.debug("copies cannot be made now", e);
@@ -248,8 +300,7 @@ public final class Repair implements AutoCloseable {
 
         /** Whoever has the first copy mends it. */
         private boolean isOurs(List<ChunkReplica> good) {
-            return good.stream().filter(copy -> conscience.volume(copy.volume()).filter(volume -> !(volume.status()
-                    .state() instanceof ChunkVolume.VolumeStatus.State.Fenced)).isPresent())
+            return good.stream().filter(conscience::isReadable)
                     .map(copy -> copy.node().toString()).min(String::compareTo).filter(self.toString()::equals)
                     .isPresent();
         }

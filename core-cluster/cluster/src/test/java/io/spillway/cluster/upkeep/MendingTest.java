@@ -6,14 +6,18 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 
 import io.spillway.cluster.ClusterNode;
@@ -61,12 +65,14 @@ class MendingTest {
 
     @TempDir
     Path folder;
+    private NodeOnDisk disk;
     private ClusterNode node;
 
     @BeforeEach
     void open() throws Exception {
         new Random(1).nextBytes(BODY);
-        node = NodeOnDisk.in(folder).withoutInline().open(new AccountAuthoriser());
+        disk = NodeOnDisk.in(folder).withoutInline();
+        node = disk.open(new AccountAuthoriser());
         node.store().createContainer(CONTEXT, BUCKET, Optional.empty());
     }
 
@@ -280,6 +286,66 @@ class MendingTest {
             assertThat(volumes()).hasSize(policy.equals(NodeOnDisk.TWO) ? 2 : 1);
             assertThat(read("key")).isEqualTo(BODY);
         }
+    }
+
+    /** With a clock that ends each pass's turn after its first copies. */
+    @Test
+    void missingCopiesComeFirstAndAreCountedWhileTheyAreMade() throws Exception {
+        node.repair().close();
+        ContainerRef bucket = node.directory().findContainer(BUCKET).orElseThrow().ref();
+        int missing = 300;
+        // Passes meet them in this order.
+        storeAs(bucket, "surplus", NodeOnDisk.TWO, NodeOnDisk.SINGLE);
+        for (int i = 0; i < missing; i++) {
+            storeAs(bucket, "missing-" + i, NodeOnDisk.SINGLE, NodeOnDisk.TWO);
+        }
+        Set<List<Long>> counted = new LinkedHashSet<>();
+        AtomicReference<Repair> repair = new AtomicReference<>();
+        AtomicLong minutes = new AtomicLong();
+        Thread passes = Thread.currentThread();
+        repair.set(new Repair(node.directory(), node.conscience(), NodeOnDisk.POLICIES,
+                node.conscience().own().getFirst().node(), () -> {
+                    if (repair.get() != null && passes == Thread.currentThread()) {
+                        repair.get().counted().ifPresent(
+                                pass -> counted.add(List.of(pass.count(Repair.WAITING), pass.count(Repair.LEAVING))));
+                    }
+                    return Instant.now().plus(Duration.ofMinutes(minutes.incrementAndGet()));
+                }, new Random()));
+
+        repair.get().runIfDue();
+
+        assertThat(counted).as("waiting and leaving").anyMatch(pass -> pass.getFirst() > 0 && pass.getFirst() < missing)
+                .allMatch(pass -> pass.getFirst() == 0 || pass.getLast() == 1).endsWith(List.of(0L, 0L));
+        assertThat(repair.get().progress().count(Repair.MADE)).isEqualTo(missing);
+    }
+
+    private void storeAs(ContainerRef bucket, String key, StoragePolicyName first, StoragePolicyName then)
+            throws Exception {
+        node.store().put(CONTEXT, new PutRequest(BUCKET, new ObjectKey(key), ObjectAttributes.NONE, Set.of(),
+                Optional.of(first), WriteCondition.ALWAYS), new Bytes(ByteBuffer.allocate(10)));
+        Candidate object = node.directory().candidates().current(bucket, new ObjectKey(key)).orElseThrow();
+        assertThat(node.directory().transitions().store(bucket, then, List.of(object))).isOne();
+    }
+
+    @Test
+    void whatIsOnADiskThatIsOnlyAbsentIsNotCountedAsLost() throws Exception {
+        for (int i = 0; i < 20; i++) {
+            put("key" + i, NodeOnDisk.SINGLE);
+        }
+        ChunkReplica away = copies().getFirst().replicas().getFirst();
+        long there = copies().stream().filter(one -> one.replicas().getFirst().volume().equals(away.volume())).count();
+        Path volume = file(away).getParent().getParent().getParent();
+        node.close();
+        Files.move(volume.resolve("spillway-volume"), folder.resolve("unmounted"));
+        node = disk.open(new AccountAuthoriser());
+
+        node.repair().runIfDue();
+        assertThat(node.repair().progress().counts()).containsEntry(Repair.WAITING, there)
+                .doesNotContainKey(Repair.LOST);
+
+        node.mark(away.volume().toString(), Optional.of(new Mark.Lost()));
+        node.repair().runIfDue();
+        assertThat(node.repair().progress().counts()).containsEntry(Repair.LOST, there);
     }
 
     private Set<String> volumes() throws Exception {

@@ -184,6 +184,11 @@ public final class DirectoryEngine implements Directory, AutoCloseable {
         return group.applier().relocations();
     }
 
+    /** It changes whenever a write has gone without one of its copies. */
+    public long shortWrites() {
+        return group.applier().shortWrites();
+    }
+
     /** Active containers by reference, behind the last one of the page before. */
     public List<ContainerRef> containers(Optional<ContainerRef> after, int limit) {
         return group.files().namespace().activeRefs(after, limit);

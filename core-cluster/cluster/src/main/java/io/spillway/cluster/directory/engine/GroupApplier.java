@@ -16,8 +16,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 
 import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.location.Location;
 import io.spillway.cluster.directory.ContainerCommand;
 import io.spillway.cluster.directory.ContainerCommand.CreateFile;
+import io.spillway.cluster.directory.Metachunk;
 import io.spillway.cluster.directory.NamespaceCommand;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.Refusal;
@@ -58,6 +60,7 @@ final class GroupApplier implements BatchApplier {
     /** Written by the one thread that applies. */
     private volatile long registryChanges;
     private volatile long relocations;
+    private volatile long shortWrites;
 
     /** What is to be done about a damaged file. */
     interface Damages {
@@ -176,6 +179,9 @@ final class GroupApplier implements BatchApplier {
                 case ContainerCommand command -> {
                     byContainer.computeIfAbsent(command.container(), _ -> new ArrayList<>()).add(i);
                     relocations += command instanceof ContainerCommand.ChangeStoragePolicy ? 1 : 0;
+                    if (lacksCopy(command)) {
+                        shortWrites++;
+                    }
                 }
                 case NamespaceCommand _ -> ofNamespace.add(i);
             }
@@ -201,6 +207,26 @@ final class GroupApplier implements BatchApplier {
     /** How often objects have got another storage policy since the start. */
     long relocations() {
         return relocations;
+    }
+
+    /** How many writes have gone without one of their copies since the start. */
+    long shortWrites() {
+        return shortWrites;
+    }
+
+    private static boolean lacksCopy(ContainerCommand command) {
+        List<Metachunk> written = switch (command) {
+            case ContainerCommand.CommitObject commit -> commit.metachunks();
+            case ContainerCommand.CommitPart part -> part.metachunks();
+            case ContainerCommand.StageMetachunks stage -> stage.metachunks();
+            case ContainerCommand _ -> List.of();
+        };
+        for (Metachunk metachunk : written) {
+            if (metachunk.location() instanceof Location.Local(var replicas) && !replicas.getLast().isMade()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** How often something has changed since the start that others keep in memory. */
