@@ -50,6 +50,11 @@ public final class Bucket implements Writers.Door, AutoCloseable {
         client.putObject(request -> request.bucket(name).key(key), RequestBody.fromBytes(body));
     }
 
+    /** Refused if the key is there. */
+    public void putNew(String key) {
+        client.putObject(request -> request.bucket(name).key(key).ifNoneMatch("*"), RequestBody.fromString(key));
+    }
+
     @Override
     public void putInParts(String key, List<byte[]> parts) {
         String upload = createUpload(key);

@@ -20,7 +20,8 @@ class FrozenNodeIT {
         int other = (victim + 1) % 3;
         try (Clients inside = Clients.start(nodes, victim, round + "-inside");
                 Clients before = Clients.start(nodes, other, round + "-before");
-                Clients throughout = Clients.start(nodes, (victim + 2) % 3, round + "-throughout")) {
+                Clients throughout = Clients.start(nodes, (victim + 2) % 3, round + "-throughout");
+                NewKeys once = new NewKeys(nodes, other, round + "-once")) {
             inside.awaitMore();
             before.awaitMore();
             long end = System.nanoTime() + FROZEN.toNanos();
@@ -45,6 +46,8 @@ class FrozenNodeIT {
                         clients.audit(node);
                     }
                 }
+                once.audit();
+                nodes.awaitEqualFiles();
             }
         }
     }

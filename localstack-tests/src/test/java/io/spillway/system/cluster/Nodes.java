@@ -1,28 +1,39 @@
 package io.spillway.system.cluster;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.URI;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
+import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.IntFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
+import io.spillway.cluster.api.view.DirectoryRows;
 import io.spillway.system.appliance.ApplianceCredentials;
 import io.spillway.system.appliance.ApplianceProcess;
 import io.spillway.system.appliance.ApplianceProcess.Launch;
 import io.spillway.system.appliance.Bucket;
+import io.spillway.system.appliance.Poll;
 import io.spillway.system.command.CommandProcess;
 import org.apache.hc.client5.http.DnsResolver;
 import software.amazon.awssdk.http.apache5.Apache5HttpClient;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
+
+import static org.assertj.core.api.Assertions.assertThat;
 
 /** Some nodes of one cluster, each a process with a data directory of its own. */
 final class Nodes implements AutoCloseable {
@@ -115,7 +126,7 @@ final class Nodes implements AutoCloseable {
 
     /** Which one leads, as another one knows. */
     int leader(int asked) {
-        Matcher leader = LEADER.matcher(CommandProcess.within("cluster", "status", "--data", data(asked)).out());
+        Matcher leader = LEADER.matcher(spillway(asked, "cluster", "status"));
         return leader.find() ? ports.indexOf(Integer.parseInt(leader.group(1))) : -1;
     }
 
@@ -152,9 +163,48 @@ final class Nodes implements AutoCloseable {
         }
     }
 
+    /** Nobody writes any more: all nodes come to have the same rows, file by file. */
+    void awaitEqualFiles() throws IOException {
+        List<String> unequal = new ArrayList<>();
+        Optional<Boolean> equal = Poll.until(Duration.ofMinutes(1), () -> {
+            unequal.clear();
+            try {
+                Map<String, List<String>> first = DirectoryRows.of(data(0).resolve("directory"));
+                assertThat(first).hasSizeGreaterThan(1);
+                for (int i = 1; i < launches.size(); i++) {
+                    Map<String, List<String>> other = DirectoryRows.of(data(i).resolve("directory"));
+                    Stream.concat(first.keySet().stream(), other.keySet().stream()).distinct()
+                            .filter(file -> !Objects.equals(first.get(file), other.get(file))).forEach(unequal::add);
+                }
+            } catch (SQLException | UncheckedIOException e) {
+                // A node has opened or closed the file just then.
+                unequal.add(e.toString());
+            }
+            return Optional.of(true).filter(_ -> unequal.isEmpty());
+        }, () -> true);
+        assertThat(equal).as("nodes differ in %s", unequal).isPresent();
+    }
+
+    /** Asks a node, and answers what the command has printed. */
+    String spillway(int asked, String... words) {
+        List<Object> command = new ArrayList<>(List.of(words));
+        command.addAll(List.of("--data", data(asked)));
+        return CommandProcess.within(command.toArray()).out();
+    }
+
+    /** How a node is started. */
+    Launch launch(int index) {
+        return launches.get(index);
+    }
+
     /** As ordinary clients see it, which try again after 503: whoever was writing to a node that is killed gets one. */
     Bucket bucket(int index, String name) throws IOException {
         return new Bucket(node(index).s3(), ApplianceCredentials.of(data(0)), name, 3);
+    }
+
+    /** For clients that want to know the outcome of each attempt. */
+    Bucket withoutRetries(int index, String name) throws IOException {
+        return new Bucket(node(index).s3(), ApplianceCredentials.of(data(0)), name);
     }
 
     /** An ordinary client that knows one name for all nodes. */

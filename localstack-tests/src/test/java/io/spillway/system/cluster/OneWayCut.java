@@ -92,7 +92,8 @@ final class OneWayCut {
         int[] others = others(victim);
         try (Clients one = Clients.start(nodes, others[0], name + "-one");
                 Clients two = Clients.start(nodes, others[1], name + "-two");
-                Clients inside = Clients.start(nodes, victim, name + "-inside")) {
+                Clients inside = Clients.start(nodes, victim, name + "-inside");
+                NewKeys once = new NewKeys(nodes, others[0], name + "-once")) {
             one.awaitMore();
             two.awaitMore();
             inside.awaitMore();
@@ -116,6 +117,8 @@ final class OneWayCut {
                 two.audit(node);
                 inside.audit(node);
             }
+            once.audit();
+            nodes.awaitEqualFiles();
             System.out.println("ok " + name + ": " + (one.acknowledged() + two.acknowledged())
                     + " acknowledged writes at the others, which went on within " + pause.toMillis()
                     + " ms; the node itself " + answer);

@@ -57,6 +57,7 @@ class ThreeNodesIT {
                 throw new AssertionError("node " + i + " does not answer; it said:\n" + nodes.node(i).output(), e);
             }
         }
+        nodes.awaitEqualFiles();
     }
 
     private void awaitMore(Writers writers) throws Exception {
@@ -70,13 +71,16 @@ class ThreeNodesIT {
     private void loseOne(Nodes nodes, int victim) throws Exception {
         int door = (victim + 1) % 3;
         try (Bucket bucket = nodes.bucket(door, BUCKET);
+                NewKeys once = new NewKeys(nodes, door, "once-" + ledger.acknowledged());
                 Writers writers = Writers.start(Writers.Pace.CALM, ledger, bucket, random.nextLong())) {
             awaitMore(writers);
             nodes.node(victim).kill();
             awaitMore(writers);
+            once.stop();
             nodes.restart(victim);
             awaitMore(writers);
             assertThat(writers.stop()).allMatch(Writers.StoppedWithoutError.class::isInstance);
+            once.audit();
         }
         audit(nodes);
     }

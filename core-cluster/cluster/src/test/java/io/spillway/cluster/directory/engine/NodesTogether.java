@@ -2,26 +2,16 @@ package io.spillway.cluster.directory.engine;
 
 import java.io.IOException;
 import java.net.ServerSocket;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.sql.Connection;
-import java.sql.DriverManager;
-import java.sql.ResultSet;
-import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Clock;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
-import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.stream.Stream;
 
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.name.NodeId;
@@ -173,48 +163,6 @@ final class NodesTogether implements AutoCloseable {
             Thread.sleep(10);
         }
         throw new AssertionError("nobody leads");
-    }
-
-    /** All rows of a closed or quiet directory, file by file, besides what each node notes for itself. */
-    static Map<String, List<String>> rows(Path directory) throws IOException, SQLException {
-        Map<String, List<String>> all = new TreeMap<>();
-        try (Stream<Path> files = Files.walk(directory)) {
-            for (Path file : files.filter(path -> path.toString().endsWith(".db")).toList()) {
-                if (!file.getFileName().toString().equals("group.db")) {
-                    all.put(directory.relativize(file).toString(), rowsOf(file));
-                }
-            }
-        }
-        return all;
-    }
-
-    private static List<String> rowsOf(Path file) throws SQLException {
-        List<String> rows = new ArrayList<>();
-        try (Connection connection = DriverManager.getConnection("jdbc:sqlite:" + file);
-                Statement statement = connection.createStatement()) {
-            List<String> tables = new ArrayList<>();
-            try (ResultSet names = statement
-                    .executeQuery("SELECT name FROM sqlite_schema WHERE type='table' ORDER BY name")) {
-                while (names.next()) {
-                    tables.add(names.getString(1));
-                }
-            }
-            for (String table : tables) {
-                try (ResultSet row = statement.executeQuery("SELECT * FROM \"" + table + "\"")) {
-                    int columns = row.getMetaData().getColumnCount();
-                    while (row.next()) {
-                        StringBuilder text = new StringBuilder(table);
-                        for (int i = 1; i <= columns; i++) {
-                            Object value = row.getObject(i);
-                            text.append('|').append(value instanceof byte[] bytes ? Arrays.toString(bytes) : value);
-                        }
-                        rows.add(text.toString());
-                    }
-                }
-            }
-        }
-        rows.sort(null);
-        return rows;
     }
 
     @Override

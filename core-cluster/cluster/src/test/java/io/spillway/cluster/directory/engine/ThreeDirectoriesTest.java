@@ -19,6 +19,7 @@ import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.view.DirectoryRows;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.engine.NodesTogether.Node;
 import io.spillway.cluster.directory.raft.ReplicatedLog.Peer;
@@ -104,10 +105,10 @@ class ThreeDirectoriesTest {
         for (Node node : together) {
             paths.add(node.path());
         }
-        var rows = NodesTogether.rows(paths.getFirst());
+        var rows = DirectoryRows.of(paths.getFirst());
         assertThat(rows).hasSizeGreaterThan(1);
         for (Path path : paths) {
-            assertThat(NodesTogether.rows(path)).isEqualTo(rows);
+            assertThat(DirectoryRows.of(path)).isEqualTo(rows);
         }
     }
 

@@ -1,0 +1,133 @@
+package io.spillway.system.cluster;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+import io.spillway.system.appliance.ApplianceProcess;
+import io.spillway.system.appliance.Bucket;
+import io.spillway.system.appliance.Poll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+/** What operators do to nodes while clients write: restarts for a new release, and a disk that is empty afterwards. */
+@Tag("faults")
+class NodesComeAndGoIT {
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
+
+    @TempDir
+    Path folder;
+
+    private static String id(Nodes nodes, int node) {
+        Matcher line = Pattern.compile("([0-9a-f-]{36}) +" + Pattern.quote(nodes.address(node)))
+                .matcher(nodes.spillway(0, "cluster", "status"));
+        assertThat(line.find()).isTrue();
+        return line.group(1);
+    }
+
+    private static long chunkFiles(Nodes nodes, int node) {
+        try (Stream<Path> files = Files.walk(nodes.data(node))) {
+            return files.filter(file -> file.getFileName().toString().matches("[0-9a-f]{32}")
+                    && Files.isRegularFile(file)).count();
+        } catch (IOException e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    /** As docs/cluster.md tells it. */
+    @Test
+    void oneAfterTheOtherIsLockedStoppedAndStartedAgain() throws Exception {
+        try (Nodes nodes = Nodes.start(folder, 3)) {
+            for (int node = 0; node < 3; node++) {
+                int other = (node + 1) % 3;
+                int locked = node;
+                String id = id(nodes, node);
+                try (Clients clients = Clients.start(nodes, other, "upgrade-" + node)) {
+                    clients.awaitMore();
+                    nodes.spillway(other, "services", "lock", id);
+                    Poll.awaitThat("another node to lead", PATIENCE,
+                            () -> !List.of(locked, -1).contains(nodes.leader(other)));
+                    assertThat(nodes.node(node).stop()).isZero();
+                    clients.awaitMore();
+                    nodes.restart(node);
+                    nodes.spillway(other, "services", "unlock", id);
+                    clients.awaitMore();
+                    clients.stopWithoutErrors();
+                    clients.audit(node);
+                }
+            }
+            nodes.awaitEqualFiles();
+        }
+    }
+
+    /** Nobody waits for the ten minutes after which a node counts as away, nor for the look of each hour. */
+    @Test
+    void aWriteThatFellShortGetsItsThirdCopyWhenTheNodeIsBack() throws Exception {
+        try (Nodes nodes = Nodes.start(folder, 3, "storage-policies.triple=copies(3)",
+                "storage-policy.default=triple")) {
+            try (Bucket bucket = nodes.bucket(0, "short")) {
+                bucket.create();
+                Poll.awaitThat("a first look at the copies", PATIENCE,
+                        () -> nodes.spillway(0, "cluster", "status").contains("on one node only: nothing"));
+                nodes.node(2).kill();
+                for (int i = 0; i < 10; i++) {
+                    bucket.put("key-" + i, new byte[100_000]);
+                }
+            }
+            Poll.awaitThat("the missing copies to be counted", PATIENCE,
+                    () -> nodes.spillway(0, "cluster", "status").replaceAll("\\s+", " ").contains("room: 10"));
+            nodes.restart(2);
+            Poll.awaitThat("the third copies", PATIENCE, () -> chunkFiles(nodes, 2) == 10);
+        }
+    }
+
+    @Test
+    void aNodeWithAnEmptiedDiskIsKilledWhileItIsRefilled() throws Exception {
+        try (Nodes nodes = Nodes.start(folder, 3); Clients clients = Clients.start(nodes, 0, "refilled")) {
+            // So that the copy takes a while.
+            try (Bucket bucket = nodes.bucket(0, "refilled")) {
+                for (int i = 0; i < 100; i++) {
+                    bucket.createAnother("more-" + i);
+                }
+            }
+            String emptied = id(nodes, 2);
+            nodes.node(2).kill();
+            Files.move(nodes.data(2), folder.resolve("broken-disk"));
+            clients.awaitMore();
+            String token = nodes.invitation("replace", emptied);
+            try (ExecutorService thread = Executors.newSingleThreadExecutor()) {
+                Future<ApplianceProcess> start = thread
+                        .submit(() -> ApplianceProcess.start(nodes.launch(2).joining(token)));
+                Poll.awaitThat("the copy to begin", PATIENCE,
+                        () -> Files.exists(nodes.data(2).resolve("directory-copy")));
+                ProcessHandle.current().children().filter(child -> child.info().arguments().stream()
+                        .flatMap(Stream::of).anyMatch(token::equals)).forEach(ProcessHandle::destroyForcibly);
+                assertThatThrownBy(start::get).isInstanceOf(ExecutionException.class);
+            }
+            assertThat(nodes.data(2).resolve("directory")).as("the copy was not whole").doesNotExist();
+            clients.awaitMore();
+
+            nodes.restart(2);
+            clients.awaitMore();
+            clients.stopWithoutErrors();
+            clients.audit(2);
+            nodes.awaitEqualFiles();
+            assertThat(nodes.spillway(0, "cluster", "status")).doesNotContain(emptied);
+            Poll.awaitThat("each object to be on two nodes again", PATIENCE,
+                    () -> nodes.spillway(0, "cluster", "status").contains("on one node only: nothing"));
+        }
+    }
+}
