@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 /** A volume of another node, by {@link ChunkService}. What it sends is checked here as if it came from a disk. */
 public final class OtherNodeVolume implements ChunkVolume {
     private static final Duration PATIENCE = Duration.ofSeconds(10);
-    private static final int PART = 64 << 10;
+    /** Of bytes outside the heap, which have to be copied into it. */
+    private static final int PART = 32 << 10;
 
     private final VolumeId id;
     private final NodeId node;

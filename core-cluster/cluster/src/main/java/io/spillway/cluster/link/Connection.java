@@ -10,13 +10,17 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 
+import org.jspecify.annotations.Nullable;
+
 /** HTTP/1.1 of the calling side, as far as nodes speak it with each other. */
 final class Connection {
     static final int CONTINUE = 100;
-    private static final int BUFFER = 64 << 10;
+    /** One record of TLS. */
+    private static final int BUFFER = 16 << 10;
     private static final int LONGEST_LINE = 16 << 10;
 
     private final Socket socket;
+    private final Wire wire;
     private final Runnable whenClosed;
     private final InputStream in;
     private final OutputStream out;
@@ -24,12 +28,43 @@ final class Connection {
     private boolean isWhole;
     private boolean hasHeard;
 
-    /** @param whenClosed run at least once */
-    Connection(Socket socket, Runnable whenClosed) throws IOException {
+    /**
+     * @param socket with TLS, over the wire
+     * @param whenClosed run at least once
+     */
+    Connection(Socket socket, Wire wire, Runnable whenClosed) throws IOException {
+        this.wire = wire;
         this.whenClosed = whenClosed;
         this.socket = socket;
         this.in = new BufferedInputStream(socket.getInputStream(), BUFFER);
         this.out = new BufferedOutputStream(socket.getOutputStream(), BUFFER);
+    }
+
+    /**
+     * The socket below TLS, which sends each record of 16 KiB by itself. That would be a system call here and two threads that wake up on
+     * the other node, so the records of an upload are gathered.
+     */
+    static final class Wire extends Socket {
+        /** Four records. There may be a thousand connections. */
+        private static final int GATHERED = 66 << 10;
+
+        private volatile boolean gathers;
+        private @Nullable OutputStream out;
+
+        @Override
+        public OutputStream getOutputStream() throws IOException {
+            if (out == null) {
+                out = new BufferedOutputStream(super.getOutputStream(), GATHERED) {
+                    @Override
+                    public void flush() throws IOException {
+                        if (!gathers) {
+                            super.flush();
+                        }
+                    }
+                };
+            }
+            return out;
+        }
     }
 
     /** @param length of the body, or -1 if it comes in chunks */
@@ -64,6 +99,7 @@ final class Connection {
 
     void sendPart(byte[] bytes, int from, int length) throws IOException {
         if (length > 0) {
+            wire.gathers = true;
             line(Integer.toHexString(length));
             out.write(bytes, from, length);
             line("");
@@ -71,6 +107,7 @@ final class Connection {
     }
 
     void sendEnd(String trailer, String value) throws IOException {
+        wire.gathers = false;
         line("0");
         line(trailer + ": " + value);
         line("");

@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
 
 /** A call between its connection's event loop, which brings the body, and the thread that serves it. */
 final class IncomingCall implements NodeCall {
-    /** Pieces that wait; each has 64 KiB at most. */
-    private static final int WAITING = 4;
+    /** Pieces that wait; each is one record of TLS, of 16 KiB at most. */
+    private static final int WAITING = 8;
     private static final int PART = 64 << 10;
     /** For a body that stops coming, or an answer that nobody takes. */
     private static final long PATIENCE = TimeUnit.MINUTES.toNanos(1);
@@ -94,18 +94,24 @@ final class IncomingCall implements NodeCall {
             if (content instanceof LastHttpContent last) {
                 isWhole = true;
                 trailers = last.trailingHeaders();
+                changed.signalAll();
             }
-            changed.signalAll();
         } finally {
             lock.unlock();
         }
     }
 
-    /** From the event loop, whether it may read on. If not, the serving thread asks for more. */
+    /**
+     * From the event loop after a read, for all whose pieces the serving thread wakes up once. Answers whether the loop may read on. If not,
+     * the serving thread asks for more.
+     */
     boolean hasRoom() {
         lock.lock();
         try {
             isPaused = pieces.size() >= WAITING;
+            if (!pieces.isEmpty()) {
+                changed.signalAll();
+            }
             return !isPaused;
         } finally {
             lock.unlock();
@@ -162,7 +168,7 @@ final class IncomingCall implements NodeCall {
         try {
             await(() -> !pieces.isEmpty() || isWhole);
             ByteBuf piece = pieces.poll();
-            if (isPaused && pieces.size() < WAITING) {
+            if (isPaused && pieces.size() <= WAITING / 2) {
                 isPaused = false;
                 more = true;
             }

@@ -233,7 +233,7 @@ public final class NodeClient implements AutoCloseable {
     }
 
     private Connection connect(Duration patience) throws IOException {
-        Socket plain = new Socket();
+        Connection.Wire plain = new Connection.Wire();
         try {
             plain.setTcpNoDelay(true);
             plain.connect(address.socket(), Math.toIntExact(Math.min(CONNECT.toMillis(), patience.toMillis())));
@@ -247,7 +247,7 @@ public final class NodeClient implements AutoCloseable {
                         + "; if that one has moved, have it join again");
             }
             open.add(plain);
-            return new Connection(socket, () -> open.remove(plain));
+            return new Connection(socket, plain, () -> open.remove(plain));
         } catch (IOException e) {
             plain.close();
             ConnectException unreachable = new ConnectException(address + " cannot be reached: " + e.getMessage());

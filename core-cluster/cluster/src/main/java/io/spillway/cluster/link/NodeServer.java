@@ -37,8 +37,8 @@ public final class NodeServer implements AutoCloseable {
     private static final int MAX_HEADERS = 16 << 10;
     private static final int MAX_PIECE = 64 << 10;
     private static final int PAGE = 8192;
-    /** 8 KiB << 8 = 2 MiB: what the allocator takes from the system at a time. */
-    private static final int CHUNK_ORDER = 8;
+    /** 8 KiB << 6 = 512 KiB: what the allocator takes from the system at a time. */
+    private static final int CHUNK_ORDER = 6;
 
     private final EventLoopGroup loops;
     private final ExecutorService threads;
@@ -55,7 +55,8 @@ public final class NodeServer implements AutoCloseable {
         this.threads = Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("node-call-", 0).factory());
         this.loops = new MultiThreadIoEventLoopGroup(Math.min(4, Runtime.getRuntime().availableProcessors()),
                 new DefaultThreadFactory("node-link"), NioIoHandler.newFactory());
-        PooledByteBufAllocator buffers = new PooledByteBufAllocator(true, 0, 2, PAGE, CHUNK_ORDER, 0, 0, false);
+        // Java's TLS works on arrays, and would copy other buffers to and fro.
+        PooledByteBufAllocator buffers = new PooledByteBufAllocator(false, 2, 2, PAGE, CHUNK_ORDER, 0, 0, false);
         ChannelFuture bound = new ServerBootstrap().group(loops).channel(NioServerSocketChannel.class)
                 .option(ChannelOption.SO_REUSEADDR, true)
                 .childOption(ChannelOption.TCP_NODELAY, true).childOption(ChannelOption.AUTO_READ, false)

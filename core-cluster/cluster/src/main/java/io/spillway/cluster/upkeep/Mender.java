@@ -55,7 +55,7 @@ final class Mender {
     /** As many as the connections that are kept to another node. */
     private static final int AT_ONCE = 16;
     /** Copied at a time; the reader holds the block that it is of. */
-    private static final int PART = 64 << 10;
+    private static final int PART = 128 << 10;
     /** Where nobody wants a certain place. */
     private static final StoragePolicy ANYWHERE = StoragePolicy.copies(1);
 
@@ -204,7 +204,9 @@ final class Mender {
         List<ChunkReplica> fresh = all.stream().flatMap(mend -> mend.fresh.stream()).toList();
         long expected = ((Outcome.Drawn) directory
                 .propose(new ExpectCopies(container, fresh, clock.instant().plus(LONGEST))).applied()).number();
-        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+        // They read files, which would keep the carriers of virtual threads from clients' requests.
+        try (ExecutorService threads = Executors.newFixedThreadPool(AT_ONCE,
+                Thread.ofPlatform().daemon().name("repair-", 0).factory())) {
             threads.invokeAll(all.stream().map(mend -> (Callable<Boolean>) mend::copy).toList()).stream()
                     .filter(copy -> copy.state() == Future.State.FAILED)
                     .forEach(copy -> LOG.warn("a copy cannot be made", copy.exceptionNow()));
