@@ -24,7 +24,7 @@ record SeveralNodes(Bed bed, Duration time) implements Scenario {
     private static final List<Cell> CELLS = List.of(new Cell(SMALL, 1), new Cell(SMALL, 16),
             new Cell(Size.parse("1MiB"), 16), new Cell(Size.parse("64MiB"), 4));
     private static final long MOST_BYTES = 2L << 30;
-    /** Once a minute, a node gives memory back that it needed to start. */
+    /** By then a node has given back the memory that it needed to start. */
     private static final Duration REST = Duration.ofSeconds(70);
 
     private record Cell(Size size, int clients) {
