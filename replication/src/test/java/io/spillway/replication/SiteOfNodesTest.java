@@ -8,6 +8,7 @@ import java.util.Optional;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.directory.SealedSite.Role;
 import io.spillway.cluster.registry.SealedSites.Site;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -36,6 +37,7 @@ class SiteOfNodesTest {
     }
 
     @Test
+    @Tag("faults")
     void anotherNodeGoesOnWithWhatTheOtherSiteLacks() throws Exception {
         try (SiteOfNodes a = new SiteOfNodes(folder.resolve("a"), 3);
                 SiteOnDisk b = new SiteOnDisk(folder.resolve("b"))) {

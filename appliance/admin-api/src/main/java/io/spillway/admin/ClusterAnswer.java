@@ -32,10 +32,11 @@ public record ClusterAnswer(List<NodeAnswer> nodes, @Nullable RepairAnswer repai
      * @param waiting slices that have too few copies, since too few nodes or no room are there
      * @param single slices that are on one node only, and lost with it
      * @param lost slices of which no copy is left
+     * @param unread buckets that could not be read, and whose slices are in none of these counts
      */
     @Serdeable
     public record RepairAnswer(String time, boolean running, long examined, long made, long waiting, long single,
-            long singleBytes, long lost) {}
+            long singleBytes, long lost, long unread) {}
 
     /** Lets one node in, once. */
     @Serdeable

@@ -61,7 +61,8 @@ class ClusterController {
         return own.repair().counted().map(run -> new RepairAnswer(
                 run.ended().orElseThrow().truncatedTo(ChronoUnit.SECONDS).toString(),
                 own.repair().progress().ended().isEmpty(), run.count(Repair.EXAMINED), made, run.count(Repair.WAITING),
-                run.count(Repair.SINGLE), run.count(Repair.SINGLE_BYTES), run.count(Repair.LOST))).orElse(null);
+                run.count(Repair.SINGLE), run.count(Repair.SINGLE_BYTES), run.count(Repair.LOST),
+                run.count(Job.UNREAD))).orElse(null);
     }
 
     /** Makes a token by which one node can join, within an hour. */

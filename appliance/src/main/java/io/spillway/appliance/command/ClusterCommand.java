@@ -112,7 +112,11 @@ final class ClusterCommand {
                         ? ""
                         : "; copies still to be made, as far as there are nodes and room: " + repair.waiting())
                 + (repair.lost() == 0 ? "" : "; lost: " + repair.lost()) + "."
-                + (repair.running() && repair.waiting() > 0 ? " Missing copies are being made." : "");
+                + (repair.running() && repair.waiting() > 0 ? " Missing copies are being made." : "")
+                + (repair.unread() == 0
+                        ? ""
+                        : " Buckets that could not be read, and are not counted: " + repair.unread()
+                                + ". No node is decommissioned meanwhile.");
     }
 
     @Command(name = "remove", description = {"Takes a node out, which may be lost already.",

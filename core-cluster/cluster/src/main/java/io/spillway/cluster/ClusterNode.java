@@ -195,7 +195,7 @@ public final class ClusterNode implements AutoCloseable {
     }
 
     private void look(GroupMember self) {
-        others = Optional.of(closing.opened(new OtherNodes(self, directory, conscience, readBuffers)));
+        others = Optional.of(closing.opened(new OtherNodes(self, directory, conscience, readBuffers, clients)));
     }
 
     private Map<ChunkReplica, Long> openReads() throws IOException {
@@ -217,8 +217,8 @@ public final class ClusterNode implements AutoCloseable {
                 ofChunks.serve(call);
             } else if (call.path().equals(OtherNodes.FACTS)) {
                 OtherNodes.tellFacts(call, conscience);
-            } else if (call.path().equals(OtherNodes.REACHED)) {
-                OtherNodes.tellReached(call, conscience);
+            } else if (call.path().equals(OtherNodes.FOR_LEADER)) {
+                OtherNodes.tellLeader(call, conscience, clients);
             } else if (call.path().equals(OtherNodes.READS)) {
                 OtherNodes.tellReads(call, directory, reads);
             } else {

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 import io.spillway.system.python.PythonTool;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -43,6 +44,7 @@ class PythonClientsIT {
     }
 
     @Test
+    @Tag("faults")
     void pyarrowAndS3fsWorkAtTheirDefaults(SharedAppliance appliance) throws Exception {
         assertThat(run(appliance, "data_tools", appliance.credentialsFile().toString()).lines()).contains("ok pyarrow",
                 "ok s3fs");

@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -91,6 +92,56 @@ class NodesComeAndGoIT {
                     () -> nodes.spillway(0, "cluster", "status").replaceAll("\\s+", " ").contains("room: 10"));
             nodes.restart(2);
             Poll.awaitThat("the third copies", PATIENCE, () -> chunkFiles(nodes, 2) == 10);
+        }
+    }
+
+    @Test
+    void aNodeIsDecommissionedOnlyWhenWhatItAloneHadIsElsewhere() throws Exception {
+        byte[] bytes = new byte[100_000];
+        new Random(1).nextBytes(bytes);
+        try (Nodes nodes = Nodes.start(folder, 3, "storage-policy.default=single")) {
+            try (Bucket bucket = nodes.bucket(2, "single")) {
+                bucket.create();
+                for (int i = 0; i < 40; i++) {
+                    bucket.put("key-" + i, bytes);
+                }
+            }
+            assertThat(chunkFiles(nodes, 2)).isPositive();
+            String leaving = id(nodes, 2);
+
+            nodes.spillway(0, "jobs", "pause", "repair");
+            Thread.sleep(Duration.ofSeconds(2));
+            nodes.spillway(0, "services", "decommission", leaving);
+            Thread.sleep(Duration.ofSeconds(15));
+            assertThat(nodes.spillway(0, "cluster", "status")).as("while repair is paused").contains(leaving);
+            nodes.spillway(1, "jobs", "resume", "repair");
+            Poll.awaitThat("the node to leave", PATIENCE,
+                    () -> !nodes.spillway(0, "cluster", "status").contains(leaving));
+            nodes.node(2).kill();
+
+            try (Bucket bucket = nodes.bucket(1, "single")) {
+                for (int i = 0; i < 40; i++) {
+                    assertThat(bucket.read("key-" + i)).hasValue(bytes);
+                }
+            }
+        }
+    }
+
+    @Test
+    void aLostNodeIsRemovedAndItsCopiesAreMadeOnTheOtherTwo() throws Exception {
+        try (Nodes nodes = Nodes.start(folder, 3); Clients clients = Clients.start(nodes, 0, "removed")) {
+            clients.awaitMore();
+            String lost = id(nodes, 2);
+            nodes.node(2).kill();
+
+            nodes.spillway(1, "cluster", "remove", lost, "--yes");
+
+            clients.awaitMore();
+            clients.stopWithoutErrors();
+            Poll.awaitThat("each object to be on two nodes again", PATIENCE,
+                    () -> nodes.spillway(0, "cluster", "status").contains("on one node only: nothing"));
+            assertThat(nodes.spillway(0, "cluster", "status")).doesNotContain(lost);
+            clients.audit(1);
         }
     }
 

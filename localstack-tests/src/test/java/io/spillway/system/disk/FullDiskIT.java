@@ -14,6 +14,7 @@ import io.spillway.system.appliance.ApplianceCredentials;
 import io.spillway.system.appliance.ApplianceProcess;
 import io.spillway.system.appliance.Bucket;
 import io.spillway.system.appliance.Poll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.services.s3.model.S3Exception;
@@ -56,6 +57,7 @@ class FullDiskIT {
 
     /** Another program leaves a little over what is kept for deletes, and buckets fill that. */
     @Test
+    @Tag("faults")
     void aFloodOfBucketsStopsNeitherDeletesNorWhatFollowsThem() throws Exception {
         try (LoopDisk disk = LoopDisk.make(LoopDisk.Kind.EXT4, folder, DISK)) {
             ApplianceProcess.Launch launch = ApplianceProcess.Launch.on(disk.mountPoint().resolve("data"));

@@ -13,6 +13,7 @@ import io.spillway.system.localstack.WithLocalStack;
 import io.spillway.system.python.PythonTool;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
@@ -100,6 +101,7 @@ class S3ArchiveIT extends TierScenario {
     }
 
     @Test
+    @Tag("faults")
     void anArchiveIsEmptiedIntoAFolder() throws Exception {
         byte[] film = random(33 * MIB, 1);
         put("film.mov", film);

@@ -16,6 +16,7 @@ import io.spillway.system.localstack.LocalStack;
 import io.spillway.system.localstack.WithLocalStack;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
@@ -133,6 +134,7 @@ class TroubledTargetIT extends TierScenario {
     }
 
     @Test
+    @Tag("faults")
     void movesGoOnWithANewKeyWhenTheOldOneIsRefusedInTheMiddleOfAPack() throws Exception {
         // What takes longer is sent again.
         launch = launch.with("tier.longest-upload=1m");
@@ -158,6 +160,7 @@ class TroubledTargetIT extends TierScenario {
     }
 
     @Test
+    @Tag("faults")
     void aTargetIsNotRemovedWhileObjectsMoveThere() throws Exception {
         addTarget();
         fill(200, 100_000);

@@ -211,11 +211,11 @@ public record Tariff(Place place, Book book, List<Step> storage, Money put, Mone
 
     /**
      * Whether it costs less to move the living part of a pack into a new one now than to keep the pack until its dead bytes have to go.
-     * False if a price is unknown.
+     * False if a price is unknown. To wait is taken to need no rewrite at all: what lies in one pack tends to die together.
      *
      * @param alive which part of it is, from 0 to 1
      * @param age of the pack, which is paid for the least time of its class in any case
-     * @param left until it is rewritten in any case
+     * @param left until its dead bytes have to go
      * @param grace for which it stays after a rewrite
      */
     public boolean rewritePays(long bytes, double alive, Duration age, Duration left, Duration grace) {

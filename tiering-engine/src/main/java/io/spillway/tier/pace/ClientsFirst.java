@@ -53,11 +53,11 @@ public final class ClientsFirst {
      * @param isOver whether nobody is to wait any longer
      */
     public void await(boolean isPack, long bytes, Runnable goesOn, BooleanSupplier isOver) {
-        if (!inUse.getAsBoolean() || !isPack && perSecond > 0) {
+        if (!areThere() || !isPack && perSecond > 0) {
             return;
         }
         long turn = perSecond == 0 ? 0 : packs.take(bytes);
-        while ((perSecond == 0 || turn - System.nanoTime() > 0) && inUse.getAsBoolean() && !isOver.getAsBoolean()) {
+        while ((perSecond == 0 || turn - System.nanoTime() > 0) && areThere() && !isOver.getAsBoolean()) {
             try {
                 TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
             } catch (InterruptedException _) {
@@ -70,7 +70,12 @@ public final class ClientsFirst {
 
     /** Whether clients use the store now. */
     public boolean areThere() {
-        return inUse.getAsBoolean();
+        boolean there = inUse.getAsBoolean();
+        if (!there) {
+            // Packs that go before their turn must not keep later ones waiting.
+            packs.forget();
+        }
+        return there;
     }
 
     /**
@@ -117,6 +122,10 @@ public final class ClientsFirst {
 
         Turns(double perSecond) {
             this.perSecond = perSecond;
+        }
+
+        synchronized void forget() {
+            next = System.nanoTime();
         }
 
         synchronized long take(long bytes) {

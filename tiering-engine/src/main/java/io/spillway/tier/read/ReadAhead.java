@@ -40,9 +40,9 @@ final class ReadAhead {
     private static final long FRESH = Duration.ofSeconds(10).toNanos();
 
     private final LongSupplier ticks;
-    private final Map<CloudRef, Row> rows = new LinkedHashMap<>(16, 0.75f, true) {
+    private final Map<CloudRef, Run> runs = new LinkedHashMap<>(16, 0.75f, true) {
         @Override
-        protected boolean removeEldestEntry(Map.Entry<CloudRef, Row> eldest) {
+        protected boolean removeEldestEntry(Map.Entry<CloudRef, Run> eldest) {
             return size() > PACKS;
         }
     };
@@ -61,22 +61,22 @@ final class ReadAhead {
         if (range.length() > LARGEST_READ) {
             return Optional.empty();
         }
-        Row row;
+        Run run;
         Window window;
         boolean isNew;
-        synchronized (rows) {
+        synchronized (runs) {
             long now = ticks.getAsLong();
-            rows.values().removeIf(old -> now - old.last > FRESH);
-            row = rows.compute(pack, (_, known) -> known != null && known.isNear(range) ? known : new Row(range));
-            Window before = row.window;
-            window = row.add(range, now);
+            runs.values().removeIf(old -> now - old.last > FRESH);
+            run = runs.compute(pack, (_, known) -> known != null && known.isNear(range) ? known : new Run(range));
+            Window before = run.window;
+            window = run.add(range, now);
             isNew = window != before;
         }
         if (window == null) {
             return Optional.empty();
         }
         if (isNew) {
-            fetch(reader, pack, row, window);
+            fetch(reader, pack, run, window);
         }
         try {
             byte[] bytes = window.bytes.join();
@@ -91,24 +91,27 @@ final class ReadAhead {
         }
     }
 
-    private void fetch(CloudReader reader, CloudRef pack, Row row, Window window) {
+    private void fetch(CloudReader reader, CloudRef pack, Run run, Window window) {
         try {
-            if (row.packEnd < 0) {
+            if (run.packEnd < 0) {
                 // A pointer does not tell it, and a range past the end is an error.
-                row.packEnd = DecryptingReader.readable(pack.key(), reader.recorded(pack).length());
+                run.packEnd = DecryptingReader.readable(pack.key(), reader.recorded(pack).length());
             }
-            ByteBuffer bytes = ByteBuffer.allocate((int) Math.max(1, Math.min(window.to, row.packEnd) - window.from));
-            try (CloudContent content = reader.open(pack, ReadRange.of(window.from, bytes.capacity()))) {
+            ByteBuffer bytes = ByteBuffer.allocate((int) Math.max(1, Math.min(window.to, run.packEnd) - window.from));
+            CloudContent content = reader.open(pack, ReadRange.of(window.from, bytes.capacity()));
+            try (content) {
                 while (bytes.hasRemaining() && content.read(bytes) >= 0) {
                     // Until it is there.
                 }
+            } catch (CloudException _) {
+                // A body that broke off says nothing of the target: each asks for its own bytes, and goes on where those break off.
             }
             window.bytes.complete(bytes.hasRemaining() ? new byte[0] : bytes.array());
         } catch (CloudException e) {
             window.bytes.completeExceptionally(e);
-            synchronized (rows) {
+            synchronized (runs) {
                 // Those who come next must not hear of a failure that may be over.
-                rows.remove(pack, row);
+                runs.remove(pack, run);
             }
         } finally {
             window.bytes.complete(new byte[0]);
@@ -116,7 +119,7 @@ final class ReadAhead {
     }
 
     /** Reads that go through a pack. */
-    private static final class Row {
+    private static final class Run {
         private final long begin;
         private long end;
         private long bytes;
@@ -125,7 +128,7 @@ final class ReadAhead {
         private @Nullable Window window;
         private volatile long packEnd = -1;
 
-        Row(ReadRange.Part first) {
+        Run(ReadRange.Part first) {
             begin = first.offset();
             end = first.offset();
         }

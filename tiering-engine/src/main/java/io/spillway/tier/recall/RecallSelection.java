@@ -21,7 +21,8 @@ import io.spillway.cluster.api.transition.TransitionState;
  * @param since the run that moved them was then or later
  * @param before the run that moved them was earlier than that
  * @param tags that they have: each a key, or a key, {@code =} and its value
- * @param staying whether those that are here already with a stay get the new one; only keys and tags find such
+ * @param staying whether a stay was named. Only then it replaces a longer one, and those that are here already with a stay get it too;
+ *        only keys and tags find such
  */
 public record RecallSelection(Optional<ContainerEntry> bucket, String prefix, Optional<String> policy,
         Optional<String> rule, Optional<Instant> since, Optional<Instant> before, List<String> tags, boolean staying) {

@@ -36,8 +36,13 @@ public final class RecallWalk {
         this.transitions = transitions;
     }
 
-    /** @param local whether its bytes are still here too */
-    record Found(Generation generation, String target, boolean local) {}
+    /**
+     * An object in a target.
+     *
+     * @param local whether its bytes are still here too
+     * @param stays what an earlier recall has asked for
+     */
+    record Found(Generation generation, String target, boolean local, Optional<Instant> stays) {}
 
     /**
      * Where a walk stands.
@@ -72,8 +77,11 @@ public final class RecallWalk {
             List<Intent> page = transitions.all(container, after(selection, from), PAGE);
             List<Found> moved = new ArrayList<>();
             for (Intent intent : page) {
-                if (selection.isMoved(intent) && isTagged(selection, intent)) {
-                    moved.add(found(intent));
+                if (selection.isMoved(intent)) {
+                    // What a move knows of its object has no tags and no stay, since those may change.
+                    candidates.exact(container, intent.generation().key(), intent.generation().version())
+                            .filter(object -> selection.isTagged(object.tags()))
+                            .ifPresent(object -> moved.add(found(intent, object)));
                 }
             }
             return new Page(Optional.of(container), moved, List.of(),
@@ -98,7 +106,9 @@ public final class RecallWalk {
     private static List<Found> found(RecallSelection selection, List<Candidate> page) {
         return page.stream()
                 .filter(object -> object.target().isPresent() && isMeant(selection, object))
-                .map(object -> new Found(object.generation(), object.target().orElseThrow(), object.local())).toList();
+                .map(object -> new Found(object.generation(), object.target().orElseThrow(), object.local(),
+                        object.stays()))
+                .toList();
     }
 
     private static List<Generation> staying(RecallJob job, List<Candidate> page) {
@@ -111,13 +121,6 @@ public final class RecallWalk {
 
     private static boolean isMeant(RecallSelection selection, Candidate object) {
         return selection.isTagged(object.tags()) && object.generation().key().value().startsWith(selection.prefix());
-    }
-
-    /** What a move knows of its object has no tags, since those may change. */
-    private boolean isTagged(RecallSelection selection, Intent move) throws ObjectStoreException {
-        return selection.tags().isEmpty() || candidates
-                .exact(move.container(), move.generation().key(), move.generation().version())
-                .filter(object -> selection.isTagged(object.tags())).isPresent();
     }
 
     /** The bucket that the walk is in, or the next one. */
@@ -147,8 +150,8 @@ public final class RecallWalk {
                 .map(time -> new IntentId(time + "0".repeat(DIGITS - TIME_DIGITS)));
     }
 
-    private static Found found(Intent move) {
+    private static Found found(Intent move, Candidate object) {
         return new Found(move.generation(), ((Movement.Tier) move.movement()).target(),
-                move.state() instanceof TransitionState.Committed);
+                move.state() instanceof TransitionState.Committed, object.stays());
     }
 }

@@ -51,7 +51,9 @@ public final class RequestedRecalls {
     /** Asks for objects of one bucket; answers how many were not here at once. */
     long ask(RecallJob job, ContainerRef container, List<Found> objects) throws ObjectStoreException {
         // Before anything moves: otherwise a run between the two would move the object out again.
-        stay(job, container, objects.stream().map(Found::generation).toList());
+        stay(job, container, objects.stream()
+                .filter(object -> job.selection().staying() || object.stays().filter(job.stays()::isBefore).isEmpty())
+                .map(Found::generation).toList());
         Cause cause = new Cause.ByRequest(job.id(), clock.instant());
         long coming = 0;
         for (Found object : objects) {

@@ -247,6 +247,20 @@ class RecallJobsTest extends EngineScenario {
     }
 
     @Test
+    void aRecallThatNamesNoStayMakesNoneShorter() throws Exception {
+        archived();
+        node.directory().transitions().stay(node.bucket().ref(), List.of(node.candidate("2026/3").generation()),
+                Transitions.FOREVER);
+        RecallJob job = planned(prefix("2026/"));
+
+        jobs().resume(job.id());
+
+        await(job, _ -> cloud.requests().size() == MANY);
+        assertThat(node.candidate("2026/3").stays()).contains(Transitions.FOREVER);
+        assertThat(node.candidate("2026/2").stays()).contains(job.stays().truncatedTo(ChronoUnit.MILLIS));
+    }
+
+    @Test
     void whatACancelledRecallLeavesInItsTargetDoesNotStayForGood() throws Exception {
         archived();
         jobs().start();

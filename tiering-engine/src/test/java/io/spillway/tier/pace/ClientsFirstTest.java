@@ -50,6 +50,16 @@ class ClientsFirstTest {
         assertThat(second.await(10, TimeUnit.SECONDS)).isTrue();
     }
 
+    @Test
+    void whatMovedWhileClientsWereGoneIsNotOwedWhenTheyAreBack() throws Exception {
+        clients.await(true, HOUR_OF_BYTES, looks::incrementAndGet, over::get);
+        inUse.set(false);
+        clients.await(true, HOUR_OF_BYTES, looks::incrementAndGet, over::get);
+        inUse.set(true);
+
+        assertThat(waiting().await(10, TimeUnit.SECONDS)).isTrue();
+    }
+
     private static Duration timeToRead(PackContent content, int bytes) throws IOException {
         long begun = System.nanoTime();
         try (InputStream in = content.open(0)) {

@@ -1,5 +1,6 @@
 package io.spillway.tier.read;
 
+import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,6 +20,7 @@ import java.util.stream.IntStream;
 
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cloud.api.CloudKey;
+import io.spillway.cloud.api.CloudReader.CloudContent;
 import io.spillway.cloud.api.CloudReader.ReadRange;
 import io.spillway.cloud.api.CloudSource.BytesSource;
 import io.spillway.cloud.api.CloudStore;
@@ -185,6 +187,25 @@ class ReadAheadTest {
         assertThatThrownBy(() -> read(7)).isInstanceOf(ObjectStoreException.Unavailable.class);
         count();
         read(7, 8, 9);
+    }
+
+    @Test
+    void whenASharedRequestBreaksOffEachReadsAlone() throws Exception {
+        faults.onOpen((target, ref, range) -> {
+            CloudContent content = target.open(ref, range);
+            if (((ReadRange.Part) range).length() <= 2 * (17 << 10)) {
+                return content;
+            }
+            content.close();
+            return (CloudContent) Proxy.newProxyInstance(getClass().getClassLoader(),
+                    new Class<?>[]{CloudContent.class}, (_, method, arguments) -> {
+                        if (method.getName().equals("read")) {
+                            throw new CloudException.Unavailable("connection reset", Duration.ofSeconds(5));
+                        }
+                        return method.invoke(content, arguments);
+                    });
+        });
+        read(IntStream.range(0, 30).toArray());
     }
 
     @Test

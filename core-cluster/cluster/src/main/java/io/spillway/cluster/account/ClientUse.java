@@ -14,6 +14,7 @@ public final class ClientUse implements Authoriser {
 
     private final Authoriser next;
     private volatile long last = System.nanoTime() - LATELY;
+    private volatile long lastElsewhere = System.nanoTime() - 2 * LATELY;
 
     public ClientUse(Authoriser next) {
         this.next = next;
@@ -27,8 +28,18 @@ public final class ClientUse implements Authoriser {
         next.authorise(context, action, resource);
     }
 
-    /** Whether a client has asked for anything in the last second. */
-    public boolean isRecent() {
+    /** Another node has clients. It says so once a second. */
+    public void noteElsewhere() {
+        lastElsewhere = System.nanoTime();
+    }
+
+    /** Whether a client has asked this node for anything in the last second. */
+    public boolean isRecentHere() {
         return System.nanoTime() - last < LATELY;
+    }
+
+    /** The same for any node. Only the one that leads hears of the others. */
+    public boolean isRecent() {
+        return isRecentHere() || System.nanoTime() - lastElsewhere < 2 * LATELY;
     }
 }

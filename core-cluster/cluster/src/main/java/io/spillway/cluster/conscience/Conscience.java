@@ -177,7 +177,7 @@ public final class Conscience {
                 && (node != null && node.isAway || !facts.absent().isEmpty());
     }
 
-    /** Whether a copy's volume has served reads in the last second. */
+    /** Whether a copy's volume is known, and not fenced. */
     public boolean isReadable(ChunkReplica replica) {
         return scores().stream().anyMatch(score -> score.volume().id().equals(replica.volume())
                 && !(score.status().state() instanceof VolumeStatus.State.Fenced));
@@ -194,7 +194,7 @@ public final class Conscience {
                 .anyMatch(Mark.Draining.class::isInstance);
     }
 
-    /** What a change of means that copies may have to be made or moved. */
+    /** When this text changes, copies may have to be made or moved. */
     public String state() {
         return nodes.keySet().stream().map(NodeId::toString).sorted().toList() + " without "
                 + nodes.entrySet().stream().filter(node -> node.getValue().isAway).map(node -> node.getKey().toString())

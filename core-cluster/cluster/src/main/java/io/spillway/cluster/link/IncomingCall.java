@@ -102,7 +102,7 @@ final class IncomingCall implements NodeCall {
     }
 
     /**
-     * From the event loop after a read, for all whose pieces the serving thread wakes up once. Answers whether the loop may read on. If not,
+     * The event loop calls this after a read, so the serving thread wakes up once for all its pieces. Answers whether the loop may read on. If not,
      * the serving thread asks for more.
      */
     boolean hasRoom() {

@@ -27,6 +27,9 @@ import org.slf4j.LoggerFactory;
  * fast it may be. How far it is stands in the directory, so it goes on there after a restart.
  */
 public final class Job implements AutoCloseable {
+    /** In {@link Progress#counts}: buckets that could not be read. Whatever else was counted lacks theirs. */
+    public static final String UNREAD = "unread-buckets";
+
     private static final Logger LOG = LoggerFactory.getLogger(Job.class);
     private static final String SETTINGS = "job/";
     private static final int PAGE = 500;
@@ -186,8 +189,9 @@ public final class Job implements AutoCloseable {
      */
     boolean run(String reason, Visitor visitor) throws InterruptedException {
         if (progress.ended.isPresent() || !progress.reason.equals(reason)) {
-            counts.keySet().retainAll(progress.reason.equals(reason) ? visitor.sums() : Set.of());
+            Set<String> carried = progress.reason.equals(reason) ? visitor.sums() : Set.of();
             progress = Progress.begin(reason, now());
+            counts.keySet().retainAll(carried);
         }
         Optional<ContainerRef> at = Optional.of(progress.container).filter(ref -> !ref.isEmpty())
                 .map(ContainerRef::new);
@@ -234,7 +238,11 @@ public final class Job implements AutoCloseable {
                 page = directory.copies(container, progress.owner, progress.index, PAGE);
             }
         } catch (ObjectStoreException e) {
-            LOG.warn("{}: bucket {} is left out now: {}", name, container, e.getMessage());
+            // One that was deleted meanwhile has nothing left to look at.
+            if (directory.findContainer(container).isPresent()) {
+                count(UNREAD, 1);
+                LOG.warn("{}: bucket {} is left out now: {}", name, container, e.getMessage());
+            }
         }
         return !isClosed;
     }

@@ -12,6 +12,7 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 
+import io.spillway.cluster.account.ClientUse;
 import io.spillway.cluster.api.location.Location.ChunkId;
 import io.spillway.cluster.api.location.Location.ChunkReplica;
 import io.spillway.cluster.api.name.NodeId;
@@ -43,8 +44,10 @@ public final class OtherNodes implements AutoCloseable {
     /** Asked with the number of the last entry that the answer has to be as of. */
     public static final String READS = "/reads";
     public static final String FACTS = "/facts";
-    /** Asked by the node that leads: whether the other one reaches it. */
-    public static final String REACHED = "/reached";
+    /** Asked by the node that leads: whether the other one reaches it, and whether that has clients. */
+    public static final String FOR_LEADER = "/for-leader";
+    private static final String UNREACHED = "unreached";
+    private static final String IN_USE = "in-use";
     private static final Logger LOG = LoggerFactory.getLogger(OtherNodes.class);
     /** Whoever sends to a node that is silent for longer gives up. */
     private static final long GONE = Duration.ofSeconds(5).toNanos();
@@ -61,15 +64,18 @@ public final class OtherNodes implements AutoCloseable {
     private final DirectoryEngine directory;
     private final Conscience conscience;
     private final BlockBuffers buffers;
+    private final ClientUse clients;
     /** As many as there are nodes, and have been since the start. */
     private final Map<NodeId, Other> others = new ConcurrentHashMap<>();
     private final Thread thread;
 
-    public OtherNodes(GroupMember self, DirectoryEngine directory, Conscience conscience, BlockBuffers buffers) {
+    public OtherNodes(GroupMember self, DirectoryEngine directory, Conscience conscience, BlockBuffers buffers,
+            ClientUse clients) {
         this.self = self;
         this.directory = directory;
         this.conscience = conscience;
         this.buffers = buffers;
+        this.clients = clients;
         this.thread = Thread.ofVirtual().name("other-nodes").start(this::run);
     }
 
@@ -183,8 +189,13 @@ public final class OtherNodes implements AutoCloseable {
                 // The copies on a volume that was taken out of the configuration are made anew. An absent one may come back.
                 volumes.keySet().retainAll(answer.volumes().keySet());
             }
-            isWithoutThis = directory.leads() && new String(client.call("GET", REACHED, new byte[0], PATIENCE),
-                    StandardCharsets.US_ASCII).equals("false");
+            String words = directory.leads()
+                    ? new String(client.call("GET", FOR_LEADER, new byte[0], PATIENCE), StandardCharsets.US_ASCII)
+                    : "";
+            isWithoutThis = words.contains(UNREACHED);
+            if (words.contains(IN_USE)) {
+                clients.noteElsewhere();
+            }
         }
 
         OtherNode seen(long behind) {
@@ -247,10 +258,11 @@ public final class OtherNodes implements AutoCloseable {
         call.answer(200, conscience.facts().encode().getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Tells another node whether this one reaches it. */
-    public static void tellReached(NodeCall call, Conscience conscience) throws IOException {
-        call.answer(200, Boolean.toString(call.caller().map(conscience::reaches).orElse(true))
-                .getBytes(StandardCharsets.US_ASCII));
+    /** Answers {@link #FOR_LEADER}. */
+    public static void tellLeader(NodeCall call, Conscience conscience, ClientUse clients) throws IOException {
+        String words = (call.caller().map(conscience::reaches).orElse(true) ? "" : UNREACHED) + " "
+                + (clients.isRecentHere() ? IN_USE : "");
+        call.answer(200, words.getBytes(StandardCharsets.US_ASCII));
     }
 
     /** Tells another node what is read here. */

@@ -108,7 +108,8 @@ public final class Repair implements AutoCloseable {
 
     /** Whether the last look, which was at everything as it is now, has found no copy on this node, which is there. */
     public boolean isEmpty(NodeId node) {
-        return conscience.reaches(node) && counted().filter(last -> last.count(at(node)) == 0).isPresent();
+        return conscience.reaches(node)
+                && counted().filter(last -> last.count(at(node)) == 0 && last.count(Job.UNREAD) == 0).isPresent();
     }
 
     /** In {@link Job.Progress#counts}: how many copies a volume has. */
@@ -121,7 +122,7 @@ public final class Repair implements AutoCloseable {
         return "at-" + node;
     }
 
-    /** What a change of means that everything is to be looked at again. */
+    /** When this text changes, everything has to be looked at again. */
     private String look() {
         return conscience.state() + " " + directory.relocations();
     }
@@ -147,7 +148,7 @@ public final class Repair implements AutoCloseable {
     }
 
     private static long waits(Job.Progress pass) {
-        return pass.count(WAITING) + pass.count(LEAVING);
+        return pass.count(WAITING) + pass.count(LEAVING) + pass.count(Job.UNREAD);
     }
 
     /** Not the whole text: it is kept with the progress. */

@@ -27,6 +27,7 @@ import io.spillway.cluster.api.location.Location.ChunkId;
 import io.spillway.cluster.api.location.Location.ChunkReplica;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.StoragePolicyName;
 import io.spillway.cluster.api.object.Checksum.ChecksumAlgorithm;
@@ -346,6 +347,24 @@ class MendingTest {
         node.mark(away.volume().toString(), Optional.of(new Mark.Lost()));
         node.repair().runIfDue();
         assertThat(node.repair().progress().counts()).containsEntry(Repair.LOST, there);
+    }
+
+    @Test
+    void aNodeIsNotEmptyWhileABucketCannotBeRead() throws Exception {
+        put("key", NodeOnDisk.SINGLE);
+        NodeId self = copies().getFirst().replicas().getFirst().node();
+        String ref = node.directory().findContainer(BUCKET).orElseThrow().ref().value();
+        node.close();
+        try (Stream<Path> files = Files.walk(folder)) {
+            Files.write(files.filter(file -> file.getFileName().toString().equals(ref + ".db")).findFirst()
+                    .orElseThrow(), BODY);
+        }
+        node = disk.open(new AccountAuthoriser());
+
+        node.repair().runIfDue();
+
+        assertThat(node.repair().counted().orElseThrow().count(Job.UNREAD)).isOne();
+        assertThat(node.repair().isEmpty(self)).isFalse();
     }
 
     private Set<String> volumes() throws Exception {
