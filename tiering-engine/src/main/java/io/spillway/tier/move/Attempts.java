@@ -38,9 +38,15 @@ public final class Attempts {
         this.random = random;
     }
 
-    /** The attempt of a pack, named after an object in it; its number is above those that a single object gets. */
-    Attempt shared(IntentId named, AccountName account, Target target) throws CloudException, IOException {
-        return pack(named, account, target, random.nextInt(PackName.SHARED, Integer.MAX_VALUE));
+    /**
+     * The attempt of a pack, named after an object in it; its number is above those that a single object gets.
+     *
+     * @param formerKey that its objects are encrypted with now; they stay so where new ones are not any more
+     */
+    Attempt shared(IntentId named, AccountName account, Target target, Optional<String> formerKey)
+            throws CloudException, IOException {
+        return pack(named, keyId(account, target).or(() -> formerKey), target,
+                random.nextInt(PackName.SHARED, Integer.MAX_VALUE));
     }
 
     /** The attempt of a copy of what stands elsewhere under the same key. */
@@ -57,13 +63,15 @@ public final class Attempts {
         };
         return own.isPresent()
                 ? new Attempt(number, owner.get(), target.bucket(), target.bucketKey(own.get()))
-                : pack(intent.id(), container.account(), target, number);
+                : pack(intent.id(), keyId(container.account(), target), target, number);
     }
 
-    private Attempt pack(IntentId named, AccountName account, Target target, int number)
-            throws CloudException, IOException {
-        var name = new PackName(cluster.toString(), target.keys().of(account).map(EncryptionKey::id),
-                DAY.format(clock.instant()), named.value(), number);
+    private static Optional<String> keyId(AccountName account, Target target) throws CloudException, IOException {
+        return target.keys().of(account).map(EncryptionKey::id);
+    }
+
+    private Attempt pack(IntentId named, Optional<String> keyId, Target target, int number) {
+        var name = new PackName(cluster.toString(), keyId, DAY.format(clock.instant()), named.value(), number);
         return new Attempt(number, owner.get(), target.bucket(), target.bucketKey(name.key()));
     }
 }

@@ -69,7 +69,7 @@ final class PackMover {
             if (intents.size() < 2) {
                 rest.addAll(intents);
             } else {
-                rest.addAll(commit(sender.send(container.get().ref(), intents.getFirst().id())));
+                rest.addAll(commit(sender.send(container.get().ref(), intents.getFirst().id(), Optional.empty())));
             }
             return rest;
         }

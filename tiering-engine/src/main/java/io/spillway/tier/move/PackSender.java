@@ -77,9 +77,11 @@ final class PackSender implements AutoCloseable {
      * Sends what was taken in.
      *
      * @param named an intent that moved one of the objects, or did once
+     * @param formerKey of the pack that they are in now, if this one takes its place
      */
-    Sent send(ContainerRef container, IntentId named) throws ObjectStoreException, CloudException, IOException {
-        Attempt attempt = around.attempts().shared(named, identities.getFirst().account(), target);
+    Sent send(ContainerRef container, IntentId named, Optional<String> formerKey)
+            throws ObjectStoreException, CloudException, IOException {
+        Attempt attempt = around.attempts().shared(named, identities.getFirst().account(), target, formerKey);
         CloudKey key = target.cloudKey(attempt.remoteKey());
         Pack pack = Target.clear(key, PackLayout.of(identities), around.gently(objects));
         long expected = around.journal().expect(container, target, attempt,

@@ -124,8 +124,8 @@ final class Repacker {
     private boolean commit(ContainerRef container, RemoteObject old, PackSender sender, List<Generation> versions)
             throws ObjectStoreException, CloudException, IOException {
         // A pack is named after an object that was in it from the beginning.
-        String name = PackName.of(target.cloudKey(old.key())).orElseThrow().intent();
-        PackSender.Sent sent = sender.send(container, new IntentId(name));
+        PackName name = PackName.of(target.cloudKey(old.key())).orElseThrow();
+        PackSender.Sent sent = sender.send(container, new IntentId(name.intent()), name.keyId());
         return around.journal()
                 .repack(new Rewritten(container, target.storageClass(), sent.expected(), old, sent.remote(),
                         sent.evidence(),

@@ -108,13 +108,6 @@ class BetweenTargetsTest extends EngineScenario {
                 .filter(key -> key.endsWith(".pack")).toList();
     }
 
-    private void collectPastTheGrace() throws Exception {
-        node.clock().advance(TestNode.GARBAGE_GRACE.plus(TestNode.LONGEST_UPLOAD).plusHours(1));
-        node.engine().collect();
-        node.clock().advance(TestNode.LONGEST_UPLOAD.plusHours(1));
-        node.engine().collect();
-    }
-
     /** The copies in cold are given up when those in deep have been proven again. */
     private void release() throws Exception {
         node.clock().advance(TestNode.RELEASE_GRACE.plusMinutes(1));

@@ -14,6 +14,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 
 import io.spillway.cloud.api.CloudException;
+import io.spillway.cloud.api.CloudKey;
 import io.spillway.cloud.api.CloudReader.ReadRange;
 import io.spillway.cloud.api.Listing.ListCursor;
 import io.spillway.cluster.api.location.Location;
@@ -24,6 +25,7 @@ import io.spillway.tier.move.PackLimits;
 import io.spillway.tier.node.TestKeys;
 import io.spillway.tier.node.TestNode;
 import io.spillway.tier.target.Compression;
+import io.spillway.tier.target.Target;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -95,6 +97,27 @@ class EncryptedTargetTest extends EngineScenario {
             assertThat(part.offset()).isBetween(1L << 20, (long) from + 2_000);
             assertThat(part.length()).isLessThanOrEqualTo(17 * 16_400);
         });
+    }
+
+    @Test
+    void whatWasEncryptedStaysSoWhenItsPackIsRewrittenAfterEncryptionWasTurnedOff() throws Exception {
+        node.delete("k");
+        for (int i = 0; i < 4; i++) {
+            node.put("small-" + i, text(100));
+        }
+        release();
+        String former = remoteKeys().getFirst();
+        keys.turnOff();
+        node.delete("small-0");
+        collectPastTheGrace();
+
+        node.clock().advance(TestNode.DEAD);
+        node.engine().collect();
+        collectPastTheGrace();
+
+        assertThat(remoteKeys()).hasSize(1).doesNotContain(former)
+                .allMatch(key -> Target.isEncrypted(new CloudKey(key)));
+        assertThat(node.read("small-1")).isEqualTo(text(100));
     }
 
     /** One bad sector at the provider. */

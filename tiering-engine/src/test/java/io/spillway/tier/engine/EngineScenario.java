@@ -125,4 +125,11 @@ abstract class EngineScenario {
         new Random(seed).nextBytes(bytes);
         return bytes;
     }
+
+    void collectPastTheGrace() throws Exception {
+        node.clock().advance(TestNode.GARBAGE_GRACE.plus(TestNode.LONGEST_UPLOAD).plusHours(1));
+        node.engine().collect();
+        node.clock().advance(TestNode.LONGEST_UPLOAD.plusHours(1));
+        node.engine().collect();
+    }
 }

@@ -46,13 +46,6 @@ class FormerVersionsTest extends EngineScenario {
         return node.directory().metachunks().of(node.bucket().ref(), first).orElseThrow().getFirst().location();
     }
 
-    private void collectPastTheGrace() throws Exception {
-        node.clock().advance(TestNode.GARBAGE_GRACE.plus(TestNode.LONGEST_UPLOAD).plusHours(1));
-        node.engine().collect();
-        node.clock().advance(TestNode.LONGEST_UPLOAD.plusHours(1));
-        node.engine().collect();
-    }
-
     @Test
     void aVersionThatIsOverwrittenOnItsWayComesToStandInTheTarget() throws Exception {
         duringUpload(() -> node.put("k", OTHER));

@@ -81,13 +81,6 @@ class PacksTest extends EngineScenario {
                 : ((Location.Remote) location).copy().key();
     }
 
-    private void collectPastTheGrace() throws Exception {
-        node.clock().advance(TestNode.GARBAGE_GRACE.plus(TestNode.LONGEST_UPLOAD).plusHours(1));
-        node.engine().collect();
-        node.clock().advance(TestNode.LONGEST_UPLOAD.plusHours(1));
-        node.engine().collect();
-    }
-
     @Test
     void manySmallObjectsAreOneRemoteObjectWithOneProof() throws Exception {
         putSmall();

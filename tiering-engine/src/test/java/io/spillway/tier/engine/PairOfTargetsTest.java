@@ -554,13 +554,6 @@ class PairOfTargetsTest extends EngineScenario {
         assertThat(packs("target")).isEmpty();
     }
 
-    private void collectPastTheGrace() throws Exception {
-        node.clock().advance(TestNode.GARBAGE_GRACE.plus(TestNode.LONGEST_UPLOAD).plusHours(1));
-        node.engine().collect();
-        node.clock().advance(TestNode.LONGEST_UPLOAD.plusHours(1));
-        node.engine().collect();
-    }
-
     @Test
     void whatIsDamagedInBothIsLost() throws Exception {
         tierAll();

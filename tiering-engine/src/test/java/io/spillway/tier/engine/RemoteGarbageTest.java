@@ -81,7 +81,7 @@ class RemoteGarbageTest extends EngineScenario {
         for (String key : moved) {
             node.delete(key);
         }
-        collectPastTheGrace();
+        collectOncePastTheGrace();
         node.workUntil(monthAhead(), () -> keys.stream().anyMatch(this::isRemote));
     }
 
@@ -100,7 +100,7 @@ class RemoteGarbageTest extends EngineScenario {
         assertThat(node.settle(monthAhead())).isTrue();
         assertThat(location()).isInstanceOf(Location.Local.class);
         assertThat(notes()).singleElement().isInstanceOf(RemoteBytes.class);
-        collectPastTheGrace();
+        collectOncePastTheGrace();
         assertThat(remoteKeys()).isEmpty();
         assertThat(notes()).isEmpty();
         assertThat(node.read("k")).isEqualTo(OTHER);
@@ -114,7 +114,7 @@ class RemoteGarbageTest extends EngineScenario {
         assertThat(notes()).singleElement().isInstanceOf(RemoteBytes.class);
         node.engine().collect();
         assertThat(remoteKeys()).as("not before the grace is over").hasSize(1);
-        collectPastTheGrace();
+        collectOncePastTheGrace();
         assertThat(remoteKeys()).isEmpty();
         assertThatThrownBy(() -> node.read("k")).isInstanceOf(ObjectStoreException.NoSuchKey.class);
     }
@@ -147,7 +147,7 @@ class RemoteGarbageTest extends EngineScenario {
         node.engine().recall(node.bucket().ref(), node.candidate("k").generation().key(), "test");
         CloudKey key = new CloudKey(remoteKeys().getFirst());
         node.cloud().put(key, new BytesSource(OTHER), PutCondition.ALWAYS, new InMemoryUploadJournal());
-        collectPastTheGrace();
+        collectOncePastTheGrace();
         assertThat(node.cloud().stat(CloudRef.newest(key)).length()).isEqualTo(OTHER.length);
         refusalContains("by hand");
     }
@@ -158,7 +158,7 @@ class RemoteGarbageTest extends EngineScenario {
         node.engine().recall(node.bucket().ref(), node.candidate("k").generation().key(), "test");
         faults.onDelete((_, refs) -> List.of(new Removal.Failed(refs.getFirst(),
                 new CloudException.AccessDenied("the object is locked until 2031"))));
-        collectPastTheGrace();
+        collectOncePastTheGrace();
         for (int i = 0; i < 20; i++) {
             node.clock().advance(Duration.ofHours(2));
             node.engine().collect();
@@ -192,7 +192,7 @@ class RemoteGarbageTest extends EngineScenario {
         node.engine().collect();
         assertThat(backups()).as("not before the grace is over").hasSize(3);
 
-        collectPastTheGrace();
+        collectOncePastTheGrace();
 
         assertThat(backups()).isEmpty();
         assertThat(uploads()).isEmpty();
@@ -261,7 +261,7 @@ class RemoteGarbageTest extends EngineScenario {
         assertThatThrownBy(() -> node.read("k")).isInstanceOf(ObjectStoreException.Damaged.class);
         assertThat(node.stat("k").size()).isEqualTo(BYTES.length);
         assertThat(node.list()).containsExactly("k");
-        collectPastTheGrace();
+        collectOncePastTheGrace();
         assertThat(location()).isInstanceOf(Location.Remote.class);
     }
 
@@ -305,7 +305,7 @@ class RemoteGarbageTest extends EngineScenario {
                 .hasValueSatisfying(reason -> assertThat(reason).contains(words)));
     }
 
-    private void collectPastTheGrace() throws Exception {
+    private void collectOncePastTheGrace() throws Exception {
         node.clock().advance(TestNode.GARBAGE_GRACE.plusHours(1));
         node.engine().collect();
     }

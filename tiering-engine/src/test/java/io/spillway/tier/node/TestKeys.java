@@ -18,6 +18,7 @@ public final class TestKeys implements EncryptionKeys {
     private static final EncryptionKey NAMESPACE = key("the namespace");
 
     private volatile boolean destroyed;
+    private volatile boolean isOff;
 
     private static EncryptionKey key(String name) {
         try {
@@ -28,6 +29,11 @@ public final class TestKeys implements EncryptionKeys {
         }
     }
 
+    /** As if somebody had turned encryption off for what is new. */
+    public void turnOff() {
+        isOff = true;
+    }
+
     /** As if somebody had shredded the account. */
     public void destroyTheAccounts() {
         destroyed = true;
@@ -35,7 +41,7 @@ public final class TestKeys implements EncryptionKeys {
 
     @Override
     public Optional<EncryptionKey> of(AccountName account) {
-        return Optional.of(destroyed ? ANEW : ACCOUNT);
+        return isOff ? Optional.empty() : Optional.of(destroyed ? ANEW : ACCOUNT);
     }
 
     @Override

@@ -53,6 +53,7 @@ final class IncomingCall implements NodeCall {
     /** Of the serving thread alone. */
     private boolean isAnswered;
     private boolean isBroken;
+    private final Body body = new Body();
 
     IncomingCall(ChannelHandlerContext context, HttpRequest request, Optional<NodeId> caller) {
         this.context = context;
@@ -148,7 +149,7 @@ final class IncomingCall implements NodeCall {
             context.writeAndFlush(new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE,
                     Unpooled.EMPTY_BUFFER));
         }
-        return new Body();
+        return body;
     }
 
     @Override
@@ -202,11 +203,11 @@ final class IncomingCall implements NodeCall {
     }
 
     @Override
-    public void answer(int status, byte[] body) {
+    public void answer(int status, byte[] bytes) {
         isAnswered = true;
         var response = new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(status),
-                Unpooled.wrappedBuffer(body));
-        response.headers().set(HttpHeaderNames.CONTENT_LENGTH, body.length);
+                Unpooled.wrappedBuffer(bytes));
+        response.headers().set(HttpHeaderNames.CONTENT_LENGTH, bytes.length);
         context.writeAndFlush(response);
     }
 
@@ -222,6 +223,7 @@ final class IncomingCall implements NodeCall {
 
     /** After the service: a caller that has not been heard to its end cannot use the connection again. */
     void end() {
+        body.close();
         if (!isAnswered) {
             answer(200, new byte[0]);
         }
@@ -246,6 +248,7 @@ final class IncomingCall implements NodeCall {
     }
 
     private void hangUp() {
+        body.close();
         fail(new IOException("the call is over"));
         context.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(_ -> context.close());
     }

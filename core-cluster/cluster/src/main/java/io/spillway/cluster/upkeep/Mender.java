@@ -114,7 +114,13 @@ final class Mender {
      *
      * @param now the copies that there are
      */
-    record Result(List<ChunkReplica> now, Optional<ChunkException> failure) {}
+    record Result(List<ChunkReplica> now, Optional<ChunkException> failure) {
+        /** Whether a copy that counted as good is not. */
+        boolean metDamage() {
+            return failure.filter(why -> why instanceof ChunkException.CorruptChunk
+                    || why instanceof ChunkException.NoSuchChunk).isPresent();
+        }
+    }
 
     /** One metachunk on its way. */
     private final class Mend {
@@ -155,6 +161,10 @@ final class Mender {
         /** What the directory is to name. */
         private Exchange exchange() {
             List<ChunkReplica> named = new ArrayList<>(now);
+            // A copy that is only away is better than none, as long as no other can be made.
+            wish.copies.replicas().stream()
+                    .filter(copy -> !wish.good.contains(copy) && !conscience.isGood(copy) && conscience.mayReturn(copy))
+                    .limit(Math.max(0, wish.count - now.size())).forEach(named::add);
             while (named.size() < wish.count) {
                 named.add(ChunkReplica.missing(wish.good.getFirst().chunk()));
             }
@@ -167,11 +177,25 @@ final class Mender {
                     && new HashSet<>(named).equals(new HashSet<>(wish.copies.replicas())));
         }
 
+        private boolean dropsOne() {
+            List<ChunkReplica> named = exchange().now();
+            return wish.copies.replicas().stream().anyMatch(copy -> !named.contains(copy)
+                    && (conscience.isGood(copy) || conscience.mayReturn(copy)));
+        }
+
         Boolean copy() throws InterruptedException {
             slots.acquire();
             try {
                 for (ChunkReplica to : fresh) {
                     Mender.this.copy(wish, to, Objects.requireNonNull(description));
+                }
+                if (fresh.isEmpty() && dropsOne()) {
+                    // Nothing has read those that stay, and the one that goes may be the last that is whole.
+                    for (ChunkReplica staying : now) {
+                        Verification.read(conscience.volume(staying.volume()).orElseThrow(() -> gone(staying)), staying,
+                                wish.copies);
+                        job.spend(wish.copies.length(), 0);
+                    }
                 }
                 isMade = true;
             } catch (ChunkException e) {

@@ -19,7 +19,6 @@ import io.spillway.cluster.api.location.Location.ChunkReplica;
 import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.name.VolumeId;
 import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.cluster.chunk.ChunkException;
 import io.spillway.cluster.conscience.Conscience;
 import io.spillway.cluster.directory.ContainerRows.Copies;
 import io.spillway.cluster.directory.engine.DirectoryEngine;
@@ -284,6 +283,10 @@ public final class Repair implements AutoCloseable {
                     List<Mender.Result> results = mender.mend(of, all);
                     for (int i = 0; i < all.size(); i++) {
                         count(all.get(i), results.get(i).now());
+                        if (results.get(i).metDamage() && all.get(i).good().size() > 1) {
+                            Copies doubted = all.get(i).copies();
+                            conscience.doubt(new Conscience.Doubt(of, doubted.owner(), doubted.index()));
+                        }
                         if (turnEnds.equals(Instant.MAX) && !all.get(i).good().containsAll(results.get(i).now())) {
                             turnEnds = clock.instant().plus(turn);
                         }
@@ -331,10 +334,7 @@ public final class Repair implements AutoCloseable {
             return false;
         }
         try {
-            return mender.mend(container, List.of(wish)).getFirst().failure()
-                    .filter(failure -> failure instanceof ChunkException.CorruptChunk
-                            || failure instanceof ChunkException.NoSuchChunk)
-                    .isEmpty();
+            return !mender.mend(container, List.of(wish)).getFirst().metDamage();
         } catch (ObjectStoreException e) {
             LOG.debug("a copy cannot be made now", e);
             return true;

@@ -189,7 +189,8 @@ public final class Verification implements AutoCloseable {
                 .orElse("part of an upload to " + bucket);
     }
 
-    private static void read(ChunkVolume volume, ChunkReplica copy, Copies copies) throws ChunkException {
+    /** Reads a copy through, and compares it with what the directory knows. */
+    static void read(ChunkVolume volume, ChunkReplica copy, Copies copies) throws ChunkException {
         ChunkDigest digest = new ChunkDigest(Math.toIntExact(copies.length()),
                 BlockChecksums.fromBytes(copies.blocks().bytes()));
         try (ChunkReader reader = volume.open(copy.chunk(), digest)) {

@@ -54,6 +54,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -287,6 +289,38 @@ class MendingTest {
             assertThat(volumes()).hasSize(policy.equals(NodeOnDisk.TWO) ? 2 : 1);
             assertThat(read("key")).isEqualTo(BODY);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void ofTwoCopiesTheWholeOneStaysWhenARuleWantsOnlyOne(int damaged) throws Exception {
+        put("key", NodeOnDisk.TWO);
+        List<ChunkReplica> before = copies().getFirst().replicas();
+        damage(before.get(damaged));
+        ContainerRef bucket = node.directory().findContainer(BUCKET).orElseThrow().ref();
+        Candidate object = node.directory().candidates().current(bucket, new ObjectKey("key")).orElseThrow();
+        assertThat(node.directory().transitions().store(bucket, NodeOnDisk.SINGLE, List.of(object))).isOne();
+
+        node.repair().runIfDue();
+        node.verification().lookAtDoubts();
+
+        assertThat(copies().getFirst().replicas()).contains(before.get(1 - damaged));
+        assertThat(read("key")).isEqualTo(BODY);
+    }
+
+    @Test
+    void aCopyOnAnAbsentDiskIsKeptWhileNoOtherCanBeMade() throws Exception {
+        put("key", NodeOnDisk.TWO);
+        List<ChunkReplica> before = copies().getFirst().replicas();
+        Path volume = file(before.getFirst()).getParent().getParent().getParent();
+        node.close();
+        Files.move(volume.resolve("spillway-volume"), folder.resolve("unmounted"));
+        node = disk.open(new AccountAuthoriser());
+
+        node.repair().runIfDue();
+
+        assertThat(node.repair().progress().count(Repair.WAITING)).isOne();
+        assertThat(copies().getFirst().replicas()).isEqualTo(before);
     }
 
     /** With a clock that ends each pass's turn after its first copies. */
