@@ -14,12 +14,14 @@ import org.jspecify.annotations.Nullable;
  * @param bytes in the target
  * @param archive null if all is read at once
  * @param cost of moving them, as a text; null if nobody knows
+ * @param decrypts whether the target is encrypted, and the other one is not
  * @param policies in force with a rule that moves objects there
  * @param waits why some or all of it does not move now, for people; empty unless it is running
  */
 @Serdeable
 public record EvacuationAnswer(String target, String state, @Nullable String to, long objects, long requests,
-        long bytes, @Nullable Archive archive, @Nullable String cost, List<String> policies, List<String> waits) {
+        long bytes, @Nullable Archive archive, @Nullable String cost, boolean decrypts, List<String> policies,
+        List<String> waits) {
     /**
      * Objects of an archive class, which are restored before they move.
      *

@@ -27,7 +27,8 @@ public record RecoveryAnswer(@Nullable String recoveryKey, boolean confirmed, Li
      * An account whose encryption key was destroyed.
      *
      * @param left what may still have a copy of the key, a sentence each; the next backup to it removes that
+     * @param plain targets without encryption: what the account has there stays readable
      */
     @Serdeable
-    public record ShredAnswer(String account, List<String> left) {}
+    public record ShredAnswer(String account, List<String> left, List<String> plain) {}
 }

@@ -75,6 +75,11 @@ public class EncryptionController {
     @Needs(Role.OPERATOR)
     MasterKeyAnswer renewMasterKey() throws IOException, TierException {
         changes.renewMasterKey();
+        return new MasterKeyAnswer(facts.dataDirectory().resolve("master.key").toString(), backUpEverywhere());
+    }
+
+    /** Answers where none has begun, a sentence each. */
+    private List<String> backUpEverywhere() {
         List<String> left = new ArrayList<>();
         for (Described target : targets.list()) {
             try {
@@ -83,14 +88,18 @@ public class EncryptionController {
                 left.add("no backup to target " + target.record().name() + " has begun: " + e.getMessage());
             }
         }
-        return new MasterKeyAnswer(facts.dataDirectory().resolve("master.key").toString(), left);
+        return left;
     }
 
     /** Destroys an account's encryption key, so that its bytes in targets can never be read again. */
     @Post("/accounts/{name}/shreds")
     @Needs(Role.OPERATOR)
     ShredAnswer shred(String name) throws IOException, TierException, ObjectStoreException {
-        return new ShredAnswer(name, changes.shred(Parameter.read(AccountName::new, name)).left());
+        List<String> left = changes.shred(Parameter.read(AccountName::new, name)).left();
+        // The backups of its buckets went with the key. Where none begins now, the daily one follows.
+        List<String> _ = backUpEverywhere();
+        return new ShredAnswer(name, left, targets.list().stream().map(target -> target.record().name())
+                .filter(target -> !targets.encrypts(target)).toList());
     }
 
     /** Of a recovery key, whose other half stays with whoever has it. */

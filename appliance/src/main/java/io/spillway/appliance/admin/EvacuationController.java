@@ -66,7 +66,8 @@ public class EvacuationController {
         return new EvacuationAnswer(look.target(), state, look.evacuation().map(Evacuation::to).orElse(to),
                 look.left().objects(), look.left().remoteObjects(), look.left().bytes(),
                 look.archived().map(EvacuationController::answer).orElse(null),
-                look.cost().map(cost -> cost.money().text(cost.currency())).orElse(null), look.policies(),
+                look.cost().map(cost -> cost.money().text(cost.currency())).orElse(null), look.decrypts(),
+                look.policies(),
                 look.waits());
     }
 

@@ -170,7 +170,7 @@ public final class NodeCluster implements AutoCloseable {
 
     private static void tell(int nodes) {
         LOG.info(nodes == 2
-                ? "this node has joined: there are 2 nodes, and writes stop while either is away; a third one ends that"
+                ? "this node has joined: there are 2 nodes, and reads and writes stop while either is away; a third one ends that"
                 : "this node has joined: there are {} nodes", nodes);
     }
 

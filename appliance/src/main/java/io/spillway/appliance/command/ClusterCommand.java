@@ -32,7 +32,8 @@ final class ClusterCommand {
     }
 
     @Command(name = "invite", description = {"Prints a token by which one node can join, within an hour.",
-            "With two nodes, writes stop while either is away. Join a third one soon."}, footer = {"%nExamples:",
+            "With two nodes, reads and writes stop while either is away. Join a third one soon."}, footer = {
+                    "%nExamples:",
                     "  spillway cluster invite", "  spillway cluster invite --address 10.0.0.1:9322"})
     int invite(
             @Option(names = "--address", paramLabel = "HOST:PORT", description = "Where others reach this node; they use the next port too. Only the first invitation needs it, and without it cluster.address counts, or this machine's first address.") @Nullable String address,
@@ -90,10 +91,10 @@ final class ClusterCommand {
         return table + "%n%s%n%s%n".formatted(cluster.nodes().size() == 1
                 ? "There is one node. \"spillway cluster invite\" lets another one join."
                 : more > 0
-                        ? "Writes go on if " + more + (more == 1 ? " more node fails." : " more nodes fail.")
+                        ? "Clients go on if " + more + (more == 1 ? " more node fails." : " more nodes fail.")
                         : more == 0
-                                ? "If one more node fails, writes stop until it is back."
-                                : "Too many nodes are away, so nothing can be written. Start them.",
+                                ? "If one more node fails, reads and writes stop until it is back."
+                                : "Too many nodes are away, so nothing can be read or written. Start them.",
                 text(cluster.repair()) + (away == 0
                         ? ""
                         : "%nThis counts on what a node has for ten minutes after it went. Then it is copied anew."

@@ -105,13 +105,22 @@ final class QuotaCommands {
                         + " recovery key, nobody.", account);
                 String answered = client.post("/v1/accounts/" + AdminClient.encode(account) + "/shreds", Map.of());
                 ShredAnswer shredded = AdminClient.read(answered, ShredAnswer.class);
-                answer.print(out, answered, () -> shredded.left().isEmpty()
-                        ? "the encryption key of account %s is destroyed, here and in every target%n".formatted(account)
-                        : "the encryption key of account %s is destroyed here%n".formatted(account) + shredded.left()
-                                .stream().map(Paragraph::of).reduce("", String::concat)
-                                + "the next backup to it removes that copy\n");
+                answer.print(out, answered, () -> text(shredded));
                 return shredded.left().isEmpty() ? ExitCode.DONE : ExitCode.PARTLY;
             }
+        }
+
+        private static String text(ShredAnswer shredded) {
+            String key = "the encryption key of account " + shredded.account() + " is destroyed";
+            return (shredded.left().isEmpty()
+                    ? key + ", here and in every target\n"
+                    : key + " here\n" + shredded.left().stream().map(Paragraph::of).reduce("", String::concat)
+                            + "the next backup to it removes that copy\n")
+                    + Paragraph.of("What it has on the disks here stays readable" + (shredded.plain().isEmpty()
+                            ? ""
+                            : ", and so does what it has in targets without encryption: "
+                                    + String.join(", ", shredded.plain()))
+                            + ". Delete those objects to be rid of them.");
         }
 
         private static String text(AccountAnswer... accounts) {

@@ -33,7 +33,7 @@ import picocli.CommandLine.Spec;
 import picocli.CommandLine.TypeConversionException;
 
 @Command(name = "recall", description = {"Brings the bytes of tiered objects back to local volumes.",
-        "Rules leave them here for 30 days, or as long as --stay says. A move out that is under way is given up.",
+        "Rules leave them here for 30 days, or as long as --stay says. A move out that is under way is given up. The copy in the target is deleted after tier.garbage-grace.",
         "Many objects are counted first. If the way back costs money or takes hours, you are asked before it begins. Then"
                 + " it goes on in the background, over restarts too; see \"spillway recalls\"."}, footer = {
                         "%nExamples:",
@@ -130,6 +130,11 @@ final class RecallCommand implements Callable<Integer> {
         if (!many && (slash < 1 || slash == what.length() - 1)) {
             throw new ParameterException(spec.commandLine(), "\"" + what
                     + "\" is no object; write BUCKET/KEY, or BUCKET --prefix PREFIX (--prefix= for all of it)");
+        }
+        if (!many && plan) {
+            throw new ParameterException(spec.commandLine(),
+                    "--plan counts what a selection finds, so nothing was recalled; write: spillway recall "
+                            + what.substring(0, slash) + " --prefix " + what.substring(slash + 1) + " --plan");
         }
         try (AdminClient client = appliance.connect()) {
             Map<String, Object> request = new HashMap<>(Map.of("speed", speed));
@@ -252,17 +257,25 @@ final class RecallCommand implements Callable<Integer> {
     /** What there is to bring back, and what that takes. */
     private static String plan(RecallJobAnswer job) {
         if (job.objects() == 0 && job.staying() == 0) {
-            return "nothing of this is in a target%n".formatted();
+            return "nothing of this is in a target%s%n".formatted(
+                    job.policy() == null ? "" : "; \"spillway policy list\" shows how policies are called");
         }
+        String stay = job.stays().equals(RecallJobAnswer.FOREVER)
+                ? "for good"
+                : "until " + Instant.parse(job.stays()).truncatedTo(ChronoUnit.SECONDS);
         StringBuilder text = new StringBuilder();
         for (RecallJobAnswer.Part part : job.targets()) {
             text.append(Paragraph.of("%,d objects, %s, come from target %s%s. %s %s".formatted(part.objects(),
                     new DataSize(part.bytes()), part.target(), restores(part, job.speed()), download(part),
                     price(part))));
         }
+        if (job.objects() > 0) {
+            text.append(Paragraph.of("Rules will leave them here " + stay
+                    + ". Their copies in the target will be deleted after tier.garbage-grace."));
+        }
         if (job.staying() > 0) {
-            text.append(Paragraph.of("%,d objects are here already with a stay. They now stay %s.".formatted(
-                    job.staying(), job.stays().equals(RecallJobAnswer.FOREVER) ? "for good" : "until " + job.stays())));
+            text.append(Paragraph.of("%,d objects are here already with a stay, and will stay %s."
+                    .formatted(job.staying(), stay)));
         }
         return text.toString();
     }

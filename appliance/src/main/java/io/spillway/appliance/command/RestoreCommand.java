@@ -210,7 +210,7 @@ final class RestoreCommand implements Callable<Integer> {
                 problems.add("target " + target.name() + ", which holds bytes of " + target.versions()
                         + " objects; add it again with its credentials: spillway target add " + target.name());
             });
-            restored.report().rebuilt().dropped().targets().stream()
+            restored.report().rebuilt().dropped().targets().keySet().stream()
                     .filter(name -> !told.contains(name) && !name.equals(restored.from()))
                     .forEach(name -> problems
                             .add("target " + name + ", whose credentials were sealed with the lost master"

@@ -289,7 +289,7 @@ final class TargetCommand {
     }
 
     private static String plan(EvacuationAnswer now) {
-        return "%,d objects in %,d remote ones, %s, move from target %s to target %s: as many reads and uploads.%s This costs %s.%s%s"
+        return "%,d objects in %,d remote ones, %s, move from target %s to target %s: as many reads and uploads.%s This costs %s.%s%s%s"
                 .formatted(now.objects(), now.requests(), new DataSize(now.bytes()), now.target(), now.to(),
                         now.archive() == null ? "" : restores(now.archive()),
                         now.cost() == null ? "what your provider takes for them; no prices are known" : now.cost(),
@@ -297,6 +297,11 @@ final class TargetCommand {
                                 ? ""
                                 : " What was there for less than the least time of its class is paid for until then: up to "
                                         + now.archive().early() + " more.",
+                        now.decrypts()
+                                ? " Target " + now.to()
+                                        + " is not encrypted: the objects will stand there in plain, and"
+                                        + " \"account shred\" will not reach them. \"target add --encryption on\" prevents that."
+                                : "",
                         rules(now));
     }
 

@@ -117,11 +117,6 @@ public final class TargetKeys implements EncryptionKeys {
         return keys.destroyed().contains(id);
     }
 
-    @Override
-    public boolean anyDestroyed() {
-        return !keys.destroyed().isEmpty();
-    }
-
     /**
      * Makes sure that every key's copy stands there, in a plain target too: its backups name objects in others, which
      * whoever restores from there wants to read. Copies of destroyed keys go, and those for a former recovery key once the

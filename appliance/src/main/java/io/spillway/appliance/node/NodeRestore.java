@@ -150,7 +150,7 @@ public final class NodeRestore {
                 case NODE -> restore.run(rebuilder, lost);
                 case REHEARSAL -> restore.rehearse(rebuilder, lost);
             };
-            List<Rebuilt.Target> missing = register(data, report, from.record(report.owner()), keys);
+            List<Rebuilt.Target> missing = register(data, report, from, keys);
             return new Restored(identity, from.target().name(), report, missing, lost.file());
         }
     }
@@ -174,14 +174,16 @@ public final class NodeRestore {
     }
 
     /** Records the target with the epoch of its new claim. Answers which others the node has no record of. */
-    private List<Rebuilt.Target> register(Path data, RestoreReport report, TargetRecord own,
+    private List<Rebuilt.Target> register(Path data, RestoreReport report, LostTarget from,
             RecoveredKeys keys)
             throws IOException, StartException {
         try (DirectoryEngine engine = DirectoryEngine.open(DirectorySettings.in(data.resolve(NodeFolders.DIRECTORY)),
                 clock, random)) {
             MasterKey master = MasterKey.load(data.resolve(NodeFolders.MASTER_KEY), !engine.holdsSecrets(), random);
             TargetRecords records = SealedTargets.open(engine, engine::targets, master);
-            records.put(own);
+            String name = from.target().name();
+            records.put(from.record(report.owner(), records.find(name).map(TargetRecord::settings)
+                    .orElse(report.rebuilt().dropped().targets().getOrDefault(name, Map.of()))));
             AccountKeys.open(data, master, random, clock).take(keys);
             return each(report.others()).filter(other -> records.find(other.name())
                     .filter(record -> record.fingerprint().equals(other.fingerprint())).isEmpty()).toList();

@@ -35,11 +35,12 @@ public record Evacuations(TargetAdministration targets, RegisteredPolicies polic
      * @param left objects that have their bytes there, or one of their two copies
      * @param archived what has to happen before they are read; empty if they are read at once
      * @param cost of moving those to the other target; empty if nobody knows
+     * @param decrypts whether it is encrypted, and the other target is not
      * @param policies in force that have a rule for it, which moves nothing there meanwhile
      * @param waits why some or all of it does not move now, for people
      */
     public record Look(String target, Optional<Evacuation> evacuation, Amount left, Optional<Archived> archived,
-            Optional<Cost> cost, List<String> policies, List<String> waits) {}
+            Optional<Cost> cost, boolean decrypts, List<String> policies, List<String> waits) {}
 
     /**
      * Remote objects of an archive class.
@@ -92,6 +93,7 @@ public record Evacuations(TargetAdministration targets, RegisteredPolicies polic
         Amount all = left;
         Optional<Archived> restores = archived(target, archived);
         return new Look(target, evacuation, left, restores, other.flatMap(name -> cost(target, name, all)),
+                targets.encrypts(target) && other.filter(name -> !targets.encrypts(name)).isPresent(),
                 policies.movingTo(target), evacuation.filter(wanted -> !wanted.paused() && all.objects() > 0)
                         .map(wanted -> waits(target, wanted.to(), restores)).orElse(List.of()));
     }

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 import io.spillway.appliance.credentials.CredentialsException;
 import io.spillway.appliance.encryption.RecoveredKeys;
@@ -107,10 +108,19 @@ public final class LostTarget implements AutoCloseable {
         return ownership;
     }
 
-    /** How the restored node is to know it, now that it is its own. */
-    public TargetRecord record(Owner owner) {
-        return new TargetRecord(request.name(), request.type(), store.identity().fingerprint(), owner.epoch(),
-                settings, request.credentials());
+    /**
+     * How the restored node is to know it, now that it is its own.
+     *
+     * @param former the lost node's settings of it. Those that cost money or hold moves back stay, unless the operator has named others
+     */
+    public TargetRecord record(Owner owner, Map<String, String> former) {
+        Map<String, String> all = new HashMap<>(settings);
+        all.putAll(TargetPace.among(former));
+        Stream.of(TargetRequest.CLASS, TargetRequest.COMPRESSION, TargetRequest.PACK_SIZE, TargetRequest.PACK_OBJECTS,
+                TargetRequest.ACCOUNTS).filter(key -> former.containsKey(key) && request.setting(key).isEmpty())
+                .forEach(key -> all.put(key, former.get(key)));
+        return new TargetRecord(request.name(), request.type(), store.identity().fingerprint(), owner.epoch(), all,
+                request.credentials());
     }
 
     @Override

@@ -443,6 +443,12 @@ public final class TargetAdministration {
         return records.find(name).map(OpenTargets::shownClass).filter(ObjectStat::isArchive).isPresent();
     }
 
+    /** Whether what comes to a target now is encrypted. */
+    public boolean encrypts(String name) {
+        return records.find(name).filter(record -> TargetRequest.encryption(record.settings()) == Encryption.ON)
+                .isPresent();
+    }
+
     void require(String name) throws TierException {
         Target _ = target(name);
     }

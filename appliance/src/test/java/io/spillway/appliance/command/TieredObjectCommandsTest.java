@@ -143,6 +143,22 @@ class TieredObjectCommandsTest {
                 .contains("by the target's limit of 1MiB/s, and an assumed 100 objects a second");
         assertThat(spillway("recall", "planned", "--prefix=none", "--plan")).contains("nothing of this");
         assertThat(spillway("recalls", "list")).doesNotContain("planned");
+
+        assertThat(CommandRun.of("recall", "planned/a", "--plan", "--data", folder).err().replaceAll("\\s+", " "))
+                .contains("nothing was recalled", "spillway recall planned --prefix a --plan");
+        assertThat(spillway("explain", "planned/a")).doesNotContain("stays");
+    }
+
+    @Test
+    void anEvacuationTellsBeforeItDecrypts() throws Exception {
+        spillway("target", "add", "safe", "--type", "directory", "--path", folder.resolve("safe"), "--encryption",
+                "on");
+        spillway("target", "add", "open", "--type", "directory", "--path", folder.resolve("open"));
+
+        assertThat(CommandRun.of("target", "evacuate", "safe", "--to", "open", "--data", folder).err()
+                .replaceAll("\\s+", " ")).contains("Target open is not encrypted");
+        assertThat(CommandRun.of("target", "evacuate", "open", "--to", "safe", "--data", folder).err())
+                .contains("This costs").doesNotContain("encrypted");
     }
 
     @Test

@@ -229,7 +229,7 @@ abstract class TierContract extends TierScenario {
         for (int i = 0; i < SMALL; i++) {
             put(small(i), random(1 + i * 1500, 100 + i));
         }
-        addTarget();
+        addTarget("--pack-objects", "1000", "--budget", "100GiB/month");
         tierAll();
         assertThat(packs()).as("the small ones share one").hasSize(3);
         put("notes.md", random(30_000, 12));
@@ -250,6 +250,8 @@ abstract class TierContract extends TierScenario {
         assertThat(restore().err()).as("a node is never replaced").contains("there is a node in");
         serve();
         assertThat(heads(kept)).isEqualTo(before);
+        assertThat(spillway("target", "list").out().replaceAll("\\s+", " ")).as("its settings are back")
+                .containsPattern("1,?000 objects").containsPattern("100(\\.0)? ?GiB");
         for (int i = 0; i < SMALL; i++) {
             assertThat(get(small(i))).as(small(i)).isEqualTo(random(1 + i * 1500, 100 + i));
         }

@@ -97,17 +97,16 @@ public final class DecryptingReader implements CloudReader {
                 keys.isDestroyed(id)
                         ? "nobody can read it any more, because the encryption key of its account was destroyed"
                         : "it is encrypted with key " + id + ", which is not here; its file in the data directory is"
-                                + " missing or damaged, or the key belongs to another node"));
+                                + " missing or damaged, its account was shredded before a restore, or it is another node's"));
     }
 
     static CloudException damaged(CloudKey name) {
         return new CloudException.Corrupt("\"" + name + "\" is damaged: it cannot be decrypted with its own key");
     }
 
-    /** Whether an object that is read whole is plain, or its key is here. It is asked for only if keys were destroyed. */
+    /** Whether an object that is read whole is plain, or its key is here. A restored node lacks those that were destroyed before. */
     public static boolean canDecrypt(CloudReader target, CloudRef ref, EncryptionKeys keys) throws CloudException {
-        return !keys.anyDestroyed()
-                || header(target, ref).filter(read -> keys.find(read.keyId()).isEmpty()).isEmpty();
+        return header(target, ref).filter(read -> keys.find(read.keyId()).isEmpty()).isEmpty();
     }
 
     /** Whether an object that is read whole is encrypted. */

@@ -48,11 +48,6 @@ public interface EncryptionKeys {
             }
 
             @Override
-            public boolean anyDestroyed() {
-                return first.anyDestroyed() || second.anyDestroyed();
-            }
-
-            @Override
             public boolean isDestroyed(String id) {
                 return first.isDestroyed(id) || second.isDestroyed(id);
             }
@@ -62,11 +57,6 @@ public interface EncryptionKeys {
                 return first.find(id).or(() -> second.find(id));
             }
         };
-    }
-
-    /** Whether an account was ever shredded here, so that a key may be missing that was there. */
-    default boolean anyDestroyed() {
-        return false;
     }
 
     /** Whether the account of this key was shredded here. */

@@ -31,12 +31,12 @@ final class ReadAhead {
     private static final int LARGEST_READ = 64 << 10;
     private static final int IN_A_ROW = 8;
     private static final int LARGEST_WINDOW = 512 << 10;
-    /** Each may hold a window. */
+    /** Each may hold two windows. */
     private static final int PACKS = 8;
     /** About what a pack says of each object, between their bytes. */
     private static final int BETWEEN = 512;
     /** Clients ask for some objects at a time, so they come out of order by about so many. */
-    private static final int OUT_OF_ORDER = 16;
+    private static final int OUT_OF_ORDER = 32;
     private static final long FRESH = Duration.ofSeconds(10).toNanos();
 
     private final LongSupplier ticks;
@@ -70,7 +70,7 @@ final class ReadAhead {
             run = runs.compute(pack, (_, known) -> known != null && known.isNear(range) ? known : new Run(range));
             Window before = run.window;
             window = run.add(range, now);
-            isNew = window != before;
+            isNew = run.window != before;
         }
         if (window == null) {
             return Optional.empty();
@@ -126,6 +126,8 @@ final class ReadAhead {
         private int reads;
         private long last;
         private @Nullable Window window;
+        /** The one before, for clients that are late. */
+        private @Nullable Window former;
         private volatile long packEnd = -1;
 
         Run(ReadRange.Part first) {
@@ -146,16 +148,23 @@ final class ReadAhead {
             bytes += range.length() + BETWEEN;
             reads++;
             last = now;
-            Window known = window;
-            if (known != null && now - known.begun <= FRESH && range.offset() >= known.from
-                    && range.end() <= known.to) {
-                return known.given.add(range.offset()) ? known : null;
+            for (Window known : new Window[]{window, former}) {
+                if (known != null && now - known.begun <= FRESH && range.offset() >= known.from
+                        && range.end() <= known.to) {
+                    return known.given.add(range.offset()) ? known : null;
+                }
             }
             // Whoever leaves most objects out would pay for them.
             if (!goesOn || reads < IN_A_ROW || 3 * bytes < 2 * (end - begin)) {
                 return null;
             }
-            Window next = new Window(range.offset(),
+            former = window;
+            // Who asks side by side is still to come for what lies between the last window and this read.
+            long from = former == null
+                    ? range.offset()
+                    : Math.clamp(former.to - range.length(), Math.max(0, range.offset() - LARGEST_WINDOW / 2),
+                            range.offset());
+            Window next = new Window(from,
                     range.end() + Math.min(LARGEST_WINDOW, Math.min(bytes, end - begin) / 2), now, new HashSet<>(),
                     new CompletableFuture<>());
             next.given.add(range.offset());

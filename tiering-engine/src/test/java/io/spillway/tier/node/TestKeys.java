@@ -55,11 +55,6 @@ public final class TestKeys implements EncryptionKeys {
     }
 
     @Override
-    public boolean anyDestroyed() {
-        return destroyed;
-    }
-
-    @Override
     public Optional<EncryptionKey> find(String id) {
         return Stream.of(destroyed ? ANEW : ACCOUNT, NAMESPACE).filter(key -> key.id().equals(id)).findFirst();
     }

@@ -140,6 +140,21 @@ class ReadAheadTest {
         assertThat(asked).hasSizeLessThan(OBJECTS / 2);
     }
 
+    /** As the ten threads of the AWS CLI ask. */
+    @Test
+    void readsThatOvertakeEachOtherShareRequestsToo() throws Exception {
+        List<Integer> all = new ArrayList<>(IntStream.range(0, OBJECTS).boxed().toList());
+        Random random = new Random(3);
+        for (int from = 0; from < OBJECTS; from += 10) {
+            Collections.shuffle(all.subList(from, from + 10), random);
+        }
+
+        read(all.stream().mapToInt(Integer::intValue).toArray());
+
+        assertThat(asked).hasSizeLessThan(OBJECTS / 8);
+        assertThat(fetched()).isLessThan(clear.length * 14L / 10);
+    }
+
     @Test
     void whoReadsHereAndThereOrLeavesMostOutFetchesOnlyTheirOwn() throws Exception {
         List<Integer> all = new ArrayList<>(IntStream.range(0, OBJECTS).boxed().toList());

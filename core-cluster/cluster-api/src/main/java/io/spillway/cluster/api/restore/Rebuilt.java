@@ -1,7 +1,11 @@
 package io.spillway.cluster.api.restore;
 
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.AccountName;
@@ -53,14 +57,14 @@ public record Rebuilt(List<Container> containers, Totals totals, List<Finding> f
      * What nobody can open any more.
      *
      * @param accessKeys by their ids
-     * @param targets by their names; those without credentials stay
+     * @param targets their settings by their names; those without credentials stay
      */
-    public record Dropped(List<String> accessKeys, List<String> targets) {
-        public static final Dropped NOTHING = new Dropped(List.of(), List.of());
+    public record Dropped(List<String> accessKeys, SortedMap<String, Map<String, String>> targets) {
+        public static final Dropped NOTHING = new Dropped(List.of(), new TreeMap<>());
 
         public Dropped {
             accessKeys = List.copyOf(accessKeys);
-            targets = List.copyOf(targets);
+            targets = Collections.unmodifiableSortedMap(new TreeMap<>(targets));
         }
     }
 

@@ -3,7 +3,10 @@ package io.spillway.cluster.directory.namespace;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.AccountName;
@@ -134,11 +137,13 @@ public final class NamespaceRefit implements AutoCloseable {
         file.update("DELETE FROM site");
     }
 
-    /** Removes targets with credentials, which nobody can open, and answers their names. */
-    public List<String> dropTargets() {
-        List<String> names = file.all("SELECT name FROM target WHERE secrets>0 ORDER BY name", row -> row.text(1));
+    /** Removes targets with credentials, which nobody can open, and answers their settings by their names. */
+    public SortedMap<String, Map<String, String>> dropTargets() {
+        SortedMap<String, Map<String, String>> settings = new TreeMap<>();
+        targets().stream().filter(target -> !target.credentials().isEmpty())
+                .forEach(target -> settings.put(target.name(), target.settings()));
         file.update("DELETE FROM target WHERE secrets>0");
-        return names;
+        return settings;
     }
 
     /** Ends the work: no entry of a log has been applied, and the next term is above this one and the file's own. */
