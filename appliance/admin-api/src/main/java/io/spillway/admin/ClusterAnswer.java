@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param repair what the last look at all copies has found; null if there was none yet since nodes or volumes have changed
  */
 @Serdeable
-public record ClusterAnswer(List<NodeAnswer> nodes, @Nullable RepairAnswer repair) {
+public record ClusterAnswer(List<NodeAnswer> nodes, @Nullable RepairAnswer repair, boolean repairPaused) {
     public ClusterAnswer {
         nodes = List.copyOf(nodes);
     }

@@ -15,7 +15,7 @@ public record LostAnswer(List<Lost> objects, @Nullable String next) {
     /**
      * An object that is still listed.
      *
-     * @param cause missing, altered or archived in its target; or gone, with a former node
+     * @param cause missing, altered or archived in its target; gone, with a former node or volume; or damaged in its last copy here
      * @param target that should have its bytes
      * @param since when that was found
      */

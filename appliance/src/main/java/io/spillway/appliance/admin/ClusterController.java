@@ -49,7 +49,7 @@ class ClusterController {
                 .map(node -> new ClusterAnswer.NodeAnswer(node.node().toString(), node.address().toString(),
                         node.leads(), node.answers(), node.behind(), node.volumes()))
                 .toList(),
-                repair());
+                repair(), Job.order(nodes.cluster().directory(), Repair.NAME).isPaused());
     }
 
     /** Each node makes copies, and each counts all. */

@@ -17,12 +17,16 @@ import io.micronaut.scheduling.annotation.ExecuteOn;
 import io.spillway.admin.LostAnswer;
 import io.spillway.admin.LostAnswer.Lost;
 import io.spillway.appliance.admin.AccessFilter.Needs;
+import io.spillway.appliance.cluster.NodeCluster;
 import io.spillway.appliance.credentials.AdminKeys.Role;
 import io.spillway.appliance.tier.TierCensus;
+import io.spillway.cluster.ClusterNode;
+import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.RemoteObjects.Version;
+import io.spillway.cluster.upkeep.LostVersions;
 import io.spillway.tier.audit.Auditor;
 import io.spillway.tier.audit.Auditor.Place;
 import io.spillway.tier.engine.TieringEngine;
@@ -34,13 +38,17 @@ import org.jspecify.annotations.Nullable;
 public class LostController {
     /** No bucket is called so: what follows is a line of the list that a restore wrote. */
     private static final String LINE = "#";
+    /** Nor so: what follows is a place among the chunk files. */
+    private static final String LOCAL = "@";
 
     private final TieringEngine engine;
     private final TierCensus census;
+    private final Optional<NodeCluster> nodes;
 
-    LostController(TieringEngine engine, TierCensus census) {
+    LostController(TieringEngine engine, TierCensus census, Optional<NodeCluster> nodes) {
         this.engine = engine;
         this.census = census;
+        this.nodes = nodes;
     }
 
     /** The next ones, from where the page before says; first those that targets have lost. */
@@ -49,6 +57,9 @@ public class LostController {
     LostAnswer lost(@Nullable @QueryValue String from) throws ObjectStoreException {
         if (from != null && from.startsWith(LINE)) {
             return withFormerNode(from);
+        }
+        if (from != null && from.startsWith(LOCAL)) {
+            return withoutCopy(from.substring(LOCAL.length()));
         }
         Auditor.Lost page = engine.auditor().lost(Optional.ofNullable(from).map(LostController::place));
         return new LostAnswer(page.container().stream()
@@ -71,16 +82,38 @@ public class LostController {
                 object.doubt().cause().name().toLowerCase(Locale.ROOT), object.target(), object.doubt().since());
     }
 
+    private LostAnswer withoutCopy(String from) throws ObjectStoreException {
+        if (nodes.isEmpty() || !from.matches("([0-9a-f]+/[0-9a-f]*/-?[0-9]{1,10})?")) {
+            throw noPlace(LOCAL + from);
+        }
+        ClusterNode own = nodes.get().cluster();
+        LostVersions.Page page = new LostVersions(own.directory(), own.conscience())
+                .page(from.isEmpty() ? Optional.empty() : Optional.of(Parameter.read(text -> {
+                    String[] words = text.split("/", 3);
+                    return new LostVersions.Place(new ContainerRef(words[0]), words[1], Integer.parseInt(words[2]));
+                }, from)));
+        return new LostAnswer(
+                page.versions().stream().map(lost -> new Lost(lost.bucket().value(), lost.key().value(),
+                        lost.version().value(), lost.size(), lost.isDamaged() ? "damaged" : "gone", null, null))
+                        .toList(),
+                page.next().map(at -> LOCAL + at.container().value() + "/" + at.owner() + "/" + at.index())
+                        .orElse(null));
+    }
+
+    private static HttpStatusException noPlace(String from) {
+        return new HttpStatusException(HttpStatus.BAD_REQUEST,
+                "\"" + from + "\" is no place in this list; give what the page before has as next");
+    }
+
     private LostAnswer withFormerNode(String from) throws ObjectStoreException {
         List<Lost> objects = new ArrayList<>();
         try {
             Optional<Long> next = census.lost(Long.parseLong(from.substring(LINE.length())),
                     object -> objects.add(new Lost(object.container().value(), object.key().value(),
                             object.version().value(), object.size(), "gone", null, null)));
-            return new LostAnswer(objects, next.map(line -> LINE + line).orElse(null));
+            return new LostAnswer(objects, next.map(line -> LINE + line).orElse(nodes.isPresent() ? LOCAL : null));
         } catch (NumberFormatException _) {
-            throw new HttpStatusException(HttpStatus.BAD_REQUEST,
-                    "\"" + from + "\" is no place in this list; give what the page before has as next");
+            throw noPlace(from);
         } catch (IOException e) {
             throw new ObjectStoreException.Unavailable("the list of lost objects cannot be read: " + e.getMessage(),
                     Duration.ofMinutes(1), e);

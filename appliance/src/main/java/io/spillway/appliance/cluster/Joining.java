@@ -9,11 +9,13 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
+import java.util.Optional;
 import java.util.UUID;
 
 import io.spillway.appliance.datadirectory.NodeIdentity;
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.name.NodeId;
+import io.spillway.cluster.directory.engine.GroupMember;
 import io.spillway.cluster.link.NodeAddress;
 import io.spillway.cluster.link.NodeCertificates;
 import io.spillway.cluster.link.NodeClient;
@@ -23,11 +25,13 @@ public final class Joining {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
     private final NodeIdentity identity;
+    private final String name;
     private final NodeAddress address;
     private final DataInputStream granted;
 
-    private Joining(NodeIdentity identity, NodeAddress address, DataInputStream granted) {
+    private Joining(NodeIdentity identity, String name, NodeAddress address, DataInputStream granted) {
         this.identity = identity;
+        this.name = name;
         this.address = address;
         this.granted = granted;
     }
@@ -36,22 +40,26 @@ public final class Joining {
      * Asks the node that has made the invitation.
      *
      * @param address where others will reach the new node
+     * @param former the node whose volumes it has; it is that node again
      */
-    public static Joining ask(String token, NodeAddress address, Clock clock) throws IOException {
+    public static Joining ask(String token, NodeAddress address, Optional<NodeId> former, Clock clock)
+            throws IOException {
         Invitation invitation = Invitation.parse(token);
-        NodeId node = new NodeId(UUID.randomUUID());
+        NodeId node = former.orElseGet(() -> new NodeId(UUID.randomUUID()));
         ByteArrayOutputStream asked = new ByteArrayOutputStream();
         DataOutputStream out = new DataOutputStream(asked);
         out.write(invitation.secret());
         out.writeUTF(node.toString());
         out.writeUTF(address.toString());
         out.writeInt(NodeIdentity.FORMAT);
+        out.writeBoolean(former.isPresent());
         try (NodeClient client = NodeClient.unknown(invitation.node(), invitation.authority())) {
             DataInputStream granted = new DataInputStream(
                     new ByteArrayInputStream(client.call("POST", NodeCluster.JOIN, asked.toByteArray(), PATIENCE)));
             ClusterId cluster = new ClusterId(UUID.fromString(granted.readUTF()));
             return new Joining(new NodeIdentity(NodeIdentity.FORMAT, cluster, node,
-                    clock.instant().truncatedTo(ChronoUnit.SECONDS)), address, granted);
+                    clock.instant().truncatedTo(ChronoUnit.SECONDS)), former.map(GroupMember::anew).orElse(""), address,
+                    granted);
         }
     }
 
@@ -62,7 +70,8 @@ public final class Joining {
 
     /** Keeps what all nodes have in the data directory, before it is complete. The next start goes on from there. */
     public void keep(Path data) throws IOException {
-        MemberFile membership = new MemberFile(address, MemberFile.addresses(granted.readUTF()), granted.readUTF());
+        MemberFile membership = new MemberFile(name, address, MemberFile.addresses(granted.readUTF()),
+                granted.readUTF());
         NodeCertificates _ = NodeCertificates.accept(MemberFile.certificates(data),
                 granted.readNBytes(granted.readInt()));
         boolean _ = new SharedFiles(data).merge(granted.readNBytes(granted.readInt()));

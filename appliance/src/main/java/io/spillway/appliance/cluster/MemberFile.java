@@ -16,11 +16,12 @@ import io.spillway.cluster.link.NodeAddress;
 /**
  * What a data directory knows of its node's place among others, in the file {@code cluster/member}. A node that is alone has none.
  *
+ * @param name of it as a member; empty if that is the id of the node
  * @param address where the others reach this node
  * @param joining the nodes that it still has to join; empty once it has
  * @param replaced the member whose place it then takes; empty for none
  */
-record MemberFile(NodeAddress address, List<NodeAddress> joining, String replaced) {
+record MemberFile(String name, NodeAddress address, List<NodeAddress> joining, String replaced) {
     static final String FOLDER = "cluster";
     private static final String FILE = "member";
     private static final String CERTIFICATES = "node.p12";
@@ -41,8 +42,9 @@ record MemberFile(NodeAddress address, List<NodeAddress> joining, String replace
         Properties lines = new Properties();
         lines.load(new StringReader(Files.readString(file)));
         try {
-            return Optional.of(new MemberFile(NodeAddress.parse(lines.getProperty("address", "")),
-                    addresses(lines.getProperty("joining", "")), lines.getProperty("replaced", "")));
+            return Optional.of(
+                    new MemberFile(lines.getProperty("name", ""), NodeAddress.parse(lines.getProperty("address", "")),
+                            addresses(lines.getProperty("joining", "")), lines.getProperty("replaced", "")));
         } catch (IllegalArgumentException e) {
             throw new IOException(file + " is damaged (" + e.getMessage() + "); put back a good copy", e);
         }
@@ -60,13 +62,14 @@ record MemberFile(NodeAddress address, List<NodeAddress> joining, String replace
         Files.createDirectories(data.resolve(FOLDER));
         PrivateFile.write(data.resolve(FOLDER).resolve(FILE), """
                 # This node's place among the others.
+                name=%s
                 address=%s
                 joining=%s
                 replaced=%s
-                """.formatted(address, text(joining), replaced));
+                """.formatted(name, address, text(joining), replaced));
     }
 
     MemberFile joined() {
-        return new MemberFile(address, List.of(), "");
+        return new MemberFile(name, address, List.of(), "");
     }
 }

@@ -132,7 +132,9 @@ public final class NodeCluster implements AutoCloseable {
 
     /** How this node takes part in the directory; empty if it is alone. */
     public Optional<GroupMember> member() {
-        return membership.map(known -> member(known.address()));
+        return membership.map(known -> known.name().isEmpty()
+                ? member(known.address())
+                : new GroupMember(known.name(), known.address(), certificates()));
     }
 
     private GroupMember member(NodeAddress address) {
@@ -244,8 +246,8 @@ public final class NodeCluster implements AutoCloseable {
         certificates = NodeCertificates.found(MemberFile.certificates(data), identity.cluster(), identity.node(),
                 address.host());
         listen(address);
-        new MemberFile(address, List.of(), "").write(data);
-        membership = Optional.of(new MemberFile(address, List.of(), ""));
+        new MemberFile("", address, List.of(), "").write(data);
+        membership = Optional.of(new MemberFile("", address, List.of(), ""));
         serve(cluster());
         cluster().found(member(address));
         LOG.info("this node listens to others at {} and {}", address, address.log());
@@ -257,12 +259,14 @@ public final class NodeCluster implements AutoCloseable {
         NodeId node;
         NodeAddress address;
         int format;
+        boolean hasVolumes;
         try (DataInputStream asked = new DataInputStream(
                 new ByteArrayInputStream(call.body().readNBytes(LONGEST_QUESTION)))) {
             asked.readFully(secret);
             node = new NodeId(UUID.fromString(asked.readUTF()));
             address = NodeAddress.parse(asked.readUTF());
             format = asked.readInt();
+            hasVolumes = format == NodeIdentity.FORMAT && asked.readBoolean();
         } catch (EOFException | UTFDataFormatException | IllegalArgumentException e) {
             throw new RefusedCall(RefusedCall.BAD, "this is no question of a node that joins");
         }
@@ -271,6 +275,11 @@ public final class NodeCluster implements AutoCloseable {
                     "this node has another release of Spillway; run the same one on both");
         }
         String replaced = invitations.use(secret);
+        if (hasVolumes && (replaced.isEmpty() || !GroupMember.nodeOf(replaced).equals(node))) {
+            throw new RefusedCall(RefusedCall.CONFLICT, "its volumes are those of node " + node
+                    + ". If that is one of these nodes, make the invitation with: spillway cluster replace " + node
+                    + ". Else name empty folders as volumes, and make another invitation");
+        }
         ByteArrayOutputStream answer = new ByteArrayOutputStream();
         DataOutputStream out = new DataOutputStream(answer);
         out.writeUTF(identity.cluster().toString());

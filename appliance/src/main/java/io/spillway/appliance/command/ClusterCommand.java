@@ -42,7 +42,9 @@ final class ClusterCommand {
     }
 
     @Command(name = "replace", description = {"Prints a token by which a new node takes the place of one that is lost.",
-            "What the lost node had comes back from the others."}, footer = {"%nExample:",
+            "What it had is copied from the others; objects with one copy go with it.",
+            "If only its data directory is lost, name its volumes when it joins. Then it keeps them, and nothing is lost."}, footer = {
+                    "%nExample:",
                     "  spillway cluster replace 6f1f8c1e-8f0e-4a57-9b58-3a3f1d1f6b11"})
     int replace(
             @Parameters(paramLabel = "NODE", description = "The lost node, as \"cluster status\" names it.") String node,
@@ -90,15 +92,20 @@ final class ClusterCommand {
         int more = (cluster.nodes().size() - 1) / 2 - (int) away;
         return table + "%n%s%n%s%n".formatted(cluster.nodes().size() == 1
                 ? "There is one node. \"spillway cluster invite\" lets another one join."
-                : more > 0
-                        ? "Clients go on if " + more + (more == 1 ? " more node fails." : " more nodes fail.")
-                        : more == 0
-                                ? "If one more node fails, reads and writes stop until it is back."
-                                : "Too many nodes are away, so nothing can be read or written. Start them.",
-                text(cluster.repair()) + (away == 0
-                        ? ""
-                        : "%nThis counts on what a node has for ten minutes after it went. Then it is copied anew."
-                                .formatted()));
+                : more >= 0 && cluster.nodes().stream().noneMatch(NodeAnswer::leads)
+                        ? "No node leads now, as far as this one knows. If it was removed or decommissioned, stop it for good."
+                        : more > 0
+                                ? "Clients go on if " + more + (more == 1 ? " more node fails." : " more nodes fail.")
+                                : more == 0
+                                        ? "If one more node fails, reads and writes stop until it is back."
+                                        : "Too many nodes are away, so nothing can be read or written. Start them.",
+                (cluster.repairPaused()
+                        ? "Repair is paused: copies are neither counted nor made until \"spillway jobs resume repair\"."
+                        : text(cluster.repair()))
+                        + (away == 0
+                                ? ""
+                                : "%nThis counts on what a node has for ten minutes after it went. Then it is copied anew."
+                                        .formatted()));
     }
 
     private static String text(@Nullable RepairAnswer repair) {
@@ -112,7 +119,7 @@ final class ClusterCommand {
                 + (repair.waiting() == 0
                         ? ""
                         : "; copies still to be made, as far as there are nodes and room: " + repair.waiting())
-                + (repair.lost() == 0 ? "" : "; lost: " + repair.lost()) + "."
+                + (repair.lost() == 0 ? "" : "; lost: " + repair.lost() + ", which \"spillway lost\" names") + "."
                 + (repair.running() && repair.waiting() > 0 ? " Missing copies are being made." : "")
                 + (repair.unread() == 0
                         ? ""

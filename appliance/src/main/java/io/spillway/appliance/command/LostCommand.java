@@ -15,7 +15,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 @Command(name = "lost", description = {
-        "Names the objects that are listed and cannot be read: their bytes are gone from a target, or went with a former node.",
+        "Names the objects that are listed and cannot be read: their bytes are gone from a target, or from all volumes that had them.",
         "Of a damaged pack, all objects are named, and most of them can still be read: recall them.",
         "Spillway keeps their names, in case that the bytes can be put back. Delete or put again only what a GET refuses.",
         "What targets have lost is known from their last audit (spillway target audit). The exit code is 4 if any object is lost."}, footer = {
@@ -53,7 +53,9 @@ final class LostCommand implements Callable<Integer> {
     private static String text(Lost lost) {
         return "%s/%s (%s): %s%n".formatted(lost.bucket(), PrintableWriter.line(lost.key()), new DataSize(lost.size()),
                 lost.target() == null || lost.since() == null
-                        ? "went with a former node"
+                        ? lost.cause().equals("damaged")
+                                ? "its last copy here is damaged"
+                                : "went with a former node or volume"
                         : "%s in target %s, found %s".formatted(
                                 lost.cause().equals("altered")
                                         ? "its remote object is damaged and may hold it still"

@@ -145,11 +145,13 @@ public final class StateMetrics {
                             .containersWithGarbage(sources.clock().instant(), Optional.empty(), MOST_GARBAGE).size()));
             gauge("directory.free.bytes", "Free room on the disk of the directory: the log and all metadata.",
                     one(Files.getFileStore(sources.directory()).getUsableSpace()));
-            up.put(Tags.empty(), 1);
+            long silent = status.nodes().stream().filter(ClusterView.NodeReport::isSilent).count();
+            up.put(Tags.empty(), silent == 0 || 2 * silent < status.nodes().size() ? 1 : 0);
         } catch (ObjectStoreException | IOException _) {
             up.put(Tags.empty(), 0);
         }
-        gauge("directory.up", "1 while the directory answers, else 0.", up);
+        gauge("directory.up", "1 while the directory answers, for which more than half of the nodes have to; else 0.",
+                up);
     }
 
     private void tier() {

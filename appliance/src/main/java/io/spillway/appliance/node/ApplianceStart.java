@@ -166,7 +166,7 @@ final class ApplianceStart {
                 renewedWith(nodes));
         renewal.resume();
         ClusterView view = new NodeView(owner, configuration.store().storagePolicies(),
-                cluster.conscience(), engine, AUTHORISER);
+                cluster.conscience(), engine, cluster.repair(), AUTHORISER);
         AtomicReference<SiteCopies> copies = new AtomicReference<>(SiteCopies.NONE);
         TierStart.Tier tier = new TierStart(configuration, identity, clock, random, parts).run(cluster,
                 new TierStart.Registry(targets, StoredPolicies.open(engine), webhooks, accountKeys, renewal),
@@ -229,7 +229,7 @@ final class ApplianceStart {
         requireFree("s3.address", configuration.s3().address());
         requireFree("admin.address", configuration.admin().address());
         new NodeFolders(configuration.node(), clock)
-                .join(() -> Joining.ask(token, among.orElseGet(NodeAddress::ofThisMachine), clock));
+                .join(former -> Joining.ask(token, among.orElseGet(NodeAddress::ofThisMachine), former, clock));
     }
 
     private static void requireFree(String key, HostPort address) throws StartException {

@@ -4,8 +4,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 
 import io.spillway.appliance.cluster.Joining;
@@ -14,6 +16,7 @@ import io.spillway.appliance.datadirectory.DataDirectory;
 import io.spillway.appliance.datadirectory.DataDirectory.DataDirectoryException;
 import io.spillway.appliance.datadirectory.NodeIdentity;
 import io.spillway.appliance.node.Appliance.StartException;
+import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.name.VolumeId;
 import io.spillway.cluster.chunk.ChunkException;
 import io.spillway.cluster.chunk.DirectoryChunkVolume;
@@ -62,7 +65,8 @@ public final class NodeFolders {
 
     /** Asks other nodes to take this one in. */
     interface Question {
-        Joining ask() throws IOException;
+        /** @param former the node whose volumes it has */
+        Joining ask(Optional<NodeId> former) throws IOException;
     }
 
     /** Makes the data directory of a node that joins others. They are asked last, since an invitation is good once. */
@@ -73,7 +77,7 @@ public final class NodeFolders {
                         + " already. If it has joined the others, start it without --join. Else name an empty data"
                         + " directory by --data");
             }
-            Joining joining = ask(others);
+            Joining joining = ask(others, ownerOfVolumes());
             NodeIdentity identity = directory.begin(joining::identity);
             if (!identity.equals(joining.identity())) {
                 throw new StartException("an attempt to begin in " + configuration.data()
@@ -87,9 +91,27 @@ public final class NodeFolders {
         }
     }
 
-    private static Joining ask(Question others) throws StartException {
+    /** Empty if all of them are still to be made. */
+    private Optional<NodeId> ownerOfVolumes() throws StartException {
+        Set<NodeId> owners = new HashSet<>();
+        for (Path volume : configuration.volumes()) {
+            try {
+                if (DirectoryChunkVolume.isAt(volume)) {
+                    owners.add(DirectoryChunkVolume.identityOf(volume).node());
+                }
+            } catch (ChunkException.VolumeRefused e) {
+                throw new StartException(String.valueOf(e.getMessage()), e);
+            }
+        }
+        if (owners.size() > 1) {
+            throw new StartException("the volumes belong to several nodes; name those of one, or empty folders");
+        }
+        return owners.stream().findFirst();
+    }
+
+    private static Joining ask(Question others, Optional<NodeId> former) throws StartException {
         try {
-            return others.ask();
+            return others.ask(former);
         } catch (IOException | IllegalArgumentException e) {
             throw new StartException("this node cannot join: " + e.getMessage(), e);
         }

@@ -180,7 +180,7 @@ public final class TierOnDisk implements AutoCloseable {
     /** The cluster as it is, for tests that need more than a view that is made up. */
     public ClusterView view(NodeIdentity identity) {
         return new NodeView(new VolumeOwner(identity.cluster(), identity.node()), StoragePolicies.single(),
-                cluster.conscience(), cluster.directory(), new AccountAuthoriser());
+                cluster.conscience(), cluster.directory(), cluster.repair(), new AccountAuthoriser());
     }
 
     /** Metrics of this cluster, with a view that a test gives. */

@@ -15,8 +15,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 import io.spillway.system.appliance.ApplianceProcess;
+import io.spillway.system.appliance.ApplianceProcess.Launch;
 import io.spillway.system.appliance.Bucket;
 import io.spillway.system.appliance.Poll;
+import io.spillway.system.command.CommandProcess;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -142,6 +144,48 @@ class NodesComeAndGoIT {
                     () -> nodes.spillway(0, "cluster", "status").contains("on one node only: nothing"));
             assertThat(nodes.spillway(0, "cluster", "status")).doesNotContain(lost);
             clients.audit(1);
+        }
+    }
+
+    @Test
+    void aNodeThatHasLostItsDirectoryKeepsItsVolumeAndWhatGoesWithANodeIsNamed() throws Exception {
+        byte[] bytes = new byte[100_000];
+        new Random(2).nextBytes(bytes);
+        try (Nodes nodes = Nodes.start(folder, 3, "storage-policy.default=single")) {
+            try (Bucket bucket = nodes.bucket(2, "single")) {
+                bucket.create();
+                for (int i = 0; i < 40; i++) {
+                    bucket.put("key-" + i, bytes);
+                }
+            }
+            long there = chunkFiles(nodes, 2);
+            assertThat(there).isPositive();
+            String id = id(nodes, 2);
+            nodes.node(2).kill();
+            Path volume;
+            try (Stream<Path> files = Files.walk(Files.move(nodes.data(2), folder.resolve("damaged")))) {
+                volume = files.filter(file -> file.endsWith("spillway-volume")).findFirst().orElseThrow().getParent();
+            }
+
+            Launch launch = nodes.launch(2).with("volumes=" + volume);
+            try (ApplianceProcess again = ApplianceProcess.start(launch.joining(nodes.invitation("replace", id)))) {
+                assertThat(again.stop()).isZero();
+            }
+            try (ApplianceProcess again = ApplianceProcess.start(launch); Bucket bucket = nodes.bucket(1, "single")) {
+                Poll.awaitThat("all three to be there", PATIENCE,
+                        () -> nodes.spillway(1, "cluster", "status").contains("go on if 1 more"));
+                for (int i = 0; i < 40; i++) {
+                    assertThat(bucket.read("key-" + i)).hasValue(bytes);
+                }
+                assertThat(id(nodes, 2)).isEqualTo(id);
+                again.kill();
+            }
+
+            nodes.spillway(0, "cluster", "remove", id, "--yes");
+            Poll.awaitThat("an alarm", PATIENCE, () -> CommandProcess.within("status", "--data", nodes.data(0)).out()
+                    .contains("objects without a copy"));
+            assertThat(CommandProcess.within("lost", "--data", nodes.data(1)).out().lines())
+                    .filteredOn(line -> line.startsWith("single/key-")).hasSize((int) there);
         }
     }
 

@@ -204,11 +204,11 @@ public final class DirectoryChunkVolume implements ChunkVolume {
     @Override
     public VolumeStatus status() {
         try {
-            long total = Files.getFileStore(root).getTotalSpace();
+            // Where a disk was unmounted, the folder is still there.
+            long total = Files.getFileStore(root.resolve(VolumeIdentityFile.NAME)).getTotalSpace();
             return new VolumeStatus(id, gate.state(), total, Math.max(0, disk.freeBytes(root) - settings.reserve()));
         } catch (IOException e) {
-            return new VolumeStatus(id, new VolumeStatus.State.ReadOnly("its file system does not answer: " + e), 0,
-                    0);
+            return new VolumeStatus(id, new VolumeStatus.State.Fenced("its file system does not answer: " + e), 0, 0);
         }
     }
 

@@ -14,9 +14,11 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import com.sun.management.OperatingSystemMXBean;
@@ -53,6 +55,8 @@ public final class Conscience {
     /** All of them, this one among them; none while this node is alone. */
     private volatile Map<NodeId, OtherNode> nodes = Map.of();
     private volatile Map<String, Mark> marks = Map.of();
+    /** Volumes that have been out of service for a while, though their node answers. */
+    private volatile Set<VolumeId> failed = Set.of();
     private final Set<Doubt> doubts = ConcurrentHashMap.newKeySet();
     private Instant asked = Instant.MIN;
     private List<VolumeScore> scores = List.of();
@@ -165,16 +169,16 @@ public final class Conscience {
     public boolean isGood(ChunkReplica replica) {
         OtherNode node = nodes.get(replica.node());
         return replica.isMade() && !isGone(replica.node()) && (node == null || !node.isAway)
-                && !(mark(replica.volume()).orElse(null) instanceof Mark.Lost)
+                && !(mark(replica.volume()).orElse(null) instanceof Mark.Lost) && !failed.contains(replica.volume())
                 && (volumes.containsKey(replica.volume()) || isUnheard(replica.node(), node));
     }
 
-    /** Whether a copy that is not good may be so again: its node is only away, or has started without a disk. */
+    /** Whether a copy that is not good may be so again: its node is only away, or its disk has failed or is absent. */
     public boolean mayReturn(ChunkReplica replica) {
         OtherNode node = nodes.get(replica.node());
         NodeFacts facts = node == null ? self : node.facts.orElse(NodeFacts.NOTHING);
         return replica.isMade() && !isGone(replica.node()) && !isLost(replica.volume())
-                && (node != null && node.isAway || !facts.absent().isEmpty());
+                && (node != null && node.isAway || !facts.absent().isEmpty() || failed.contains(replica.volume()));
     }
 
     /** Whether a copy's volume is known, and not fenced. */
@@ -196,10 +200,12 @@ public final class Conscience {
 
     /** When this text changes, copies may have to be made or moved. */
     public String state() {
+        List<VolumeScore> _ = scores();
         return nodes.keySet().stream().map(NodeId::toString).sorted().toList() + " without "
                 + nodes.entrySet().stream().filter(node -> node.getValue().isAway).map(node -> node.getKey().toString())
                         .sorted().toList()
                 + " on " + volumes.keySet().stream().map(VolumeId::toString).sorted().toList() + " but "
+                + failed.stream().map(VolumeId::toString).sorted().toList()
                 + marks.entrySet().stream().filter(mark -> !(mark.getValue() instanceof Mark.Locked))
                         .map(Object::toString).sorted().toList();
     }
@@ -226,9 +232,19 @@ public final class Conscience {
                 .toList();
     }
 
-    /** Whether nothing will ever be read from this volume again: it went with a node that was restored without it. */
+    /** Whether nothing will ever be read from this volume again: it was given up, or its node was restored without it. */
     public boolean isLost(VolumeId id) {
-        return lost.contains(id) && !volumes.containsKey(id) || mark(id).orElse(null) instanceof Mark.Lost;
+        return wentBeforeRestore(id) || mark(id).orElse(null) instanceof Mark.Lost;
+    }
+
+    private boolean wentBeforeRestore(VolumeId id) {
+        return lost.contains(id) && !volumes.containsKey(id);
+    }
+
+    /** Whether none of these copies is good or may be so again. What a restore could not bring has a list of its own. */
+    public boolean areAllLost(List<ChunkReplica> replicas) {
+        return replicas.stream().noneMatch(
+                copy -> isGood(copy) || mayReturn(copy) || wentBeforeRestore(copy.volume()));
     }
 
     /** Whether bytes were at this place alone, and went with a node that was restored without them. */
@@ -304,6 +320,8 @@ public final class Conscience {
         volumes.values().forEach(record -> Optional.ofNullable(byNode.get(record.volume.node()))
                 .ifPresent(node -> fresh.add(record.score(node, mark(record.volume.id()), scoring, now))));
         scores = List.copyOf(fresh);
+        failed = volumes.values().stream().filter(record -> record.hasFailed).map(record -> record.volume.id())
+                .collect(Collectors.toUnmodifiableSet());
         nodeScores = List.copyOf(byNode.values());
         asked = now;
     }
@@ -334,12 +352,16 @@ public final class Conscience {
         private static final int KEPT_FAULTS = 5;
         /** After a fault, a volume is as good as before in some twenty seconds. */
         private static final int RISE_A_SECOND = 5;
+        /** Time to plug a cable in again. After that, its copies are made anew on others. */
+        private static final Duration FAILED = Duration.ofMinutes(1);
 
         private final ChunkVolume volume;
         private final Map<VolumeFault, Long> faults = new EnumMap<>(VolumeFault.class);
         private final Deque<Instant> recent = new ArrayDeque<>();
         private int last = MAX;
         private Instant since = Instant.MIN;
+        private @Nullable Instant fenced;
+        private boolean hasFailed;
 
         VolumeRecord(ChunkVolume volume) {
             this.volume = volume;
@@ -358,6 +380,13 @@ public final class Conscience {
                 recent.removeFirst();
             }
             VolumeStatus status = volume.status();
+            // Of a silent node nobody knows, and that has more time.
+            if (!node.isSilent) {
+                fenced = status.state() instanceof VolumeStatus.State.Fenced
+                        ? Objects.requireNonNullElse(fenced, now)
+                        : null;
+                hasFailed = fenced != null && !now.isBefore(fenced.plus(FAILED));
+            }
             Set<String> slots = node.facts.slots().getOrDefault(volume.id(), Set.of());
             boolean takes = status.state() instanceof VolumeStatus.State.Serving && status.freeBytes() > 0;
             long free = status.totalBytes() == 0 ? 0 : MAX * status.freeBytes() / status.totalBytes();
@@ -372,7 +401,7 @@ public final class Conscience {
                             Math.min(node.reading, mark.map(Mark::mostForReading).orElse(MAX)));
             int score = risen(fit, now);
             return new VolumeScore(volume, status, slots, node.facts, score, reading,
-                    why(node, mark, free) + (score < fit ? ", and rises to " + fit : ""), faults);
+                    why(node, mark, status, free) + (score < fit ? ", and rises to " + fit : ""), faults);
         }
 
         private int risen(int fit, Instant now) {
@@ -391,12 +420,15 @@ public final class Conscience {
             return last;
         }
 
-        private String why(NodeScore node, Optional<Mark> mark, long free) {
+        private String why(NodeScore node, Optional<Mark> mark, VolumeStatus status, long free) {
             if (mark.isPresent()) {
                 return mark.get().words();
             }
             if (node.writing == 0) {
                 return "its node: " + node.why;
+            }
+            if (status.state() instanceof VolumeStatus.State.Fenced(String reason)) {
+                return reason + (hasFailed ? "; its copies are made anew" : "");
             }
             return free + " % free" + switch (recent.size()) {
                 case 0 -> "";

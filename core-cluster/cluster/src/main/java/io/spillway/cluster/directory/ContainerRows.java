@@ -28,6 +28,7 @@ import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.object.ObjectWriter.WriteCondition;
 import io.spillway.cluster.api.object.Tags;
+import io.spillway.cluster.directory.WriteId;
 import io.spillway.policy.lifecycle.Deadlines;
 
 /**
@@ -40,11 +41,12 @@ public interface ContainerRows {
      * The chunk files of a metachunk.
      *
      * @param owner of the metachunk: a version, a part, or a write that goes on
+     * @param write that its files belong to
      * @param blocks its checksums
      * @param isRemote whether its bytes are in a target too
      * @param policy that a rule has given the object; empty if the files follow the one by which they were written
      */
-    record Copies(String owner, int index, long length, BlockCrcs blocks, List<ChunkReplica> replicas,
+    record Copies(String owner, int index, long length, WriteId write, BlockCrcs blocks, List<ChunkReplica> replicas,
             boolean isRemote, Optional<StoragePolicyName> policy) {}
 
     Optional<ObjectVersion> current(ContainerRef container, ObjectKey key) throws ObjectStoreException;

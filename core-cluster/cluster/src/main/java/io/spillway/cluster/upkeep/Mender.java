@@ -19,6 +19,7 @@ import java.util.random.RandomGenerator;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.location.Location.ChunkReplica;
+import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.StoragePolicyName;
 import io.spillway.cluster.api.name.VolumeId;
 import io.spillway.cluster.api.object.ObjectStoreException;
@@ -131,17 +132,17 @@ final class Mender {
         private @Nullable ChunkException failure;
         private boolean isMade;
 
-        Mend(Wish wish) {
+        Mend(ContainerRef container, Wish wish) {
             this.wish = wish;
             try {
-                plan();
+                plan(container);
             } catch (ChunkException e) {
                 fail(e);
             }
         }
 
-        private void plan() throws ChunkException {
-            ChunkDescription old = describe(wish.good);
+        private void plan(ContainerRef container) throws ChunkException {
+            ChunkDescription old = describe(container, wish);
             StoragePolicyName name = wish.copies.policy().orElse(old.policy());
             Placement.Arrangement places = placement.arrange(wish.count, policies.find(name).orElse(ANYWHERE),
                     wish.good, wish.good.stream().filter(conscience::isLeaving).toList());
@@ -214,7 +215,7 @@ final class Mender {
      * @return a result for each
      */
     List<Result> mend(ContainerRef container, List<Wish> wishes) throws ObjectStoreException, InterruptedException {
-        List<Mend> all = wishes.stream().map(Mend::new).toList();
+        List<Mend> all = wishes.stream().map(wish -> new Mend(container, wish)).toList();
         List<Mend> changed = all.stream().filter(Mend::changesAnything).toList();
         boolean taken = changed.isEmpty() || make(container, changed);
         // Where one was deleted or moved meanwhile, the next look tells how all are.
@@ -243,16 +244,35 @@ final class Mender {
         return whole;
     }
 
-    private ChunkDescription describe(List<ChunkReplica> good) throws ChunkException {
+    private ChunkDescription describe(ContainerRef container, Wish wish) throws ChunkException {
         ChunkException failure = null;
-        for (ChunkReplica from : conscience.nearestFirst(good)) {
+        for (ChunkReplica from : conscience.nearestFirst(wish.good)) {
             try {
                 return conscience.volume(from.volume()).orElseThrow(() -> gone(from)).describe(from.chunk());
             } catch (ChunkException e) {
                 failure = e;
             }
         }
-        throw Objects.requireNonNull(failure, "a wish has a good copy");
+        Optional<ChunkDescription> known = failure instanceof ChunkException.CorruptChunk
+                ? describe(container, wish.copies)
+                : Optional.empty();
+        if (known.isEmpty()) {
+            throw Objects.requireNonNull(failure, "a wish has a good copy");
+        }
+        return known.get();
+    }
+
+    /** As far as the directory knows it, for bytes that may be whole though their description is not. It does not know their part. */
+    private Optional<ChunkDescription> describe(ContainerRef container, Copies copies) {
+        try {
+            Optional<ObjectKey> key = directory.keyOf(container, copies.owner());
+            return directory.findContainer(container).flatMap(bucket -> key.map(known -> new ChunkDescription(
+                    new ChunkDescription.ChunkOwner(bucket.account(), bucket.name(), container, known, copies.write()),
+                    new ChunkDescription.ChunkPosition(0, copies.index()),
+                    bucket.storagePolicy().orElse(policies.standard(conscience.nodes())), digest(copies))));
+        } catch (ObjectStoreException _) {
+            return Optional.empty();
+        }
     }
 
     private void copy(Wish wish, ChunkReplica to, ChunkDescription description)

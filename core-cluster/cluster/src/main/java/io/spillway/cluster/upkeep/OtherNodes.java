@@ -101,7 +101,7 @@ public final class OtherNodes implements AutoCloseable {
         long newest = members.stream().mapToLong(Peer::commit).max().orElse(0);
         for (Peer member : members) {
             NodeId node = GroupMember.nodeOf(member.name());
-            if (!member.name().equals(self.name())) {
+            if (!node.equals(GroupMember.nodeOf(self.name()))) {
                 NodeAddress address = GroupMember.addressOf(member);
                 Other other = others.compute(node, (_, known) -> at(address, node, known));
                 other.askAside();

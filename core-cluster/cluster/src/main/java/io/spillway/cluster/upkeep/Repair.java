@@ -19,6 +19,7 @@ import io.spillway.cluster.api.location.Location.ChunkReplica;
 import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.name.VolumeId;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.chunk.ChunkException;
 import io.spillway.cluster.conscience.Conscience;
 import io.spillway.cluster.directory.ContainerRows.Copies;
 import io.spillway.cluster.directory.engine.DirectoryEngine;
@@ -82,6 +83,7 @@ public final class Repair implements AutoCloseable {
     private long shortWrites;
     private Instant rested = Instant.MIN;
     private volatile Job.Progress counted;
+    private volatile Instant quietUntil = Instant.MIN;
 
     public Repair(DirectoryEngine directory, Conscience conscience, StoragePolicies policies, NodeId self,
             InstantSource clock, RandomGenerator random) {
@@ -158,6 +160,7 @@ public final class Repair implements AutoCloseable {
     private void run(String now) throws InterruptedException {
         shortWrites = directory.shortWrites();
         long before = counted().map(last -> last.count(MADE)).orElse(0L);
+        long lostBefore = counted.count(LOST);
         Instant begun;
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             Pass pass = null;
@@ -175,12 +178,21 @@ public final class Repair implements AutoCloseable {
         boolean hasMade = counted.count(MADE) > before;
         // Looking takes a tenth of the time at most, unless this node or others get on.
         Duration rest = Collections.max(List.of(LONG_PAUSE, Duration.between(begun, clock.instant()).multipliedBy(9)));
-        next = clock.instant().plus(hasMade || waits > 0 && waits < waiting ? PAUSE : waits > 0 ? rest : EVERY);
+        next = clock.instant().plus(
+                hasMade || waits > 0 && waits < waiting ? PAUSE : waits > 0 || counted.count(LOST) > 0 ? rest : EVERY);
         rested = Collections.min(List.of(next, clock.instant().plus(rest)));
         waiting = waits;
-        if (hasMade || counted.count(LOST) > 0) {
+        if (hasMade || counted.count(LOST) > lostBefore) {
             LOG.info("repair: {} copies were made here, {} slices of objects wait for one, and {} are lost",
                     counted.count(MADE), counted.count(WAITING), counted.count(LOST));
+        }
+    }
+
+    /** Once a minute at most, since it is met again by each pass. */
+    private void tell(ChunkException failure) {
+        if (clock.instant().isAfter(quietUntil)) {
+            quietUntil = clock.instant().plus(Duration.ofMinutes(1));
+            LOG.warn("repair: a copy cannot be made now: {}", failure.getMessage());
         }
     }
 
@@ -246,8 +258,11 @@ public final class Repair implements AutoCloseable {
             });
             Mender.Wish wish = mender.wish(copies, least);
             if (wish.good().isEmpty()) {
-                job.count(copies.replicas().stream().anyMatch(conscience::mayReturn) ? WAITING : LOST,
-                        copies.isRemote() ? 0 : 1);
+                if (!copies.isRemote() && copies.replicas().stream().anyMatch(conscience::mayReturn)) {
+                    job.count(WAITING, 1);
+                } else if (!copies.isRemote() && conscience.areAllLost(copies.replicas())) {
+                    job.count(LOST, 1);
+                }
             } else if (mender.isFulfilled(wish, wish.good()) || !isOurs(wish.good()) || !takes(wish)) {
                 count(wish, wish.good());
             } else {
@@ -281,6 +296,8 @@ public final class Repair implements AutoCloseable {
             threads.execute(() -> {
                 try {
                     List<Mender.Result> results = mender.mend(of, all);
+                    results.stream().flatMap(result -> result.failure().stream()).findFirst()
+                            .ifPresent(Repair.this::tell);
                     for (int i = 0; i < all.size(); i++) {
                         count(all.get(i), results.get(i).now());
                         if (results.get(i).metDamage() && all.get(i).good().size() > 1) {

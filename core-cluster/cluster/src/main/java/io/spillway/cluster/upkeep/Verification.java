@@ -6,6 +6,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 import io.spillway.cluster.api.account.BucketUsage;
@@ -126,6 +127,12 @@ public final class Verification implements AutoCloseable {
         return directory.texts().all(SETTINGS).values().stream().map(text -> text.split("\n", 3))
                 .collect(Collectors.toMap(lines -> lines[1],
                         lines -> new Loss(Instant.ofEpochMilli(Long.parseLong(lines[0])), lines[2]), (one, _) -> one));
+    }
+
+    /** The versions and parts that it is of. */
+    static Set<String> damagedOwners(DirectoryEngine directory) {
+        return directory.texts().all(SETTINGS).keySet().stream()
+                .map(name -> name.substring(SETTINGS.length()).split("/", 3)[1]).collect(Collectors.toSet());
     }
 
     private Optional<Copies> copies(ContainerRef container, String owner, int index) {

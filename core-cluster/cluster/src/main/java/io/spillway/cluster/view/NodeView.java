@@ -37,6 +37,7 @@ import io.spillway.cluster.directory.container.ContainerFiles.Damage;
 import io.spillway.cluster.directory.engine.DirectoryEngine;
 import io.spillway.cluster.directory.sqlite.DamagedRowException;
 import io.spillway.cluster.placement.StoragePolicies;
+import io.spillway.cluster.upkeep.Repair;
 import io.spillway.cluster.upkeep.Verification;
 
 /** The cluster as one of its nodes sees it. */
@@ -50,14 +51,16 @@ public final class NodeView implements ClusterView {
     private final StoragePolicies policies;
     private final Conscience conscience;
     private final DirectoryEngine directory;
+    private final Repair repair;
     private final Authoriser authoriser;
 
     public NodeView(VolumeOwner identity, StoragePolicies policies, Conscience conscience,
-            DirectoryEngine directory, Authoriser authoriser) {
+            DirectoryEngine directory, Repair repair, Authoriser authoriser) {
         this.identity = identity;
         this.policies = policies;
         this.conscience = conscience;
         this.directory = directory;
+        this.repair = repair;
         this.authoriser = authoriser;
     }
 
@@ -94,6 +97,12 @@ public final class NodeView implements ClusterView {
                 Verification.damage(directory).entrySet().stream()
                         .map(lost -> new DamageReport("object " + lost.getKey(), lost.getValue().text(),
                                 lost.getValue().since(), 1)),
+                repair.counted().filter(pass -> pass.count(Repair.LOST) > 0).stream()
+                        .map(pass -> new DamageReport("objects without a copy",
+                                "%,d parts of objects went with a node or volume"
+                                        .formatted(pass.count(Repair.LOST))
+                                        + ". \"spillway lost\" names them; put them again, or delete them",
+                                pass.begun(), 1)),
                 directory.damages().entrySet().stream()
                         .map(met -> report("bucket " + nameOf(met.getKey()), met.getValue())))
                 .flatMap(reports -> reports).sorted(Comparator.comparing(DamageReport::subject)).toList();
@@ -131,7 +140,9 @@ public final class NodeView implements ClusterView {
                         + volume.faults();
             case VolumeStatus.State.Serving _ -> "in service";
             case VolumeStatus.State.ReadOnly(String reason) -> "read-only: " + reason;
-            case VolumeStatus.State.Fenced(String reason) -> "fenced: " + reason + "; mend the disk and restart";
+            case VolumeStatus.State.Fenced(String reason) -> "fenced: " + reason
+                    + ". After a minute, what it has is copied anew from other volumes. Mend the disk and restart, or if it is lost:"
+                    + " spillway services lost " + volume.volume().id();
         };
     }
 

@@ -6,8 +6,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.UserDefinedFileAttributeView;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
+import java.time.ZoneOffset;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -36,12 +39,14 @@ import io.spillway.cluster.api.object.ObjectContent;
 import io.spillway.cluster.api.object.ObjectRef;
 import io.spillway.cluster.api.object.ObjectSource;
 import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
+import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.object.ObjectWriter.PutRequest;
 import io.spillway.cluster.api.object.ObjectWriter.WriteCondition;
 import io.spillway.cluster.api.object.RequestContext;
 import io.spillway.cluster.api.object.RequestContext.Principal;
 import io.spillway.cluster.api.transition.Candidates.Candidate;
 import io.spillway.cluster.api.transition.GarbageNote;
+import io.spillway.cluster.chunk.ChunkDescription;
 import io.spillway.cluster.chunk.ChunkVolume;
 import io.spillway.cluster.conscience.Mark;
 import io.spillway.cluster.directory.ContainerCommand.ExpectCopies;
@@ -58,6 +63,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** One node with two volumes: what is damaged or in the wrong place is put in order. */
 class MendingTest {
@@ -381,6 +387,53 @@ class MendingTest {
         node.mark(away.volume().toString(), Optional.of(new Mark.Lost()));
         node.repair().runIfDue();
         assertThat(node.repair().progress().counts()).containsEntry(Repair.LOST, there);
+        LostVersions.Page lost = new LostVersions(node.directory(), node.conscience()).page(Optional.empty());
+        assertThat(lost.versions()).hasSize((int) there).allSatisfy(version -> {
+            assertThat(version.size()).isEqualTo(BODY.length);
+            assertThatThrownBy(() -> read(version.key().value())).isInstanceOf(ObjectStoreException.class);
+        });
+    }
+
+    @Test
+    void aDiskThatFailsWhileTheNodeRunsNoLongerCountsAfterAMinute() throws Exception {
+        node.close();
+        AtomicLong seconds = new AtomicLong();
+        InstantSource clock = () -> Instant.now().plusSeconds(seconds.get());
+        node = disk.open(new AccountAuthoriser(), clock.withZone(ZoneOffset.UTC), System::nanoTime);
+        put("key", NodeOnDisk.TWO);
+        node.repair().runIfDue();
+        Path identity = file(copies().getFirst().replicas().getFirst()).getParent().getParent()
+                .resolveSibling("spillway-volume");
+
+        Files.move(identity, folder.resolve("unmounted"));
+        for (int waiting : List.of(0, 1)) {
+            seconds.addAndGet(61);
+            node.repair().runIfDue();
+            assertThat(node.repair().counted().orElseThrow().count(Repair.WAITING)).isEqualTo(waiting);
+        }
+
+        Files.move(folder.resolve("unmounted"), identity);
+        seconds.addAndGet(2);
+        node.repair().runIfDue();
+        assertThat(node.repair().counted().orElseThrow().count(Repair.WAITING)).isZero();
+    }
+
+    @Test
+    void aChunkWithoutADescriptionGetsACopyThatTheSweepKnows() throws Exception {
+        put("key", NodeOnDisk.SINGLE);
+        ChunkReplica only = copies().getFirst().replicas().getFirst();
+        ChunkDescription before = node.conscience().volume(only.volume()).orElseThrow().describe(only.chunk());
+        file(only).toFile().setWritable(true);
+        Files.getFileAttributeView(file(only), UserDefinedFileAttributeView.class).delete("spillway.chunk");
+
+        node.mark(only.volume().toString(), Optional.of(new Mark.Draining(false)));
+        node.repair().runIfDue();
+
+        ChunkReplica made = copies().getFirst().replicas().getFirst();
+        assertThat(made.volume()).isNotEqualTo(only.volume());
+        assertThat(node.conscience().volume(made.volume()).orElseThrow().describe(made.chunk()).owner())
+                .isEqualTo(before.owner());
+        assertThat(read("key")).isEqualTo(BODY);
     }
 
     @Test

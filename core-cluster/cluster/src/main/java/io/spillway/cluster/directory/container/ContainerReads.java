@@ -2,10 +2,12 @@ package io.spillway.cluster.directory.container;
 
 import java.time.Instant;
 import java.util.Comparator;
-import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
 
 import io.spillway.cluster.api.account.ContainerQuota;
 import io.spillway.cluster.api.account.Usage;
@@ -284,12 +286,15 @@ public final class ContainerReads {
         return GarbageTable.due(file, now, passed, after, limit);
     }
 
-    /** The key of a version, current or not. It reads all versions. */
-    public Optional<ObjectKey> keyOf(String version) {
-        return file.one("""
-                SELECT key FROM version WHERE version=?1 UNION ALL SELECT key FROM former WHERE version=?1
-                UNION ALL SELECT key FROM expired WHERE version=?1 LIMIT 1""", row -> Ids.key(row.bytes(1)),
-                HexFormat.of().parseHex(version));
+    /** The keys of versions, current or not, by their ids. It reads all versions. */
+    public Map<String, ObjectKey> keysOf(Set<String> versions) {
+        return file.all("""
+                SELECT lower(hex(version)), key FROM (SELECT version, key FROM version UNION ALL
+                SELECT version, key FROM former UNION ALL SELECT version, key FROM expired)
+                WHERE version IN (SELECT unhex(value) FROM json_each(?))""",
+                row -> Map.entry(row.text(1), Ids.key(row.bytes(2))),
+                versions.stream().collect(Collectors.joining("\",\"", "[\"", "\"]"))).stream()
+                .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue, (one, _) -> one));
     }
 
     public List<Copies> copies(String owner, int index, int limit) {

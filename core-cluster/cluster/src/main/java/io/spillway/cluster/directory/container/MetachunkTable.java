@@ -20,6 +20,7 @@ import io.spillway.cluster.directory.ContainerCommand.TakeCopies;
 import io.spillway.cluster.directory.ContainerRows.Copies;
 import io.spillway.cluster.directory.Metachunk;
 import io.spillway.cluster.directory.Outcome;
+import io.spillway.cluster.directory.WriteId;
 import io.spillway.cluster.directory.command.Cbor;
 import io.spillway.cluster.directory.sqlite.DamagedRowException;
 import io.spillway.cluster.directory.sqlite.Database;
@@ -356,7 +357,8 @@ final class MetachunkTable {
     /** A page of metachunks with chunk files, behind the last one of the page before. */
     static List<Copies> copies(Database file, String owner, int index, int limit) {
         return inFiles(file, HEX.parseHex(owner), index, limit).stream()
-                .map(row -> new Copies(HEX.formatHex(row.owner), row.index, row.length, new BlockCrcs(row.blocks),
+                .map(row -> new Copies(HEX.formatHex(row.owner), row.index, row.length,
+                        new WriteId(HEX.formatHex(row.write)), new BlockCrcs(row.blocks),
                         row.replicas(), row.remote != null,
                         Optional.ofNullable(row.policy).map(StoragePolicyName::new)))
                 .toList();

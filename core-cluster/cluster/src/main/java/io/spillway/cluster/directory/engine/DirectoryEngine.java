@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
@@ -176,7 +177,12 @@ public final class DirectoryEngine implements Directory, AutoCloseable {
 
     /** The key of the version that a metachunk is of; empty if it is of a part. It reads all versions. */
     public Optional<ObjectKey> keyOf(ContainerRef container, String owner) throws ObjectStoreException {
-        return group.read(container, reads -> reads.keyOf(owner));
+        return Optional.ofNullable(keysOf(container, Set.of(owner)).get(owner));
+    }
+
+    /** The same for many, by their owners. */
+    public Map<String, ObjectKey> keysOf(ContainerRef container, Set<String> owners) throws ObjectStoreException {
+        return group.read(container, reads -> reads.keysOf(owners));
     }
 
     /** It changes whenever a rule has given objects another storage policy, so that their chunk files have to move. */

@@ -501,9 +501,11 @@ final class DirectoryGroup implements AutoCloseable {
 
     /** A file that is listed and cannot be read is damaged; one of no listed container has been removed. */
     ObjectStoreException missing(ContainerRef ref, DamagedFileException e) {
-        return files().namespace().byRef(ref).isPresent()
-                ? new ObjectStoreException.Damaged(String.valueOf(e.getMessage()), e)
-                : new ObjectStoreException.Unavailable("bucket " + ref + " is no longer there", RETRY_AFTER, e);
+        if (files().namespace().byRef(ref).isEmpty()) {
+            return new ObjectStoreException.Unavailable("bucket " + ref + " is no longer there", RETRY_AFTER, e);
+        }
+        repairs.metByReader(ref);
+        return new ObjectStoreException.Damaged(String.valueOf(e.getMessage()), e);
     }
 
     /** Why nothing can be added now; empty while it can. */

@@ -15,14 +15,22 @@ import io.spillway.cluster.link.NodeCertificates;
  * @param address where other nodes call it
  */
 public record GroupMember(String name, NodeAddress address, NodeCertificates certificates) {
-    /** By the id of its node. One that has lost what it had comes back as another node. */
+    /** By the id of its node. */
     public static GroupMember of(NodeId node, NodeAddress address, NodeCertificates certificates) {
         return new GroupMember(node.toString(), address, certificates);
     }
 
+    /**
+     * A name for a node that has lost its directory and kept its volumes. It has forgotten what it promised as a member, so it must be
+     * another one.
+     */
+    public static String anew(NodeId node) {
+        return node + "." + UUID.randomUUID().toString().substring(0, 8);
+    }
+
     /** The node that goes by a member's name. */
     public static NodeId nodeOf(String name) {
-        return new NodeId(UUID.fromString(name));
+        return new NodeId(UUID.fromString(name.split("[.]", 2)[0]));
     }
 
     /** Where another node calls a member. */

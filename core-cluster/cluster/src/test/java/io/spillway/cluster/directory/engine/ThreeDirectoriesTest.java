@@ -19,6 +19,7 @@ import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.view.DirectoryRows;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.engine.NodesTogether.Node;
@@ -29,8 +30,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 class ThreeDirectoriesTest {
     private static final AccountName ACCOUNT = new AccountName("default");
@@ -305,14 +308,16 @@ class ThreeDirectoriesTest {
         assertThat(away.path().resolveSibling(away.path().getFileName() + "-former")).doesNotExist();
     }
 
-    @Test
-    void aDamagedFileIsReplacedByAGoodOne() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aDamagedFileIsReplacedByAGoodOne(boolean isWrittenTo) throws Exception {
         three(MUCH);
         ContainerRef bucket = bucket(a, "damaged");
         Writes writes = new Writes(new Random(1));
         for (int i = 0; i < 50; i++) {
             assertThat(a.engine().propose(writes.inline(bucket, "k-" + i, 2000))).isInstanceOf(Outcome.Written.class);
         }
+        assertEqual(a, b, c);
         // The leader, so that it has to hand over.
         Node hurt = nodes.leader();
         hurt.close();
@@ -321,7 +326,11 @@ class ThreeDirectoriesTest {
         Files.write(file, new byte[8192]);
         hurt.open();
         hurt.engine().awaitOthers();
-        for (int i = 50; i < 60; i++) {
+        if (!isWrittenTo) {
+            assertThatThrownBy(() -> hurt.engine().current(bucket, new ObjectKey("k-1")))
+                    .isInstanceOf(ObjectStoreException.Damaged.class);
+        }
+        for (int i = 50; isWrittenTo && i < 60; i++) {
             assertThat(hurt.engine().propose(writes.inline(bucket, "k-" + i, 2000)))
                     .isInstanceOf(Outcome.Written.class);
         }
