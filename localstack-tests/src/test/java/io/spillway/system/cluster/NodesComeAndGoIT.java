@@ -135,11 +135,12 @@ class NodesComeAndGoIT {
             clients.awaitMore();
             String lost = id(nodes, 2);
             nodes.node(2).kill();
+            clients.awaitMore();
+            // With two nodes, new objects have one copy.
+            clients.stopWithoutErrors();
 
             nodes.spillway(1, "cluster", "remove", lost, "--yes");
 
-            clients.awaitMore();
-            clients.stopWithoutErrors();
             Poll.awaitThat("each object to be on two nodes again", PATIENCE,
                     () -> nodes.spillway(0, "cluster", "status").contains("on one node only: nothing"));
             assertThat(nodes.spillway(0, "cluster", "status")).doesNotContain(lost);
