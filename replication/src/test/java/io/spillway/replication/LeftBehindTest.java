@@ -13,6 +13,7 @@ import io.spillway.cluster.api.object.ObjectLock;
 import io.spillway.cluster.api.object.ObjectRef;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.directory.Section;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static io.spillway.replication.SiteOnDisk.await;
@@ -111,6 +112,7 @@ class LeftBehindTest extends TwoSites {
 
     /** A choice from before the writes went back has nothing to do with what is left behind now. */
     @Test
+    @Tag("faults")
     void whatALossLeftBehindIsTakenAfterAnEarlierChangeOverToo() throws Exception {
         a.create(BUCKET);
         a.put(BUCKET, "old", text("both"));
@@ -132,6 +134,7 @@ class LeftBehindTest extends TwoSites {
 
     /** Nobody has decided over the first loss when the writes go back, and a second loss comes. */
     @Test
+    @Tag("faults")
     void whatAnEarlierLossLeftBehindWaitsForItsKey() throws Exception {
         a.create(BUCKET);
         a.put(BUCKET, "old", text("both"));

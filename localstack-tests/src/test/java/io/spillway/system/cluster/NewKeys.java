@@ -22,6 +22,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 final class NewKeys implements AutoCloseable {
     private static final int CLIENTS = 2;
     private static final int REFUSED = 412;
+    /** Without a pause, a kill nearly always meets an operation on its way; but that takes the processors from other tests. */
+    private static final Duration PAUSE = Duration.ofMillis(Boolean.getBoolean("spillway.faults") ? 0 : 100);
 
     private final Nodes nodes;
     private final String name;
@@ -47,6 +49,7 @@ final class NewKeys implements AutoCloseable {
             try {
                 bucket.putNew(key);
                 acknowledged.add(key);
+                LockSupport.parkNanos(PAUSE.toNanos());
             } catch (SdkException e) {
                 if (e instanceof S3Exception refusal && refusal.statusCode() == REFUSED) {
                     twice.add(key);

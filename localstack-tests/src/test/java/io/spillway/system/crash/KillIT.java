@@ -33,6 +33,7 @@ class KillIT {
     }
 
     @Test
+    @Tag("faults")
     void acknowledgedPartsOutliveAKillAndBecomeAnObject() throws Exception {
         ApplianceProcess.Launch launch = ApplianceProcess.Launch.on(folder.resolve("data"))
                 .with("metachunk.size=1MiB");

@@ -19,6 +19,7 @@ import io.spillway.system.appliance.Poll;
 import io.spillway.system.command.CommandProcess;
 import io.spillway.system.ledger.AcknowledgedWrites;
 import io.spillway.system.ledger.Writers;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -36,6 +37,7 @@ class SecondSiteIT {
 
     /** With the credentials of the first site, clients read at the second one what the first has acknowledged. */
     @Test
+    @Tag("faults")
     void whatWasAcknowledgedIsAtBothSitesAfterKills() throws Exception {
         Launch first = Launch.on(folder.resolve("a")).with("metachunk.size=1MiB");
         Launch second = Launch.on(folder.resolve("b")).with("metachunk.size=1MiB").atPort(freePort());
