@@ -8,15 +8,16 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Objects that move to a folder: how fast they go, and how soon the first bytes of one come from there, beside others that
+ * Objects that move to an encrypted folder: how fast they go, and how soon the first bytes of one come from there, beside others that
  * have stayed.
  *
- * @param small how many small ones; there are far fewer large ones, which hold more bytes even so
+ * @param small how many small ones; there are far fewer large ones
  */
 record MoveOut(Bed bed, long small) implements Scenario {
     private static final Size SMALL = Size.parse("16KiB");
     private static final Size LARGE = Size.parse("64MiB");
     private static final int SMALL_TO_A_LARGE = 160;
+    private static final int MOST_LARGE = 25;
     private static final Size BEGINNING = Size.parse("4KiB");
     private static final int TURNS = 10;
     private static final int READS_IN_A_TURN = 200;
@@ -45,7 +46,8 @@ record MoveOut(Bed bed, long small) implements Scenario {
     private void move(Appliance appliance, Path folder, Report report) throws IOException, InterruptedException {
         Tier tier = Tier.of(bed.launcher(), appliance.data(), folder);
         double command = tier.secondsOfACommand();
-        for (Cell cell : List.of(new Cell(SMALL, small), new Cell(LARGE, Math.max(1, small / SMALL_TO_A_LARGE)))) {
+        for (Cell cell : List.of(new Cell(SMALL, small),
+                new Cell(LARGE, Math.clamp(small / SMALL_TO_A_LARGE, 1, MOST_LARGE)))) {
             Body body = new Body(cell.size().bytes());
             Measurement put = put(appliance.load(cell.moved()), cell, body);
             Measurement stayed = put(appliance.load(cell.stayed()), cell, body);

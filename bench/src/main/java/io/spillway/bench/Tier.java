@@ -49,7 +49,8 @@ final class Tier {
     /** @param folder an empty one of the caller's, for the target and the policies */
     static Tier of(Launcher launcher, Path data, Path folder) throws IOException, InterruptedException {
         return of(launcher, data, folder,
-                List.of("--type", "directory", "--path", Files.createDirectory(folder.resolve("target")).toString()));
+                List.of("--type", "directory", "--path", Files.createDirectory(folder.resolve("target")).toString(),
+                        "--encryption", "on"));
     }
 
     /** @param place the words that tell {@code target add} where the target is */

@@ -157,7 +157,9 @@ final class Nodes implements AutoCloseable {
         if (!problems.isEmpty()) {
             StringBuilder said = new StringBuilder("these did not start: " + problems);
             for (ApplianceProcess node : running) {
-                said.append("\n\na node said:\n").append(node.output());
+                if (node.isAlive()) {
+                    said.append("\n\na node said:\n").append(node.output());
+                }
             }
             throw new AssertionError(said.toString());
         }

@@ -67,7 +67,7 @@ final class ReadAhead {
         synchronized (runs) {
             long now = ticks.getAsLong();
             runs.values().removeIf(old -> now - old.last > FRESH);
-            run = runs.compute(pack, (_, known) -> known != null && known.isNear(range) ? known : new Run(range));
+            run = runs.compute(pack, (_, known) -> known != null && !known.isFarBehind(range) ? known : new Run(range));
             Window before = run.window;
             window = run.add(range, now);
             isNew = run.window != before;
@@ -135,19 +135,26 @@ final class ReadAhead {
             end = first.offset();
         }
 
-        boolean isNear(ReadRange.Part range) {
-            long usual = Math.max(range.length() + BETWEEN, bytes / reads);
-            return Math.abs(range.offset() - end) <= OUT_OF_ORDER * usual;
+        /** How far reads that belong to it may be from its end. */
+        private long reach(ReadRange.Part range) {
+            return OUT_OF_ORDER * Math.max(range.length() + BETWEEN, bytes / Math.max(1, reads));
+        }
+
+        boolean isFarBehind(ReadRange.Part range) {
+            return range.offset() - end > reach(range);
         }
 
         /** Counts a read, and answers the window that is to serve it, which may be a new one. */
         @Nullable
         Window add(ReadRange.Part range, long now) {
             boolean goesOn = range.offset() >= end;
-            end = Math.max(end, range.end());
-            bytes += range.length() + BETWEEN;
-            reads++;
-            last = now;
+            // One that comes very late neither counts, nor ends the run for the others.
+            if (end - range.offset() <= reach(range)) {
+                end = Math.max(end, range.end());
+                bytes += range.length() + BETWEEN;
+                reads++;
+                last = now;
+            }
             for (Window known : new Window[]{window, former}) {
                 if (known != null && now - known.begun <= FRESH && range.offset() >= known.from
                         && range.end() <= known.to) {

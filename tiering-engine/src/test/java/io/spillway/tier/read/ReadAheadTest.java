@@ -149,6 +149,10 @@ class ReadAheadTest {
             Collections.shuffle(all.subList(from, from + 10), random);
         }
 
+        for (int late = 50; late < 300; late += 50) {
+            all.add(late + 60, all.remove(late));
+        }
+
         read(all.stream().mapToInt(Integer::intValue).toArray());
 
         assertThat(asked).hasSizeLessThan(OBJECTS / 8);

@@ -19,6 +19,7 @@ import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.statemachine.TransactionContext;
@@ -46,7 +47,8 @@ final class LogStateMachine extends BaseStateMachine {
     private volatile long lastOperation;
     private volatile boolean leads;
     private volatile long purgeable = Long.MAX_VALUE;
-    private long purged = -1;
+    /** What Ratis has as its snapshot. It ends the member when it is told an earlier one, also after a restart. */
+    private long purged;
     private volatile @Nullable Thread writer;
     private @Nullable Path syncedSegment;
 
@@ -60,6 +62,7 @@ final class LogStateMachine extends BaseStateMachine {
         this.durable = durable;
         this.published = durable;
         this.lastOperation = durable().index();
+        this.purged = durable().index();
     }
 
     /** Done when this member leads and every entry of earlier runs has been applied. */
@@ -131,8 +134,12 @@ final class LogStateMachine extends BaseStateMachine {
     public long takeSnapshot() {
         LogPosition position = durable();
         published = position;
-        purged = Math.max(purged, Math.min(position.index(), purgeable));
-        return purged;
+        long upTo = Math.min(position.index(), purgeable);
+        if (upTo < purged) {
+            return RaftLog.INVALID_LOG_INDEX;
+        }
+        purged = upTo;
+        return upTo;
     }
 
     /** A copy is made while this member is stopped, and then it starts anew. So this one never answers. */
