@@ -16,12 +16,13 @@ import org.jspecify.annotations.Nullable;
  * @param repaired objects of a pair of targets that were missing or altered in one, and were written anew from the other
  * @param unowned objects that Spillway once wrote and nothing refers to
  * @param foreign objects that somebody else has put there
+ * @param locked objects that the target keeps locked for too long to keep {@code tier.erase-within}
  * @param refused deleted objects that the target does not remove
  */
 @Serdeable
 public record TargetAuditAnswer(String target, String state, @Nullable String problem, @Nullable Instant began,
         @Nullable Instant ended, long objects, long bytes, long digests, long samples, long whole, long movedAnew,
-        long repaired, Stray unowned, Stray foreign, Stray refused, long requests, long bytesRead,
+        long repaired, Stray unowned, Stray foreign, Stray locked, Stray refused, long requests, long bytesRead,
         List<Trouble> troubles) {
 
     /** What stands in a target without being needed; the example is one key, if there are any. */

@@ -60,6 +60,7 @@ public class TargetAuditController {
                 report.count(Figure.WHOLE), report.count(Figure.MOVED_ANEW), report.count(Figure.REPAIRED),
                 stray(report, Figure.UNOWNED, Optional.of(Figure.UNOWNED_BYTES)),
                 stray(report, Figure.FOREIGN, Optional.of(Figure.FOREIGN_BYTES)),
+                stray(report, Figure.LOCKED, Optional.empty()),
                 stray(report, Figure.REFUSED, Optional.empty()), report.count(Figure.REQUESTS),
                 report.count(Figure.BYTES_READ),
                 report.troubles().stream().map(trouble -> new Trouble(

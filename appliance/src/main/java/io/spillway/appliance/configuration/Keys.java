@@ -82,7 +82,7 @@ final class Keys {
     static final Key<Duration> BACKUP_INTERVAL = new Key<>("tier.backup-interval", SINGLE, ValueType.DURATION, "1d",
             "How often all metadata that changed is backed up to each target.");
     static final Key<Duration> AUDIT_EVERY = new Key<>("tier.audit-every", SINGLE, ValueType.DURATION, "30d",
-            "How often the proofs of objects in each target are renewed, as far as the next two allow. A listing is read every day.");
+            "How often the proofs of objects in each target are renewed, as far as the next two allow. Between audits it is listed, with a quarter of the requests.");
     static final Key<Integer> AUDIT_REQUESTS = new Key<>("tier.audit-requests", SINGLE,
             ValueType.number(10, 1_000_000_000), "100000",
             "How many requests that may make in this time, for each target. A thousand objects take at least one.");

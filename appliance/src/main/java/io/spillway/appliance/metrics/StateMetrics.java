@@ -207,6 +207,7 @@ public final class StateMetrics {
         Map<Tags, Number> unproven = new LinkedHashMap<>();
         Map<Tags, Number> unowned = new LinkedHashMap<>();
         Map<Tags, Number> foreign = new LinkedHashMap<>();
+        Map<Tags, Number> locked = new LinkedHashMap<>();
         Map<Tags, Number> ages = new LinkedHashMap<>();
         try {
             for (AuditReport report : sources.engine().auditor().reports()) {
@@ -216,6 +217,7 @@ public final class StateMetrics {
                             .filter(trouble -> trouble.cause() == cause).mapToLong(Trouble::objects).sum());
                 }
                 unowned.put(tags, report.count(Figure.UNOWNED));
+                locked.put(tags, report.count(Figure.LOCKED));
                 foreign.put(tags, report.count(Figure.FOREIGN));
                 report.ended().ifPresent(ended -> ages.put(tags,
                         Duration.between(ended, sources.clock().instant()).toSeconds()));
@@ -227,10 +229,13 @@ public final class StateMetrics {
                 "Objects in a target that are needed and whose last proof failed; packs count as one. Must be 0.",
                 unproven);
         gauge("target.unowned.objects",
-                "Objects in a target that Spillway once wrote and nothing refers to, by the last audit. Must be 0.",
+                "Objects in a target that Spillway once wrote and nothing refers to, by the last listing. Must be 0.",
                 unowned);
-        gauge("target.foreign.objects", "Objects in a target that somebody else has put there, by the last audit.",
+        gauge("target.foreign.objects", "Objects in a target that somebody else has put there, by the last listing.",
                 foreign);
+        gauge("target.locked.objects",
+                "Objects that a target keeps locked for too long to keep tier.erase-within, by the last audit.",
+                locked);
         gauge("target.audit.age.seconds", "Time since the last whole audit of a target, if there was one.", ages);
     }
 

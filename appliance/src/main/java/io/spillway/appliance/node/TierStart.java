@@ -184,7 +184,7 @@ final class TierStart {
     }
 
     private static ReadableTarget watched(TieringEngine engine, String name, ReadableTarget target) {
-        return new ReadableTarget(target.identity(), engine.watched(name, target.reader()),
+        return new ReadableTarget(target.identity(), engine.watched(name, target.reader()), target.keys(),
                 Optional.of(engine.restores()));
     }
 

@@ -34,7 +34,6 @@ import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.registry.TargetRecords;
 import io.spillway.cluster.api.registry.TargetRecords.TargetRecord;
-import io.spillway.tier.encryption.DecryptingReader;
 import io.spillway.tier.read.ReadableTargets.ReadableTarget;
 import io.spillway.tier.target.Compression;
 import io.spillway.tier.target.Target;
@@ -237,25 +236,23 @@ public final class OpenTargets implements Targets, AutoCloseable {
 
     private Optional<ReadableTarget> readable(String name, Function<Opened, CloudStore> way,
             Function<Pair, PairedCloudStore> wayToBoth) {
-        Function<Opened, CloudReader> decrypting = target -> new DecryptingReader(way.apply(target), target.keys());
         if (!isPair(name)) {
             return opened(name)
-                    .map(target -> new ReadableTarget(target.store().identity(), decrypting.apply(target)));
+                    .map(target -> new ReadableTarget(target.store().identity(), way.apply(target), target.keys()));
         }
         Optional<Pair> both = pair(name);
         if (both.isPresent()) {
-            TargetKeys keys = both.get().first().keys();
-            return Optional.of(new ReadableTarget(both.get().store().identity(),
-                    wayToBoth.apply(both.get()).through(member -> new DecryptingReader(member, keys))));
+            return Optional.of(new ReadableTarget(both.get().store().identity(), wayToBoth.apply(both.get()).reader(),
+                    both.get().first().keys()));
         }
         String first = TargetRecords.members(name).getFirst();
         String second = TargetRecords.members(name).getLast();
         return opened(first)
                 .map(target -> new ReadableTarget(TargetIdentity.pair(target.record().fingerprint(), ""),
-                        new PairedReader(decrypting.apply(target), new Missing(second))))
+                        new PairedReader(way.apply(target), new Missing(second)), target.keys()))
                 .or(() -> opened(second)
                         .map(target -> new ReadableTarget(TargetIdentity.pair("", target.record().fingerprint()),
-                                new PairedReader(new Missing(first), decrypting.apply(target)))));
+                                new PairedReader(new Missing(first), way.apply(target)), target.keys())));
     }
 
     /** Stands for a target of a pair that this node has no record of, such as after a restore from the other one. */

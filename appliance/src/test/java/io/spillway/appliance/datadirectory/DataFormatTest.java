@@ -39,7 +39,7 @@ class DataFormatTest {
                     .as("when one of these changes, raise NodeIdentity.FORMAT too; it is now " + NodeIdentity.FORMAT)
                     .containsExactly("container 19", "directory.db 10", "group.db 4");
         }
-        assertThat(NodeIdentity.FORMAT).isEqualTo(21);
+        assertThat(NodeIdentity.FORMAT).isEqualTo(22);
     }
 
     private static int version(Path file) {

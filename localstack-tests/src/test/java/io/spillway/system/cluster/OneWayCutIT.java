@@ -49,7 +49,7 @@ class OneWayCutIT {
                 nodes.toString(), String.valueOf(rounds)));
         Process driver = new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output.toFile()).start();
         try {
-            assertThat(driver.waitFor(10L * rounds, TimeUnit.MINUTES)).as("it ends; it said:%n%s",
+            assertThat(driver.waitFor(20L * rounds, TimeUnit.MINUTES)).as("it ends; it said:%n%s",
                     Files.readString(output)).isTrue();
         } finally {
             driver.descendants().forEach(ProcessHandle::destroyForcibly);

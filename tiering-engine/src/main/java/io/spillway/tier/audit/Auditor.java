@@ -28,6 +28,7 @@ import io.spillway.cluster.api.transition.RemoteObjects.Unreadable;
 import io.spillway.cluster.api.transition.RemoteObjects.Version;
 import io.spillway.tier.audit.AuditReport.Figure;
 import io.spillway.tier.audit.AuditReport.Trouble;
+import io.spillway.tier.move.MoveSettings;
 import io.spillway.tier.target.Target;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,15 +37,13 @@ import org.slf4j.LoggerFactory;
 public final class Auditor {
     /** How late an audit by the clock may be; one that was cut short goes on as soon. */
     private static final Duration LOOK = Duration.ofMinutes(10);
-    /** Between audits the target is listed so often: what is missing there, or nobody's, is known for a day at the latest. */
-    private static final Duration LOOK_THROUGH = Duration.ofDays(1);
     private static final int ROWS = 500;
     private static final String NAME = "audit/";
     private static final Logger LOG = LoggerFactory.getLogger(Auditor.class);
 
     private final AuditPorts ports;
     private final AuditSettings settings;
-    private final Duration longestUpload;
+    private final MoveSettings moves;
     private final Map<String, AuditState> states = new ConcurrentHashMap<>();
     private final Set<String> asked = ConcurrentHashMap.newKeySet();
     private final Semaphore wake = new Semaphore(0);
@@ -53,10 +52,10 @@ public final class Auditor {
     private final Set<String> stopped = new HashSet<>();
     private boolean looked;
 
-    public Auditor(AuditPorts ports, AuditSettings settings, Duration longestUpload) {
+    public Auditor(AuditPorts ports, AuditSettings settings, MoveSettings moves) {
         this.ports = ports;
         this.settings = settings;
-        this.longestUpload = longestUpload;
+        this.moves = moves;
         this.alarms = new AuditAlarms(ports.alarms());
     }
 
@@ -251,11 +250,24 @@ public final class Auditor {
         boolean renewed = state.began().filter(began -> began.plus(settings.every()).isAfter(now)).isEmpty();
         if (renewed) {
             begin(state);
-        } else if (state.isOver() && state.listed().filter(listed -> listed.plus(LOOK_THROUGH).isAfter(now)).isEmpty()
-                && new Budget(settings, state).allows(Budget.listing(state.count(Figure.OBJECTS)), 0)) {
+        } else if (state.isOver() && isListingDue(state, now)) {
             state.look(now);
         }
         return !state.isOver() && state.count(Figure.REQUESTS) < settings.requests();
+    }
+
+    /** Listings follow each other as closely as their part of the budget allows, and take a small part of the node's time. */
+    private boolean isListingDue(AuditState state, Instant now) {
+        Budget budget = new Budget(settings, state);
+        long listing = Budget.listing(state.count(Figure.OBJECTS));
+        return budget.allows(listing, 0) && state.listed().map(listed -> {
+            Duration took = state.isLook() ? Duration.between(state.compared().orElse(listed), listed) : Duration.ZERO;
+            // Each listing proves again what is in doubt, and may ask for what is not ours.
+            Duration rest = state.doubtful().isEmpty()
+                    ? budget.betweenListings(listing + state.count(Figure.FOREIGN) + state.count(Figure.UNOWNED), took)
+                    : Budget.LONGEST_REST;
+            return !listed.plus(rest).isAfter(now);
+        }).orElse(true);
     }
 
     /** Answers why it does not go on; empty at its end. */
@@ -264,7 +276,7 @@ public final class Auditor {
             return Optional.of("target " + target.name() + " is paused");
         }
         try {
-            new TargetAudit(ports, target, state, settings, longestUpload, () -> keep(target, state)).run();
+            new TargetAudit(ports, target, state, settings, moves, () -> keep(target, state)).run();
             ports.breaker().answered(target);
             goesOn(target);
             return Optional.empty();

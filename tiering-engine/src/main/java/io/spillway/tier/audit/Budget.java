@@ -1,11 +1,18 @@
 package io.spillway.tier.audit;
 
+import java.time.Duration;
 import java.util.SortedMap;
 
 import io.spillway.tier.audit.AuditReport.Figure;
 
 /** What an audit may ask of its target. It is counted where it outlasts a restart. */
 final class Budget {
+    /** What is missing in a target, or nobody's, is known for so long at the latest; and listings come no closer. */
+    static final Duration LONGEST_REST = Duration.ofDays(1);
+    private static final Duration SHORTEST_REST = Duration.ofMinutes(10);
+    /** Times as long as a listing took. */
+    private static final int RESTS = 50;
+
     private final AuditSettings settings;
     private final AuditState state;
 
@@ -38,6 +45,18 @@ final class Budget {
         return 5 + objects / Listed.PAGE;
     }
 
+    /**
+     * From the end of one listing to the beginning of the next, so that all of them take a quarter of the requests.
+     *
+     * @param listing requests of one
+     * @param took the last one
+     */
+    Duration betweenListings(long listing, Duration took) {
+        long paid = (long) (settings.every().toSeconds() * 4.0 * listing / settings.requests());
+        return Duration.ofSeconds(Math.clamp(Math.max(paid, took.toSeconds() * RESTS), SHORTEST_REST.toSeconds(),
+                LONGEST_REST.toSeconds()));
+    }
+
     private long requestsLeft() {
         return settings.requests() - state.count(Figure.REQUESTS);
     }
@@ -64,13 +83,14 @@ final class Budget {
     /**
      * Chooses the aim.
      *
-     * @param listing requests that the rest of the audit needs in any case, and each daily look after it
+     * @param listing requests that the rest of the audit needs in any case, and each look after it
      * @param each requests that one proof takes
      * @param onlyWhole whether a proof always reads all bytes
      */
     Aim aim(SortedMap<Long, SameDay> days, long listing, int each, boolean onlyWhole) {
         // Where there are too many objects for daily looks, these take half of what there is.
-        long looks = Math.min(settings.every().toDays() * listing, settings.requests() / 2);
+        long looks = Math.min(settings.every().dividedBy(betweenListings(listing, Duration.ZERO)) * listing,
+                settings.requests() / 2);
         long proofs = (requestsLeft() - listing - looks) / each;
         long objects = 0;
         long bytes = 0;

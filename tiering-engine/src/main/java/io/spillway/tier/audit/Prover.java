@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 import io.spillway.cloud.api.Checksum;
@@ -12,6 +13,7 @@ import io.spillway.cloud.api.CloudException;
 import io.spillway.cloud.api.CloudReader.CloudContent;
 import io.spillway.cloud.api.CloudReader.ReadRange;
 import io.spillway.cloud.api.CloudRef;
+import io.spillway.cloud.api.StoredObject;
 import io.spillway.cloud.api.TargetCapabilities.StatEvidence;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.object.ObjectStat;
@@ -23,6 +25,8 @@ import io.spillway.cluster.api.transition.RemoteObjects.Held;
 import io.spillway.cluster.api.transition.RemoteObjects.Proof;
 import io.spillway.cluster.api.transition.TransitionState.Evidence;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
+import io.spillway.tier.encryption.DecryptingReader;
+import io.spillway.tier.encryption.DecryptingReader.ClearPack;
 import io.spillway.tier.pack.PackName;
 import io.spillway.tier.proof.Proofs;
 import io.spillway.tier.target.Target;
@@ -39,8 +43,11 @@ final class Prover {
     private final RandomGenerator random;
     private final BlockSample blocks;
     private final boolean readsAgain;
+    private final Consumer<StoredObject> seen;
 
-    Prover(Target target, Budget budget, AuditPorts ports) throws CloudException {
+    /** @param seen hears what the target says of each object */
+    Prover(Target target, Budget budget, AuditPorts ports, Consumer<StoredObject> seen) throws CloudException {
+        this.seen = seen;
         this.target = target;
         this.budget = budget;
         this.random = ports.random();
@@ -70,7 +77,11 @@ final class Prover {
         boolean readsThere = readsAgain && !isEncrypted(ref);
         try {
             budget.request();
-            Evidence _ = Proofs.again(target, readsThere ? target.store()::stat : target.store()::recorded, object,
+            Evidence _ = Proofs.again(target, exact -> {
+                StoredObject stored = readsThere ? target.store().stat(exact) : target.store().recorded(exact);
+                seen.accept(stored);
+                return stored;
+            }, object,
                     held.first(), now);
             if (readsThere) {
                 budget.read(object.length());
@@ -114,15 +125,15 @@ final class Prover {
         if (!isEncrypted(ref) && block(container, object, ref)) {
             return Grade.SAMPLE;
         }
-        // An encrypted object is longer than its bytes, by up to two blocks and a thousandth.
-        long last = Math.max(1, object.length() - object.length() / 512 - 2 * SAMPLE);
+        if (isEncrypted(ref)) {
+            budget.request();
+            budget.read(Math.min(object.length(), DecryptingReader.TABLE_BYTES));
+        }
+        ClearPack pack = target.reader().pack(ref, object.length());
         budget.request();
         budget.read(SAMPLE);
-        try (CloudContent content = target.reader().open(ref, ReadRange.of(random.nextLong(last), 1))) {
-            ByteBuffer one = ByteBuffer.allocate(1);
-            while (content.read(one) >= 0 && one.hasRemaining()) {
-                // Until it is there.
-            }
+        try (CloudContent content = pack.ranges().open(new ReadRange.Part(random.nextLong(pack.length()), 1))) {
+            boolean _ = content.fill(ByteBuffer.allocate(1));
         }
         // One byte of a plain object can be fetched, and says nothing of the others.
         return isEncrypted(ref) ? Grade.SAMPLE : Grade.DIGEST;

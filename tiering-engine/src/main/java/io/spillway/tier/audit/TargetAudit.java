@@ -37,6 +37,7 @@ import io.spillway.tier.audit.References.Reference;
 import io.spillway.tier.backup.BackupKeys;
 import io.spillway.tier.backup.BackupName;
 import io.spillway.tier.fault.Step;
+import io.spillway.tier.move.MoveSettings;
 import io.spillway.tier.pack.NativeName;
 import io.spillway.tier.pack.PackName;
 import io.spillway.tier.target.Target;
@@ -76,15 +77,17 @@ final class TargetAudit {
         void keep() throws ObjectStoreException;
     }
 
-    /** @param longestUpload an object that came later than this ago is not taken for nobody's */
-    TargetAudit(AuditPorts ports, Target target, AuditState state, AuditSettings settings, Duration longestUpload,
+    TargetAudit(AuditPorts ports, Target target, AuditState state, AuditSettings settings, MoveSettings moves,
             Keeping keeping) throws CloudException {
         this.ports = ports;
         this.target = target;
         this.state = state;
         this.budget = new Budget(settings, state);
-        this.prover = new Prover(target, budget, ports);
-        this.settled = now().minus(longestUpload);
+        // A shorter lock keeps nothing that is deleted now for longer than is promised.
+        Instant erased = now().plus(moves.packs().dead());
+        this.prover = new Prover(target, budget, ports, stored -> stored.lockedUntil().filter(erased::isBefore)
+                .ifPresent(_ -> state.add(Figure.LOCKED, stored.key().value())));
+        this.settled = now().minus(moves.longestUpload());
         this.keeping = keeping;
     }
 

@@ -29,7 +29,6 @@ import io.spillway.cluster.api.transition.NamespaceBackups;
 import io.spillway.cluster.api.transition.TransitionState.Epoch;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 import io.spillway.tier.alarm.AlarmBook;
-import io.spillway.tier.encryption.DecryptingReader;
 import io.spillway.tier.encryption.EncryptionKeys;
 import io.spillway.tier.fault.Failpoints;
 import io.spillway.tier.fault.Step;
@@ -123,7 +122,7 @@ public final class BackupMaker {
             throws ObjectStoreException, CloudException, IOException {
         Optional<Candidates.ContainerEntry> entry = candidates.container(container);
         return entry.isEmpty() || target.keys().of(entry.get().account()).isEmpty()
-                || DecryptingReader.isEncrypted(target.store(), target.exact(former).ref());
+                || target.reader().isEncrypted(target.exact(former).ref());
     }
 
     /**
@@ -157,7 +156,7 @@ public final class BackupMaker {
                 .filter(backup -> backup.object().fingerprint().equals(target.fingerprint())).filter(enough)
                 .map(Recorded::object).findFirst();
         return recorded.isPresent() && folder(container, target).isNewest(recorded.get())
-                && DecryptingReader.canDecrypt(target.store(), target.exact(recorded.get()).ref(), target.keys())
+                && target.reader().canDecrypt(target.exact(recorded.get()).ref())
                         ? new Backup.Unchanged(recorded.get())
                         : new Backup.Sent(
                                 inScratch(target, scratch -> send(container, folder(container, target), scratch)));

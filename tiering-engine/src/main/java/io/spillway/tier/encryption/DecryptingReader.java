@@ -7,25 +7,29 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.util.HexFormat;
+import java.util.Arrays;
 import java.util.Optional;
+import javax.crypto.SecretKey;
 
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cloud.api.CloudKey;
 import io.spillway.cloud.api.CloudReader;
+import io.spillway.cloud.api.CloudReader.CloudContent;
+import io.spillway.cloud.api.CloudReader.ReadRange;
 import io.spillway.cloud.api.CloudRef;
 import io.spillway.cloud.api.CloudSource;
-import io.spillway.cloud.api.Listing;
-import io.spillway.cloud.api.Listing.ListCursor;
-import io.spillway.cloud.api.StoredObject;
 import io.spillway.cloud.api.StoredSource;
+import io.spillway.cluster.api.transition.TransitionState.PackEntry;
+import io.spillway.tier.encryption.EncryptedObject.Header;
+import io.spillway.tier.encryption.Sections.Block;
 import io.spillway.tier.pack.PackName;
+import io.spillway.tier.pack.PackName.DataKey;
 
-/**
- * Reads a target's objects as they were before they were encrypted. Plain ones are read as they are, and what is told of
- * an object, such as its length, is of its encrypted bytes.
- */
-public final class DecryptingReader implements CloudReader {
+/** Reads a target's objects as they were before they were encrypted. Plain ones are read as they are. */
+public final class DecryptingReader {
+    /** What {@link #pack} fetches of an encrypted one, unless it has more entries than usual. */
+    public static final int TABLE_BYTES = EncryptedPack.USUAL_FRONT;
+
     private final CloudReader target;
     private final EncryptionKeys keys;
 
@@ -34,49 +38,80 @@ public final class DecryptingReader implements CloudReader {
         this.keys = keys;
     }
 
-    /** Fetches the blocks that the range touches, in one request. */
-    @Override
-    public CloudContent open(CloudRef ref, ReadRange range) throws CloudException {
-        Optional<String> id = PackName.of(ref.key()).flatMap(PackName::keyId);
-        if (id.isEmpty()) {
-            return target.open(ref, range);
+    /**
+     * Fetches the blocks of an entry that a range touches, in one request.
+     *
+     * @param range in the entry, whose first byte is 0
+     */
+    public CloudContent open(CloudRef ref, PackEntry entry, ReadRange.Part range) throws CloudException {
+        Optional<DataKey> wrapped = dataKey(ref.key());
+        return wrapped.isEmpty()
+                ? target.open(ref, ReadRange.of(entry.offset() + range.offset(), range.length()))
+                : new Decrypted(ref, unwrap(wrapped.get(), ref.key()), section(entry), range);
+    }
+
+    /** What holds all of an entry in the target. */
+    public static ReadRange.Part place(CloudKey pack, PackEntry entry) {
+        return new ReadRange.Part(entry.offset(),
+                dataKey(pack).isEmpty() ? entry.length() : section(entry).end() - entry.offset());
+    }
+
+    /** Makes entries of their bytes in the target. For one thread. */
+    public interface Entries {
+        /**
+         * Answers the entry, or nothing if it is damaged.
+         *
+         * @param fetched its {@link #place}, in an array
+         */
+        Optional<ByteBuffer> of(PackEntry entry, ByteBuffer fetched);
+    }
+
+    /** For entries of a pack that were fetched together. */
+    public Entries entries(CloudKey pack) throws CloudException {
+        Optional<DataKey> wrapped = dataKey(pack);
+        if (wrapped.isEmpty()) {
+            return (_, fetched) -> Optional.of(fetched);
         }
-        EncryptedObject object = EncryptedObject.pack(key(id.get(), ref.key()), ref.key());
-        return switch (range) {
-            case ReadRange.Whole _ -> whole(ref, object);
-            case ReadRange.Part part -> {
-                long first = part.offset() / EncryptedObject.CLEAR_BLOCK;
-                long blocks = (part.end() - 1) / EncryptedObject.CLEAR_BLOCK - first + 1;
-                CloudContent content = target.open(ref,
-                        ReadRange.of(EncryptedObject.HEADER_BYTES + first * EncryptedObject.BLOCK,
-                                blocks * EncryptedObject.BLOCK));
-                yield new Decrypted(ref.key(), content, object, part);
+        EncryptedObject object = new EncryptedObject(pack, unwrap(wrapped.get(), pack));
+        return (entry, fetched) -> {
+            Sections section = section(entry);
+            byte[] clear = new byte[Math.toIntExact(entry.length())];
+            for (int at = 0; at < clear.length; at += Sections.BLOCK) {
+                Block block = section.atClear(at);
+                int from = fetched.arrayOffset() + fetched.position() + (int) (block.offset() - entry.offset());
+                if (!object.decrypt(block, fetched.array(), from, clear, at)) {
+                    return Optional.empty();
+                }
             }
+            return Optional.of(ByteBuffer.wrap(clear));
         };
     }
 
-    /** Up to where ranges of a pack can be read that has this length in its target. */
-    public static long readable(CloudKey pack, long stored) {
-        return PackName.of(pack).flatMap(PackName::keyId).isEmpty()
-                ? stored
-                : (stored - EncryptedObject.HEADER_BYTES) / EncryptedObject.BLOCK * EncryptedObject.CLEAR_BLOCK;
+    private static Sections section(PackEntry entry) {
+        return new Sections(entry.offset(), Math.toIntExact(entry.length()));
     }
 
-    private CloudContent whole(CloudRef ref, EncryptedObject object) throws CloudException {
-        CloudContent content = target.open(ref, ReadRange.WHOLE);
-        ByteBuffer header = ByteBuffer.allocate(EncryptedObject.HEADER_BYTES);
-        try {
-            fill(content, header);
-        } catch (CloudException e) {
-            content.close();
-            throw e;
+    /** A pack as it was before it was encrypted, with all that it says of itself. */
+    public record ClearPack(long length, Ranges ranges) {
+        /** Each is one request. */
+        public interface Ranges {
+            CloudContent open(ReadRange.Part range) throws CloudException;
         }
-        Optional<EncryptedObject.Header> read = EncryptedObject.Header.decode(header.array());
-        if (read.isEmpty() || EncryptedObject.length(read.get().length()) != content.length()) {
-            content.close();
-            throw damaged(ref.key());
+    }
+
+    /**
+     * For those who need more than an entry. Of an encrypted pack, the table is fetched for that.
+     *
+     * @param length that it should have in the target
+     */
+    public ClearPack pack(CloudRef ref, long length) throws CloudException {
+        Optional<DataKey> wrapped = dataKey(ref.key());
+        if (wrapped.isEmpty()) {
+            return new ClearPack(length, range -> target.open(ref, range));
         }
-        return new Decrypted(ref.key(), content, object, new ReadRange.Part(0, read.get().length()));
+        SecretKey key = unwrap(wrapped.get(), ref.key());
+        Sections sections = new EncryptedPack(target, ref, length, wrapped.get(), key).sections();
+        return new ClearPack(sections.length(), range -> new Decrypted(ref, key, sections, range));
     }
 
     /**
@@ -86,39 +121,41 @@ public final class DecryptingReader implements CloudReader {
      * @param length and CRC-32C that it should have there
      */
     public CloudSource stored(CloudRef ref, long length, String crc32c) throws CloudException {
-        Optional<String> id = PackName.of(ref.key()).flatMap(PackName::keyId);
-        return id.isEmpty()
+        Optional<DataKey> wrapped = dataKey(ref.key());
+        return wrapped.isEmpty()
                 ? new StoredSource(target, ref, length, crc32c)
-                : new AuthenticSource(target, ref, length, crc32c, key(id.get(), ref.key()));
+                : new EncryptedPack(target, ref, length, wrapped.get(), unwrap(wrapped.get(), ref.key()))
+                        .stored(crc32c);
     }
 
-    private EncryptionKey key(String id, CloudKey name) throws CloudException {
+    private static Optional<DataKey> dataKey(CloudKey name) {
+        return PackName.of(name).flatMap(PackName::dataKey);
+    }
+
+    private SecretKey unwrap(DataKey wrapped, CloudKey name) throws CloudException {
+        String id = wrapped.id();
         return keys.find(id).orElseThrow(() -> new CloudException.Refused("reading \"" + name + "\"",
                 keys.isDestroyed(id)
                         ? "nobody can read it any more, because the encryption key of its account was destroyed"
                         : "it is encrypted with key " + id + ", which is not here; its file in the data directory is"
-                                + " missing or damaged, its account was shredded before a restore, or it is another node's"));
-    }
-
-    static CloudException damaged(CloudKey name) {
-        return new CloudException.Corrupt("\"" + name + "\" is damaged: it cannot be decrypted with its own key");
+                                + " missing or damaged, its account was shredded before a restore, or it is another node's"))
+                .unwrap(wrapped, name);
     }
 
     /** Whether an object that is read whole is plain, or its key is here. A restored node lacks those that were destroyed before. */
-    public static boolean canDecrypt(CloudReader target, CloudRef ref, EncryptionKeys keys) throws CloudException {
-        return header(target, ref).filter(read -> keys.find(read.keyId()).isEmpty()).isEmpty();
+    public boolean canDecrypt(CloudRef ref) throws CloudException {
+        return header(ref).filter(read -> keys.find(read.key().id()).isEmpty()).isEmpty();
     }
 
     /** Whether an object that is read whole is encrypted. */
-    public static boolean isEncrypted(CloudReader target, CloudRef ref) throws CloudException {
-        return header(target, ref).isPresent();
+    public boolean isEncrypted(CloudRef ref) throws CloudException {
+        return header(ref).isPresent();
     }
 
-    private static Optional<EncryptedObject.Header> header(CloudReader target, CloudRef ref) throws CloudException {
+    private Optional<Header> header(CloudRef ref) throws CloudException {
         try (CloudContent content = target.open(ref, ReadRange.of(0, EncryptedObject.HEADER_BYTES))) {
             ByteBuffer header = ByteBuffer.allocate(EncryptedObject.HEADER_BYTES);
-            fill(content, header);
-            return EncryptedObject.Header.decode(header.array());
+            return content.fill(header) ? Header.decode(header.array()) : Optional.empty();
         }
     }
 
@@ -130,66 +167,40 @@ public final class DecryptingReader implements CloudReader {
         }
     }
 
-    /** Less only where the content ends. */
-    static void fill(CloudContent content, ByteBuffer buffer) throws CloudException {
-        while (buffer.hasRemaining() && content.read(buffer) >= 0) {
-            // Until it is full.
-        }
-    }
-
-    @Override
-    public StoredObject stat(CloudRef ref) throws CloudException {
-        return target.stat(ref);
-    }
-
-    @Override
-    public StoredObject recorded(CloudRef ref) throws CloudException {
-        return target.recorded(ref);
-    }
-
-    @Override
-    public Listing list(String prefix, ListCursor after, int limit) throws CloudException {
-        return target.list(prefix, after, limit);
-    }
-
-    @Override
-    public UploadListing uploads(String prefix, ListCursor after, int limit) throws CloudException {
-        return target.uploads(prefix, after, limit);
-    }
-
     /**
      * Decrypts a file that was fetched whole, in its place; a plain one stays as it is.
      *
-     * @param name of the object that it is a copy of, for errors
+     * @param name of the object that it is a copy of
      * @throws MissingKeyException if its key is not here
      */
     public static void decrypt(Path file, CloudKey name, EncryptionKeys keys) throws CloudException, IOException {
         Path clear = file.resolveSibling(file.getFileName() + ".clear");
         try (InputStream in = Files.newInputStream(file)) {
-            Optional<EncryptedObject.Header> header = EncryptedObject.Header
-                    .decode(in.readNBytes(EncryptedObject.HEADER_BYTES));
+            byte[] front = in.readNBytes(EncryptedObject.HEADER_BYTES);
+            Optional<Header> header = Header.decode(front);
             if (header.isEmpty()) {
                 return;
             }
-            EncryptionKey key = keys.find(header.get().keyId()).orElseThrow(() -> new MissingKeyException(name));
-            EncryptedObject object = new EncryptedObject(key, name, HexFormat.of().parseHex(header.get().salt()));
-            byte[] block = new byte[EncryptedObject.BLOCK];
-            byte[] plain = new byte[EncryptedObject.CLEAR_BLOCK];
-            long left = header.get().length();
-            long blocks = EncryptedObject.blocks(left);
+            DataKey wrapped = header.get().key();
+            EncryptedObject object = new EncryptedObject(name,
+                    keys.find(wrapped.id()).orElseThrow(() -> new MissingKeyException(name)).unwrap(wrapped, name));
+            front = Arrays.copyOf(front, header.get().front());
+            int _ = in.readNBytes(front, EncryptedObject.HEADER_BYTES, front.length - EncryptedObject.HEADER_BYTES);
+            long length = Files.size(file);
+            Sections sections = object.sections(header.get(), front).filter(told -> told.end() == length)
+                    .orElseThrow(() -> EncryptedObject.damaged(name));
+            byte[] stored = sections.storedBuffer();
+            byte[] plain = sections.clearBuffer();
             try (OutputStream out = Files.newOutputStream(clear)) {
-                for (long number = 0; number < blocks; number++) {
-                    if (in.readNBytes(block, 0, block.length) < block.length
-                            || !object.decrypt(number, block, plain)) {
-                        throw damaged(name);
+                for (long at = 0; at < sections.length();) {
+                    Block block = sections.atClear(at);
+                    if (in.readNBytes(stored, 0, block.stored()) < block.stored()
+                            || !object.decrypt(block, stored, 0, plain, 0)) {
+                        throw EncryptedObject.damaged(name);
                     }
-                    int length = (int) Math.min(left, plain.length);
-                    out.write(plain, 0, length);
-                    left -= length;
+                    out.write(plain, 0, block.length());
+                    at += block.length();
                 }
-            }
-            if (ByteBuffer.wrap(plain).getLong(plain.length - Long.BYTES) != header.get().length()) {
-                throw damaged(name);
             }
             Files.move(clear, file, StandardCopyOption.REPLACE_EXISTING);
         } finally {
@@ -198,49 +209,47 @@ public final class DecryptingReader implements CloudReader {
     }
 
     /** Clear bytes of a range, out of its blocks. */
-    private static final class Decrypted implements CloudContent {
-        private final CloudKey name;
-        private final CloudContent content;
+    private final class Decrypted implements CloudContent {
         private final EncryptedObject object;
-        private final long length;
-        private final byte[] block = new byte[EncryptedObject.BLOCK];
-        private final byte[] plain = new byte[EncryptedObject.CLEAR_BLOCK];
-        private long next;
-        private int position;
-        private long left;
+        private final Sections sections;
+        private final ReadRange.Part range;
+        private final CloudContent content;
+        private final byte[] stored;
+        private final byte[] plain;
+        /** Where the block that was decrypted last begins and ends. */
+        private long blockBegin;
+        private long blockEnd;
+        private long position;
 
-        Decrypted(CloudKey name, CloudContent content, EncryptedObject object, ReadRange.Part range) {
-            this.name = name;
-            this.content = content;
-            this.object = object;
-            this.length = range.length();
-            this.left = range.length();
-            this.next = range.offset() / EncryptedObject.CLEAR_BLOCK;
-            this.position = plain.length + (int) (range.offset() % EncryptedObject.CLEAR_BLOCK);
+        Decrypted(CloudRef ref, SecretKey key, Sections sections, ReadRange.Part range) throws CloudException {
+            this.object = new EncryptedObject(ref.key(), key);
+            this.sections = sections;
+            this.range = range;
+            this.stored = sections.storedBuffer();
+            this.plain = sections.clearBuffer();
+            this.position = range.offset();
+            this.content = target.open(ref, sections.around(range));
         }
 
         @Override
         public long length() {
-            return length;
+            return range.length();
         }
 
         @Override
-        public int read(ByteBuffer target) throws CloudException {
-            if (left == 0) {
+        public int read(ByteBuffer into) throws CloudException {
+            if (position == range.end()) {
                 return -1;
             }
-            if (position >= plain.length) {
-                ByteBuffer buffer = ByteBuffer.wrap(block);
-                fill(content, buffer);
-                if (buffer.hasRemaining() || !object.decrypt(next++, block, plain)) {
-                    throw damaged(name);
-                }
-                position -= plain.length;
+            if (position >= blockEnd) {
+                Block block = sections.atClear(position);
+                object.read(content, block, stored, plain);
+                blockBegin = block.clearOffset();
+                blockEnd = blockBegin + block.length();
             }
-            int read = (int) Math.min(Math.min(left, plain.length - position), target.remaining());
-            target.put(plain, position, read);
+            int read = (int) Math.min(Math.min(range.end(), blockEnd) - position, into.remaining());
+            into.put(plain, (int) (position - blockBegin), read);
             position += read;
-            left -= read;
             return read;
         }
 

@@ -2,7 +2,9 @@ package io.spillway.tier.encryption;
 
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
+import java.util.Base64;
 import java.util.HexFormat;
 import java.util.Optional;
 import java.util.zip.CRC32C;
@@ -11,74 +13,64 @@ import javax.crypto.Cipher;
 import javax.crypto.SecretKey;
 import javax.crypto.spec.GCMParameterSpec;
 
+import io.spillway.cloud.api.CloudException;
 import io.spillway.cloud.api.CloudKey;
+import io.spillway.cloud.api.CloudReader.CloudContent;
+import io.spillway.tier.encryption.Sections.Block;
+import io.spillway.tier.pack.PackName.DataKey;
 
 /**
- * One encrypted object: a header, then blocks that can each be decrypted alone. The last block is filled up and ends with
- * the length, so that none can be cut off unseen. For one thread.
+ * The cipher of one encrypted object, as docs/formats/encrypted-object.md has it: a header, a table of its sections, then blocks that can
+ * each be decrypted alone. For one thread.
  */
 final class EncryptedObject {
-    static final int HEADER_BYTES = 72;
-    /** Small, since a reader fetches whole blocks; the tag of each is a thousandth of it. */
-    static final int CLEAR_BLOCK = 16 << 10;
-    static final int BLOCK = CLEAR_BLOCK + 16;
+    static final int HEADER_BYTES = 76;
+
     private static final long MAGIC = 0x5350_494c_4352_5950L; // SPILCRYP
-    private static final int FORMAT = 1;
-    static final int SALT_BYTES = 32;
-    /** Of objects that are read in ranges: nothing has to be fetched to know it. */
-    private static final byte[] NO_SALT = new byte[SALT_BYTES];
+    private static final int FORMAT = 2;
+    /** Those of the largest pack. */
+    private static final int MOST_SECTIONS = (2 << 20) + 1;
 
-    private final Cipher cipher;
+    private final CloudKey name;
     private final SecretKey key;
+    private final Cipher cipher;
+    /** The name, then room for section and block. */
+    private final ByteBuffer associated;
 
-    EncryptedObject(EncryptionKey key, CloudKey name, byte[] salt) {
+    EncryptedObject(CloudKey name, SecretKey key) {
         try {
             this.cipher = Cipher.getInstance("AES/GCM/NoPadding");
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("every JDK has AES in GCM", e);
         }
-        this.key = key.ofObject(name, salt);
+        this.name = name;
+        this.key = key;
+        byte[] text = name.value().getBytes(StandardCharsets.UTF_8);
+        this.associated = ByteBuffer.allocate(text.length + Long.BYTES + Integer.BYTES).put(text);
     }
 
-    /** Of a pack, whose name is never used twice. */
-    static EncryptedObject pack(EncryptionKey key, CloudKey name) {
-        return new EncryptedObject(key, name, NO_SALT);
-    }
-
-    static long blocks(long clear) {
-        return (clear + Long.BYTES + CLEAR_BLOCK - 1) / CLEAR_BLOCK;
-    }
-
-    /** How long an object becomes. */
-    static long length(long clear) {
-        return HEADER_BYTES + blocks(clear) * BLOCK;
-    }
-
-    /**
-     * What stands before the blocks.
-     *
-     * @param salt in hex
-     */
-    record Header(long length, String keyId, String salt) {
+    /** What stands before the blocks. */
+    record Header(int sections, DataKey key) {
         byte[] encode() {
-            ByteBuffer header = ByteBuffer.allocate(HEADER_BYTES).putLong(MAGIC).putInt(FORMAT).putLong(length)
-                    .put(HexFormat.of().parseHex(keyId)).put(HexFormat.of().parseHex(salt));
+            ByteBuffer header = ByteBuffer.allocate(HEADER_BYTES).putLong(MAGIC).putInt(FORMAT).putInt(sections)
+                    .put(HexFormat.of().parseHex(key.id())).put(Base64.getUrlDecoder().decode(key.wrapped()));
             return header.putInt(crc(header.array())).array();
         }
 
-        /** Empty if the bytes are not the header of an encrypted object that this release knows. */
+        /** Empty if the bytes do not begin with the header of an encrypted object that this release knows. */
         static Optional<Header> decode(byte[] bytes) {
             try {
                 ByteBuffer header = ByteBuffer.wrap(bytes);
                 if (header.getLong() != MAGIC || header.getInt() != FORMAT) {
                     return Optional.empty();
                 }
-                long length = header.getLong();
+                int sections = header.getInt();
                 byte[] id = new byte[EncryptionKey.ID_BYTES];
-                byte[] salt = new byte[SALT_BYTES];
-                header.get(id).get(salt);
-                return header.getInt() == crc(bytes)
-                        ? Optional.of(new Header(length, HexFormat.of().formatHex(id), HexFormat.of().formatHex(salt)))
+                byte[] wrapped = new byte[EncryptionKey.WRAPPED_BYTES];
+                header.get(id).get(wrapped);
+                return header.getInt() == crc(bytes) && sections >= 1 && sections <= MOST_SECTIONS
+                        ? Optional.of(new Header(sections, new DataKey(HexFormat.of().formatHex(id),
+                                Base64.getUrlEncoder().withoutPadding().encodeToString(wrapped))))
                         : Optional.empty();
             } catch (BufferUnderflowException _) {
                 return Optional.empty();
@@ -90,26 +82,66 @@ final class EncryptedObject {
             crc.update(header, 0, HEADER_BYTES - Integer.BYTES);
             return (int) crc.getValue();
         }
+
+        /** Bytes of the header and the table. */
+        int front() {
+            return (int) table(sections).end();
+        }
     }
 
-    /** Encrypts a whole clear block into another array. */
-    void encrypt(long number, byte[] clear, byte[] into, int at) {
-        try {
-            cipher.init(Cipher.ENCRYPT_MODE, key, nonce(number));
-            int length = cipher.doFinal(clear, 0, CLEAR_BLOCK, into, at);
-            if (length != BLOCK) {
-                throw new IllegalStateException("a block of " + length + " bytes");
+    /** The table has the length of each section, and is encrypted as one more. */
+    private static Sections table(int sections) {
+        return new Sections(HEADER_BYTES, sections * Integer.BYTES);
+    }
+
+    /** Where sections of these lengths stand. */
+    static Sections sections(int[] lengths) {
+        return new Sections(table(lengths.length).end(), lengths);
+    }
+
+    /** The header and the table. */
+    byte[] front(DataKey wrapped, int[] lengths) {
+        Header header = new Header(lengths.length, wrapped);
+        byte[] front = ByteBuffer.allocate(header.front()).put(header.encode()).array();
+        ByteBuffer clear = ByteBuffer.allocate(lengths.length * Integer.BYTES);
+        clear.asIntBuffer().put(lengths);
+        Sections table = table(lengths.length);
+        for (int at = 0; at < clear.capacity(); at += Sections.BLOCK) {
+            Block block = table.atClear(at);
+            encrypt(block, clear.array(), at, front, (int) block.offset());
+        }
+        return front;
+    }
+
+    /** The sections that a table tells; empty if it is cut off, or not the one that was written. */
+    Optional<Sections> sections(Header header, byte[] front) {
+        Sections table = table(header.sections());
+        byte[] clear = new byte[(int) table.length()];
+        for (int at = 0; at < clear.length; at += Sections.BLOCK) {
+            Block block = table.atClear(at);
+            if (block.end() > front.length || !decrypt(block, front, (int) block.offset(), clear, at)) {
+                return Optional.empty();
             }
+        }
+        int[] lengths = new int[header.sections()];
+        ByteBuffer.wrap(clear).asIntBuffer().get(lengths);
+        return Optional.of(sections(lengths));
+    }
+
+    void encrypt(Block block, byte[] clear, int from, byte[] into, int at) {
+        try {
+            begin(Cipher.ENCRYPT_MODE, block);
+            int _ = cipher.doFinal(clear, from, block.length(), into, at);
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("a block cannot be encrypted", e);
         }
     }
 
-    /** Decrypts one; false if it is not the block of this number, or damaged. */
-    boolean decrypt(long number, byte[] block, byte[] clear) {
+    /** False if the bytes are not this block, or damaged. */
+    boolean decrypt(Block block, byte[] stored, int from, byte[] into, int at) {
         try {
-            cipher.init(Cipher.DECRYPT_MODE, key, nonce(number));
-            return cipher.doFinal(block, 0, BLOCK, clear, 0) == CLEAR_BLOCK;
+            begin(Cipher.DECRYPT_MODE, block);
+            return cipher.doFinal(stored, from, block.stored(), into, at) == block.length();
         } catch (AEADBadTagException _) {
             return false;
         } catch (GeneralSecurityException e) {
@@ -117,9 +149,28 @@ final class EncryptedObject {
         }
     }
 
-    /** No number comes twice under one key: the key is the object's own. */
-    private static GCMParameterSpec nonce(long number) {
-        return new GCMParameterSpec(8 * (BLOCK - CLEAR_BLOCK),
-                ByteBuffer.allocate(12).putInt(0).putLong(number).array());
+    /** Takes the block that comes next and decrypts it. One that fails is taken from the other copy, if there is one. */
+    void read(CloudContent content, Block block, byte[] stored, byte[] clear) throws CloudException {
+        while (true) {
+            ByteBuffer buffer = ByteBuffer.wrap(stored, 0, block.stored());
+            if (content.fill(buffer) && decrypt(block, stored, 0, clear, 0)) {
+                return;
+            }
+            if (!content.again(buffer.position())) {
+                throw damaged(name);
+            }
+        }
+    }
+
+    static CloudException damaged(CloudKey name) {
+        return new CloudException.Corrupt("\"" + name + "\" is damaged: it cannot be decrypted with its own key");
+    }
+
+    /** No nonce comes twice: the key is the object's own, and no two of its blocks stand at one offset. */
+    private void begin(int mode, Block block) throws GeneralSecurityException {
+        cipher.init(mode, key, new GCMParameterSpec(8 * Sections.TAG,
+                ByteBuffer.allocate(12).putInt(0).putLong(block.offset()).array()));
+        cipher.updateAAD(associated.putLong(associated.position(), block.section())
+                .putInt(associated.position() + Long.BYTES, block.number()).array());
     }
 }

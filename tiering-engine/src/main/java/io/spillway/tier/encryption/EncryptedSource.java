@@ -4,55 +4,90 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.ByteBuffer;
-import java.security.SecureRandom;
-import java.util.Arrays;
-import java.util.HexFormat;
-import java.util.Objects;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
+import javax.crypto.SecretKey;
 
+import io.spillway.cloud.api.CloudException;
 import io.spillway.cloud.api.CloudKey;
 import io.spillway.cloud.api.CloudSource;
 import io.spillway.cloud.api.StretchedCrc32c;
+import io.spillway.cluster.api.transition.TransitionState.PackEntry;
+import io.spillway.tier.encryption.Sections.Block;
+import io.spillway.tier.pack.PackLayout;
+import io.spillway.tier.pack.PackName;
+import io.spillway.tier.pack.PackName.DataKey;
 
 /** Another source's bytes as a target gets them; the same ones each time that they are read. */
 public final class EncryptedSource implements CloudSource {
-    private static final SecureRandom RANDOM = new SecureRandom();
+    /** The table has four bytes for the length of a section. */
+    private static final int LONGEST_SECTION = 1 << 30;
 
     private final CloudSource clear;
     private final CloudKey name;
-    private final EncryptionKey key;
-    private final EncryptedObject.Header header;
+    private final SecretKey key;
+    private final byte[] front;
+    private final Sections sections;
     /** Learned as the bytes are sent, since to encrypt them for it alone costs as much as to send them. */
     private final StretchedCrc32c crc32c;
 
-    private EncryptedSource(CloudKey name, CloudSource clear, EncryptionKey key, byte[] salt) {
+    private EncryptedSource(CloudKey name, CloudSource clear, int[] lengths, EncryptionKey account, DataKey wrapped)
+            throws CloudException {
         this.name = name;
         this.clear = clear;
-        this.key = key;
-        this.header = new EncryptedObject.Header(clear.length(), key.id(), HexFormat.of().formatHex(salt));
-        this.crc32c = new StretchedCrc32c(EncryptedObject.length(clear.length()));
+        this.key = account.unwrap(wrapped, name);
+        this.front = new EncryptedObject(name, key).front(wrapped, lengths);
+        this.sections = EncryptedObject.sections(lengths);
+        this.crc32c = new StretchedCrc32c(sections.end());
+        if (sections.length() != clear.length()) {
+            throw new IllegalArgumentException(name + " has " + clear.length() + " bytes, not " + sections.length());
+        }
     }
 
     /**
-     * For an object that is read in ranges too: its name tells its key.
+     * For a pack, whose entries are read one by one: its name tells its key.
      *
-     * @param name of this object alone; it never gets other bytes
+     * @param name of this pack alone; it never gets other bytes
      */
-    public static CloudSource under(CloudKey name, CloudSource clear, EncryptionKey key) {
-        return new EncryptedSource(name, clear, key, new byte[EncryptedObject.SALT_BYTES]);
+    public static CloudSource under(CloudKey name, CloudSource pack, PackLayout layout, EncryptionKey account)
+            throws CloudException {
+        return new EncryptedSource(name, pack, lengths(layout), account,
+                PackName.of(name).flatMap(PackName::dataKey).orElseThrow());
     }
 
-    /** For an object that is always read whole. */
-    public static CloudSource whole(CloudKey name, CloudSource clear, EncryptionKey key) {
-        byte[] salt = new byte[EncryptedObject.SALT_BYTES];
-        RANDOM.nextBytes(salt);
-        return new EncryptedSource(name, clear, key, salt);
+    /** For an object that is always read whole: its header tells its key. */
+    public static CloudSource whole(CloudKey name, CloudSource clear, EncryptionKey account) throws CloudException {
+        int[] lengths = IntStream.range(0, (int) Math.max(1, Math.ceilDiv(clear.length(), LONGEST_SECTION)))
+                .map(i -> (int) Math.min(LONGEST_SECTION, clear.length() - (long) i * LONGEST_SECTION)).toArray();
+        return new EncryptedSource(name, clear, lengths, account, account.newDataKey());
+    }
+
+    /** Where the entries of a pack stand once it is encrypted, as the directory keeps it. */
+    public static List<PackEntry> entries(PackLayout layout) {
+        int[] lengths = lengths(layout);
+        Sections sections = EncryptedObject.sections(lengths);
+        return IntStream.range(0, layout.entries().size())
+                .mapToObj(i -> new PackEntry(sections.begin(2 * i + 1), lengths[2 * i + 1])).toList();
+    }
+
+    /** What the pack says of itself takes turns with the bytes of its entries. */
+    private static int[] lengths(PackLayout layout) {
+        int[] lengths = new int[2 * layout.entries().size() + 1];
+        int next = 0;
+        long end = 0;
+        for (PackLayout.Entry entry : layout.entries()) {
+            lengths[next++] = Math.toIntExact(entry.dataOffset() - end);
+            lengths[next++] = Math.toIntExact(entry.identity().stored());
+            end = entry.dataOffset() + entry.identity().stored();
+        }
+        lengths[next] = Math.toIntExact(layout.length() - end);
+        return lengths;
     }
 
     @Override
     public long length() {
-        return EncryptedObject.length(clear.length());
+        return sections.end();
     }
 
     @Override
@@ -77,82 +112,34 @@ public final class EncryptedSource implements CloudSource {
 
     @Override
     public InputStream open(long offset) throws IOException {
-        return new Encrypting(offset);
+        return offset == length() ? InputStream.nullInputStream() : new Encrypting(offset);
     }
 
-    private final class Encrypting extends InputStream {
-        private final EncryptedObject object = new EncryptedObject(key, name, HexFormat.of().parseHex(header.salt()));
-        private final byte[] plain = new byte[EncryptedObject.CLEAR_BLOCK];
-        private final byte[] block = new byte[EncryptedObject.BLOCK];
+    private final class Encrypting extends StoredStream {
+        private final EncryptedObject object = new EncryptedObject(name, key);
+        private final byte[] plain = sections.clearBuffer();
         private final InputStream in;
         private final StretchedCrc32c.Reading reading;
-        private byte[] part;
-        private int position;
-        private long next;
 
         Encrypting(long offset) throws IOException {
-            long behind = offset - EncryptedObject.HEADER_BYTES;
-            next = Math.max(0, behind / EncryptedObject.BLOCK);
+            super(front, sections, offset);
             reading = crc32c.readingFrom(offset);
-            in = clear.open(Math.min(clear.length(), next * EncryptedObject.CLEAR_BLOCK));
-            if (behind < 0) {
-                part = header.encode();
-                position = (int) offset;
-            } else {
-                part = block;
-                position = EncryptedObject.BLOCK;
-                if (next < EncryptedObject.blocks(clear.length())) {
-                    encryptNext(block, 0);
-                    position = (int) (behind % EncryptedObject.BLOCK);
-                }
-            }
+            in = clear.open(offset < front.length ? 0 : sections.atStored(offset).clearOffset());
         }
 
         @Override
-        public int read() throws IOException {
-            byte[] one = new byte[1];
-            return read(one, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(one[0]);
+        void make(Block block, byte[] into, int at) throws IOException {
+            if (in.readNBytes(plain, 0, block.length()) < block.length()) {
+                throw new EOFException("the source ended before its length of " + clear.length() + " bytes");
+            }
+            object.encrypt(block, plain, 0, into, at);
         }
 
         @Override
         public int read(byte[] target, int offset, int length) throws IOException {
-            Objects.checkFromIndexSize(offset, length, target.length);
-            if (length == 0) {
-                return 0;
-            }
-            if (position == part.length) {
-                if (next == EncryptedObject.blocks(clear.length())) {
-                    return -1;
-                }
-                if (length >= EncryptedObject.BLOCK) {
-                    encryptNext(target, offset);
-                    reading.update(target, offset, EncryptedObject.BLOCK);
-                    return EncryptedObject.BLOCK;
-                }
-                encryptNext(block, 0);
-                part = block;
-                position = 0;
-            }
-            int read = Math.min(length, part.length - position);
-            System.arraycopy(part, position, target, offset, read);
-            reading.update(target, offset, read);
-            position += read;
+            int read = super.read(target, offset, length);
+            reading.update(target, offset, Math.max(0, read));
             return read;
-        }
-
-        private void encryptNext(byte[] into, int at) throws IOException {
-            long from = next * EncryptedObject.CLEAR_BLOCK;
-            int wanted = Math.clamp(clear.length() - from, 0, plain.length);
-            if (in.readNBytes(plain, 0, wanted) < wanted) {
-                throw new EOFException("the source ended before its length of " + clear.length() + " bytes");
-            }
-            if (wanted < plain.length) {
-                Arrays.fill(plain, wanted, plain.length, (byte) 0);
-            }
-            if (next == EncryptedObject.blocks(clear.length()) - 1) {
-                ByteBuffer.wrap(plain).putLong(plain.length - Long.BYTES, clear.length());
-            }
-            object.encrypt(next++, plain, into, at);
         }
 
         @Override

@@ -1,21 +1,26 @@
 package io.spillway.tier.encryption;
 
-import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
+import java.util.Base64;
 import java.util.HexFormat;
-import javax.crypto.KDF;
+import javax.crypto.BadPaddingException;
+import javax.crypto.Cipher;
+import javax.crypto.IllegalBlockSizeException;
 import javax.crypto.SecretKey;
-import javax.crypto.spec.HKDFParameterSpec;
+import javax.crypto.spec.SecretKeySpec;
 
+import io.spillway.cloud.api.CloudException;
 import io.spillway.cloud.api.CloudKey;
+import io.spillway.tier.pack.PackName.DataKey;
 
-/** The key of an account, from which each of its objects in a target gets a key of its own. */
+/** The key of an account, which wraps the key of each of its objects in a target. */
 public final class EncryptionKey {
     /** Of the secret: AES-256. */
     public static final int SECRET_BYTES = 32;
     static final int ID_BYTES = 16;
-    private static final String PURPOSE = "spillway object 1 ";
+    static final int WRAPPED_BYTES = SECRET_BYTES + 8;
+    private static final SecureRandom RANDOM = new SecureRandom();
 
     private final String id;
     private final byte[] secret;
@@ -51,19 +56,38 @@ public final class EncryptionKey {
         return secret.clone();
     }
 
-    /**
-     * The key of one object (HKDF, RFC 5869). Whoever gives it another name cannot pass it off as another.
-     *
-     * @param salt random, unless the name never gets other bytes
-     */
-    SecretKey ofObject(CloudKey name, byte[] salt) {
+    /** A random key for one object, wrapped with this one (RFC 3394). */
+    public DataKey newDataKey() {
+        byte[] key = new byte[SECRET_BYTES];
+        RANDOM.nextBytes(key);
         try {
-            return KDF.getInstance("HKDF-SHA256").deriveKey("AES",
-                    HKDFParameterSpec.ofExtract().addIKM(secret).addSalt(salt)
-                            .thenExpand((PURPOSE + name).getBytes(StandardCharsets.UTF_8), SECRET_BYTES));
+            return new DataKey(id,
+                    Base64.getUrlEncoder().withoutPadding().encodeToString(wrapping(Cipher.ENCRYPT_MODE).doFinal(key)));
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every JDK 25 has HKDF-SHA256", e);
+            throw new IllegalStateException("every JDK can wrap keys with AES", e);
         }
+    }
+
+    /**
+     * The key of one object.
+     *
+     * @throws CloudException.Corrupt if this key has not wrapped it
+     */
+    SecretKey unwrap(DataKey key, CloudKey object) throws CloudException {
+        try {
+            return new SecretKeySpec(
+                    wrapping(Cipher.DECRYPT_MODE).doFinal(Base64.getUrlDecoder().decode(key.wrapped())), "AES");
+        } catch (IllegalBlockSizeException | BadPaddingException _) {
+            throw EncryptedObject.damaged(object);
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("every JDK can wrap keys with AES", e);
+        }
+    }
+
+    private Cipher wrapping(int mode) throws GeneralSecurityException {
+        Cipher cipher = Cipher.getInstance("AES/KW/NoPadding");
+        cipher.init(mode, new SecretKeySpec(secret, "AES"));
+        return cipher;
     }
 
     /** Never the secret. */

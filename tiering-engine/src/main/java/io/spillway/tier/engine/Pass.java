@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 
 /** One walk over the open intents: starts what can be driven, releases what is due, and counts what is left. */
 final class Pass implements OpenWork.Visitor {
-    /** Releases of one container that are looked at together. */
+    /** Releases of one container that are looked at together, and the rest of a pack. */
     private static final int BATCH = 4096;
     /** A window that closes, or a budget that is used up, counts after this. */
     private static final Duration ASKED_AGAIN = Duration.ofMillis(50);
@@ -210,11 +210,12 @@ final class Pass implements OpenWork.Visitor {
     private void release(Intent intent, Committed committed) throws InterruptedException {
         Batch batch = new Batch(committed.remote().target(), awaited.test(intent));
         List<Intent> intents = due.computeIfAbsent(batch, _ -> new ArrayList<>());
-        intents.add(intent);
-        if (intents.size() == BATCH) {
+        // Not in the middle of a pack, which would be proven and released twice.
+        if (intents.size() >= BATCH && !((Committed) intents.getLast().state()).remote().equals(committed.remote())) {
             release(intent.container(), batch, intents);
             intents.clear();
         }
+        intents.add(intent);
     }
 
     private void release(ContainerRef container, Batch batch, List<Intent> intents) throws InterruptedException {

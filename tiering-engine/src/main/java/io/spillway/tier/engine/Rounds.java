@@ -129,6 +129,7 @@ final class Rounds {
         try {
             Duration most = limit.compareTo(LONGEST_PASS) < 0 ? limit : LONGEST_PASS;
             drives.walkBegins();
+            parts.moves().passBegins();
             if (from.equals(OpenWork.Position.START)) {
                 parts.resting().roundBegins();
                 parts.jobs().look();

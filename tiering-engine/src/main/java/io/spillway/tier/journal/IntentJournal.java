@@ -43,7 +43,7 @@ import io.spillway.tier.target.Target;
  * Plans and advances intents, each step between its failpoints.
  *
  * <p>Commands about many objects hold up clients' writes in the directory's log. So one is made at a time, and while
- * clients use the store, the log rests after each.
+ * clients use the store, a pack is committed and released in parts, and the log rests after each.
  */
 public final class IntentJournal {
     /** The directory has already tried for its own patience; once more after reading is enough. */
@@ -80,7 +80,7 @@ public final class IntentJournal {
     public List<Intent> plan(ContainerRef container, List<Generation> versions, Cause cause, Movement movement)
             throws ObjectStoreException {
         List<Intent> planned = new ArrayList<>();
-        inParts(Step.PLAN, versions.size(),
+        inParts(Step.PLAN, versions.size(), TOGETHER,
                 (from, to) -> planned.addAll(planSome(container, versions.subList(from, to), cause, movement)));
         return planned;
     }
@@ -122,12 +122,12 @@ public final class IntentJournal {
     }
 
     /**
-     * As {@link Transitions#commit}, part by part. After a lost answer the next look at the intents tells what came of it; what was not
+     * As {@link Transitions#commit}. After a lost answer the next look at the intents tells what came of it; what was not
      * committed then travels again.
      */
     public Set<IntentId> commit(SharedPack pack) throws ObjectStoreException {
         Set<IntentId> committed = new HashSet<>();
-        inParts(Step.COMMIT, pack.intents().size(),
+        inParts(Step.COMMIT, pack.intents().size(), ofPack(),
                 (from, to) -> committed.addAll(transitions.commit(new SharedPack(pack.expected(), pack.remote(),
                         pack.evidence(), pack.releaseDue(), pack.entries(), pack.deadUntil(),
                         pack.intents().subList(from, to), pack.places().subList(from, to)))));
@@ -156,12 +156,17 @@ public final class IntentJournal {
         return moved;
     }
 
-    /** As {@link Transitions#release}, part by part. */
+    /** As {@link Transitions#release}. */
     public Set<IntentId> release(List<Intent> committed, Evidence again) throws ObjectStoreException {
         Set<IntentId> released = new HashSet<>();
-        inParts(Step.RELEASE, committed.size(),
+        inParts(Step.RELEASE, committed.size(), ofPack(),
                 (from, to) -> released.addAll(transitions.release(committed.subList(from, to), again)));
         return released;
+    }
+
+    /** A pack is one command, unless clients would have to wait behind that. */
+    private int ofPack() {
+        return clients.areThere() ? TOGETHER : SharedPack.MOST;
     }
 
     /** A command about the objects from one index to another. */
@@ -169,10 +174,10 @@ public final class IntentJournal {
         void make(int from, int to) throws ObjectStoreException;
     }
 
-    private void inParts(Step step, int objects, Command command) throws ObjectStoreException {
+    private void inParts(Step step, int objects, int together, Command command) throws ObjectStoreException {
         int from = 0;
         while (from < objects) {
-            int to = Math.min(from + TOGETHER, objects);
+            int to = Math.min(from + together, objects);
             failpoints.before(step);
             if (objects == 1) {
                 command.make(from, to);
@@ -204,7 +209,7 @@ public final class IntentJournal {
     public long store(ContainerRef container, StoragePolicyName storagePolicy, List<Candidate> judged)
             throws ObjectStoreException {
         AtomicLong stored = new AtomicLong();
-        inParts(Step.PLAN, judged.size(), (from, to) -> stored
+        inParts(Step.PLAN, judged.size(), TOGETHER, (from, to) -> stored
                 .addAndGet(transitions.store(container, storagePolicy, judged.subList(from, to))));
         return stored.get();
     }

@@ -45,7 +45,11 @@ public final class Attempts {
      */
     Attempt shared(IntentId named, AccountName account, Target target, Optional<String> formerKey)
             throws CloudException, IOException {
-        return pack(named, keyId(account, target).or(() -> formerKey), target,
+        Optional<EncryptionKey> key = target.keys().of(account).or(() -> formerKey.flatMap(target.keys()::find));
+        if (key.isEmpty() && formerKey.isPresent()) {
+            throw new CloudException.Corrupt("the encryption key " + formerKey.get() + " was destroyed meanwhile");
+        }
+        return pack(named, key, target,
                 random.nextInt(PackName.SHARED, Integer.MAX_VALUE));
     }
 
@@ -63,15 +67,12 @@ public final class Attempts {
         };
         return own.isPresent()
                 ? new Attempt(number, owner.get(), target.bucket(), target.bucketKey(own.get()))
-                : pack(intent.id(), keyId(container.account(), target), target, number);
+                : pack(intent.id(), target.keys().of(container.account()), target, number);
     }
 
-    private static Optional<String> keyId(AccountName account, Target target) throws CloudException, IOException {
-        return target.keys().of(account).map(EncryptionKey::id);
-    }
-
-    private Attempt pack(IntentId named, Optional<String> keyId, Target target, int number) {
-        var name = new PackName(cluster.toString(), keyId, DAY.format(clock.instant()), named.value(), number);
+    private Attempt pack(IntentId named, Optional<EncryptionKey> key, Target target, int number) {
+        var name = new PackName(cluster.toString(), key.map(EncryptionKey::newDataKey), DAY.format(clock.instant()),
+                named.value(), number);
         return new Attempt(number, owner.get(), target.bucket(), target.bucketKey(name.key()));
     }
 }

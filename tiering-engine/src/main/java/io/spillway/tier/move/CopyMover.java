@@ -109,7 +109,7 @@ public final class CopyMover {
             throws ObjectStoreException, CloudException, IOException {
         List<Generation> versions = new ArrayList<>();
         try {
-            for (PackLayout.Entry entry : RemoteContent.layout(from, from.exact(pack)).entries()) {
+            for (PackLayout.Entry entry : RemoteContent.layout(from, from.exact(pack), pack.length()).entries()) {
                 // Each piece of a large object is an entry.
                 if (entry.identity().metachunk() == 0) {
                     around.packer().alive(container.ref(), entry.identity(), pack).ifPresent(versions::add);

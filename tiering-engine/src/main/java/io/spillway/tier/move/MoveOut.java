@@ -69,6 +69,7 @@ public final class MoveOut {
      */
     private final PackRoom room;
     private final long largest;
+    private final MarkerReads markers = new MarkerReads();
     /** Of targets where larger packs have failed: as many as there are targets. */
     private final Map<String, Long> smaller = new ConcurrentHashMap<>();
 
@@ -94,6 +95,11 @@ public final class MoveOut {
 
     /** Injected so that tests own them. */
     public record Tools(InstantSource time, Failpoints failpoints) {}
+
+    /** A pass over the open work begins: nothing more goes to a target that was taken over from us. */
+    public void passBegins() {
+        markers.passBegins();
+    }
 
     /** Drives a tier intent as far as it goes now; blocks while bytes move. */
     public Progress drive(Intent intent) {
@@ -202,7 +208,7 @@ public final class MoveOut {
             if (ready.isEmpty()) {
                 return RESTORING;
             }
-            target.ownership().prove();
+            markers.prove(target);
             rest = new PackMover(around, target, ready, fetched.get().bytes()).drive();
             place.ended(true);
             if (rest.size() < ready.size()) {
@@ -215,6 +221,7 @@ public final class MoveOut {
                 smaller.put(target.name(), limits(target.name()).bytes() / 2);
             }
             place.ended(false);
+            markers.forget(target);
             breaker.failed(target, e);
             return new Progress.Waiting(String.valueOf(e.getMessage()));
         } catch (ObjectStoreException | IOException e) {
@@ -325,8 +332,7 @@ public final class MoveOut {
 
     private Progress through(Target target, Intent intent) throws ObjectStoreException {
         try {
-            // One small read for each move: nothing more goes to a target that was taken over from us.
-            target.ownership().prove();
+            markers.prove(target);
             Progress progress = new Mover(around, target, intent).drive();
             if (progress instanceof Progress.Arrived(var stored) && stored.state() instanceof Committed) {
                 breaker.worked(target);
@@ -337,6 +343,7 @@ public final class MoveOut {
             }
             return progress;
         } catch (CloudException e) {
+            markers.forget(target);
             breaker.failed(target, e);
             return new Progress.Waiting(String.valueOf(e.getMessage()));
         } catch (PackContentException e) {

@@ -422,7 +422,7 @@ final class Mover {
             CloudKey key = target.cloudKey(attempted.attempt().remoteKey());
             StoredObject found = standing(attempted);
             // A pack may be compressed, and says itself how.
-            PackLayout there = NativeName.is(key) ? layout : RemoteContent.layout(target, found.ref());
+            PackLayout there = NativeName.is(key) ? layout : RemoteContent.layout(target, found.ref(), found.length());
             if (there.hasThoseOf(layout)) {
                 PackContent content = new RemoteContent(target, found.ref(), Packer.entries(key, there));
                 // Reads all of it and compares the block checksums of every metachunk with the directory's.

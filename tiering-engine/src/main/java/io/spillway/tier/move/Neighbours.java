@@ -9,9 +9,11 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 import io.spillway.cloud.api.CloudException;
+import io.spillway.cloud.api.CloudKey;
 import io.spillway.cloud.api.CloudReader.CloudContent;
 import io.spillway.cloud.api.CloudReader.ReadRange;
 import io.spillway.cloud.api.CloudRef;
@@ -21,7 +23,9 @@ import io.spillway.cluster.api.object.ArchivedObjects.Restoration;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.Intent;
 import io.spillway.cluster.api.transition.Intent.IntentId;
+import io.spillway.cluster.api.transition.TransitionState.PackEntry;
 import io.spillway.tier.archive.ArchiveRestores;
+import io.spillway.tier.encryption.DecryptingReader;
 import io.spillway.tier.pack.BlockStream;
 import io.spillway.tier.target.Target;
 
@@ -80,34 +84,42 @@ record Neighbours(Target source, Packer packer, ArchiveRestores restores) {
             row.forEach(place -> fetched.waiting().add(place.intent()));
             return;
         }
-        RemoteCopy last = row.getLast().copy();
-        ByteBuffer bytes = ByteBuffer.allocate(Math.toIntExact(last.offset() + last.stored() - first.offset()));
-        CloudRef ref = new CloudRef(source.cloudKey(first.key()),
-                Generation.Exact.of(first.version(), first.etag().orElse("")));
-        try (CloudContent content = source.reader().open(ref, ReadRange.of(first.offset(), bytes.capacity()))) {
-            while (bytes.hasRemaining() && content.read(bytes) >= 0) {
-                // Until it is there.
+        CloudKey key = source.cloudKey(first.key());
+        long end = DecryptingReader.place(key, entry(row.getLast().copy())).end();
+        ByteBuffer bytes = ByteBuffer.allocate(Math.toIntExact(end - first.offset()));
+        CloudRef ref = new CloudRef(key, Generation.Exact.of(first.version(), first.etag().orElse("")));
+        try (CloudContent content = source.store().open(ref, ReadRange.of(first.offset(), bytes.capacity()))) {
+            if (content.fill(bytes)) {
+                DecryptingReader.Entries entries = source.reader().entries(key);
+                for (Place place : row) {
+                    PackEntry entry = entry(place.copy());
+                    entries.of(entry, bytes.slice((int) (entry.offset() - first.offset()),
+                            (int) DecryptingReader.place(key, entry).length()))
+                            .flatMap(stored -> whole(place.copy(), stored))
+                            .ifPresent(whole -> fetched.bytes().put(place.intent(), whole));
+                }
             }
         } catch (CloudException.Archived _) {
             boolean _ = restores.prepare(first);
             row.forEach(place -> fetched.waiting().add(place.intent()));
-            return;
         } catch (CloudException.NotFound | CloudException.PreconditionFailed | CloudException.Corrupt
                 | CloudException.Refused _) {
-            return;
+            // Each is read alone, and then the store says what is wrong.
         }
-        if (!bytes.hasRemaining()) {
-            for (Place place : row) {
-                RemoteCopy copy = place.copy();
-                int from = (int) (copy.offset() - first.offset());
-                try {
-                    fetched.bytes().put(place.intent(),
-                            BlockStream.whole(new ByteArrayInputStream(bytes.array(), from, (int) copy.stored()),
-                                    Math.toIntExact(copy.length()), copy.stored()));
-                } catch (IOException _) {
-                    // It is damaged, and the store says so.
-                }
-            }
+    }
+
+    private static PackEntry entry(RemoteCopy copy) {
+        return new PackEntry(copy.offset(), copy.stored());
+    }
+
+    /** Empty if it is damaged. */
+    private static Optional<byte[]> whole(RemoteCopy copy, ByteBuffer stored) {
+        try {
+            return Optional.of(BlockStream.whole(new ByteArrayInputStream(stored.array(),
+                    stored.arrayOffset() + stored.position(), stored.remaining()), Math.toIntExact(copy.length()),
+                    copy.stored()));
+        } catch (IOException _) {
+            return Optional.empty();
         }
     }
 }

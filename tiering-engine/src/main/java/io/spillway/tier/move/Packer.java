@@ -29,6 +29,7 @@ import io.spillway.cluster.api.transition.LocalChunks;
 import io.spillway.cluster.api.transition.Metachunks;
 import io.spillway.cluster.api.transition.TransitionState.PackEntry;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
+import io.spillway.tier.encryption.EncryptedSource;
 import io.spillway.tier.pack.NativeName;
 import io.spillway.tier.pack.Pack;
 import io.spillway.tier.pack.PackContent;
@@ -232,6 +233,9 @@ public final class Packer {
 
     /** Places of the metachunks under a key, as the directory keeps them. */
     static List<PackEntry> entries(CloudKey key, PackLayout layout) {
+        if (Target.isEncrypted(key)) {
+            return EncryptedSource.entries(layout);
+        }
         boolean isNative = NativeName.is(key);
         return layout.entries().stream().map(entry -> new PackEntry(
                 isNative ? entry.contentOffset() : entry.dataOffset(), entry.identity().stored())).toList();

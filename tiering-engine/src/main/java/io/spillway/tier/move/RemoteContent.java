@@ -12,6 +12,7 @@ import io.spillway.cloud.api.CloudReader.CloudContent;
 import io.spillway.cloud.api.CloudReader.ReadRange;
 import io.spillway.cloud.api.CloudRef.ExactRef;
 import io.spillway.cluster.api.transition.TransitionState.PackEntry;
+import io.spillway.tier.encryption.DecryptingReader.ClearPack;
 import io.spillway.tier.pack.PackBytes;
 import io.spillway.tier.pack.PackContent;
 import io.spillway.tier.pack.PackLayout;
@@ -22,22 +23,23 @@ import org.jspecify.annotations.Nullable;
 /** The version that an object in a target carries, read from there. Whoever reads checks it against the directory. */
 record RemoteContent(Target target, ExactRef ref, List<PackEntry> entries) implements PackContent {
     /** Reads from a pack how it is laid out. */
-    static PackLayout layout(Target target, ExactRef ref) throws CloudException, IOException {
-        try (CloudContent whole = target.reader().open(ref.ref(), ReadRange.WHOLE)) {
-            PackReader reader = PackReader.open(new Parts(target, ref, whole.length()));
-            return PackLayout.of(reader.entries().stream().map(PackLayout.Entry::identity).toList());
-        }
+    static PackLayout layout(Target target, ExactRef ref, long length) throws CloudException, IOException {
+        PackReader reader = PackReader.open(new Parts(target.reader().pack(ref.ref(), length)));
+        return PackLayout.of(reader.entries().stream().map(PackLayout.Entry::identity).toList());
     }
 
     /** What a pack says of itself is short. */
-    private record Parts(Target target, ExactRef ref, long length) implements PackBytes {
+    private record Parts(ClearPack pack) implements PackBytes {
+        @Override
+        public long length() {
+            return pack.length();
+        }
+
         @Override
         public InputStream open(long offset, long length) throws IOException {
             ByteBuffer part = ByteBuffer.allocate(Math.toIntExact(length));
-            try (CloudContent content = target.reader().open(ref.ref(), ReadRange.of(offset, length))) {
-                while (part.hasRemaining() && content.read(part) >= 0) {
-                    // Until it is there.
-                }
+            try (CloudContent content = pack.ranges().open(new ReadRange.Part(offset, length))) {
+                boolean _ = content.fill(part);
             } catch (CloudException e) {
                 throw new IOException(e.getMessage(), e);
             }
@@ -101,8 +103,7 @@ record RemoteContent(Target target, ExactRef ref, List<PackEntry> entries) imple
             CloudContent open = content;
             if (open == null) {
                 PackEntry at = entries.get(entry);
-                open = target.reader().open(ref.ref(),
-                        ReadRange.of(at.offset() + position, at.length() - position));
+                open = target.reader().open(ref.ref(), at, new ReadRange.Part(position, at.length() - position));
                 content = open;
             }
             return open;

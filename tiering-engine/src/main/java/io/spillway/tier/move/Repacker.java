@@ -19,6 +19,7 @@ import io.spillway.cluster.api.transition.Intent.Generation;
 import io.spillway.cluster.api.transition.Intent.IntentId;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 import io.spillway.cluster.api.transition.Transitions.Rewritten;
+import io.spillway.tier.encryption.DecryptingReader.ClearPack;
 import io.spillway.tier.pack.MalformedPackException;
 import io.spillway.tier.pack.PackBytes;
 import io.spillway.tier.pack.PackContentException;
@@ -133,16 +134,10 @@ final class Repacker {
     }
 
     private byte[] read(RemoteObject old) throws CloudException {
-        try (CloudContent content = target.reader().open(target.exact(old).ref(), ReadRange.WHOLE)) {
-            if (content.length() != old.length()) {
-                // Whoever has the target may announce more than there is memory for.
-                throw new CloudException.Corrupt("\"" + old.key() + "\" has " + content.length() + " bytes in target "
-                        + target.name() + " instead of " + old.length());
-            }
-            ByteBuffer bytes = ByteBuffer.allocate(Math.toIntExact(content.length()));
-            while (bytes.hasRemaining() && content.read(bytes) >= 0) {
-                // Until it is there.
-            }
+        ClearPack pack = target.reader().pack(target.exact(old).ref(), old.length());
+        ByteBuffer bytes = ByteBuffer.allocate(Math.toIntExact(pack.length()));
+        try (CloudContent content = pack.ranges().open(new ReadRange.Part(0, pack.length()))) {
+            boolean _ = content.fill(bytes);
             return bytes.array();
         }
     }

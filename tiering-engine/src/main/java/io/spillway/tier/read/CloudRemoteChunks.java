@@ -9,7 +9,6 @@ import java.util.function.LongSupplier;
 
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cloud.api.CloudKey;
-import io.spillway.cloud.api.CloudReader;
 import io.spillway.cloud.api.CloudReader.CloudContent;
 import io.spillway.cloud.api.CloudReader.ReadRange;
 import io.spillway.cloud.api.CloudRef;
@@ -21,7 +20,9 @@ import io.spillway.cluster.api.object.ArchivedObjects.Restoration;
 import io.spillway.cluster.api.object.ArchivedObjects.Speed;
 import io.spillway.cluster.api.object.ObjectContent.ByteRange;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.transition.TransitionState.PackEntry;
 import io.spillway.tier.archive.ArchiveRestores;
+import io.spillway.tier.encryption.DecryptingReader;
 import io.spillway.tier.pack.BlockTable;
 import io.spillway.tier.pack.Pack;
 import io.spillway.tier.pack.PackName;
@@ -64,23 +65,31 @@ public final class CloudRemoteChunks implements RemoteChunks {
         }
         ReadableTarget target = target(copy);
         CloudRef ref = ref(target, copy);
-        Stored stored = part -> new ResumingBytes(target.reader(), copy, ref, part,
-                withNeighbours(target, copy, ref, part));
+        DecryptingReader reader = new DecryptingReader(target.reader(), target.keys());
+        Stored stored = part -> new ResumingBytes(reader, copy, ref, part,
+                withNeighbours(target, reader, copy, ref, part));
         return copy.stored() == copy.length() ? stored.open(range) : compressed(copy, range, stored);
     }
 
     /** A whole small object may come with those beside it. Not from a folder, whose requests cost nothing. */
-    private Optional<ByteBuffer> withNeighbours(ReadableTarget target, RemoteCopy copy, CloudRef ref, ByteRange part)
+    private Optional<ByteBuffer> withNeighbours(ReadableTarget target, DecryptingReader reader, RemoteCopy copy,
+            CloudRef ref, ByteRange part)
             throws ObjectStoreException {
         if (target.identity().isFolder() || part.length() == 0 || part.length() != copy.stored()
                 || PackName.of(ref.key()).filter(PackName::isShared).isEmpty()) {
             return Optional.empty();
         }
         try {
-            return ahead.read(target.reader(), ref, new ReadRange.Part(copy.offset(), copy.stored()));
+            Optional<ByteBuffer> fetched = ahead.read(target.reader(), ref,
+                    DecryptingReader.place(ref.key(), entry(copy)));
+            return fetched.isEmpty() ? fetched : reader.entries(ref.key()).of(entry(copy), fetched.get());
         } catch (CloudException e) {
             throw translated(copy, e);
         }
+    }
+
+    private static PackEntry entry(RemoteCopy copy) {
+        return new PackEntry(copy.offset(), copy.stored());
     }
 
     /** Opens a range of the bytes that a metachunk takes in its pack. */
@@ -199,7 +208,7 @@ public final class CloudRemoteChunks implements RemoteChunks {
         /** A connection may break once in a while; a target that breaks each of them is out of reach. */
         private static final int RESUMES = 2;
 
-        private final CloudReader reader;
+        private final DecryptingReader reader;
         private final RemoteCopy copy;
         private final CloudRef ref;
         private final long end;
@@ -213,7 +222,8 @@ public final class CloudRemoteChunks implements RemoteChunks {
          *
          * @param fetched all of it, if it is here already
          */
-        ResumingBytes(CloudReader reader, RemoteCopy copy, CloudRef ref, ByteRange range, Optional<ByteBuffer> fetched)
+        ResumingBytes(DecryptingReader reader, RemoteCopy copy, CloudRef ref, ByteRange range,
+                Optional<ByteBuffer> fetched)
                 throws ObjectStoreException {
             this.fetched = fetched;
             this.reader = reader;
@@ -269,7 +279,7 @@ public final class CloudRemoteChunks implements RemoteChunks {
 
         private CloudContent open() throws ObjectStoreException {
             try {
-                CloudContent opened = reader.open(ref, ReadRange.of(copy.offset() + position, end - position));
+                CloudContent opened = reader.open(ref, entry(copy), new ReadRange.Part(position, end - position));
                 content = opened;
                 return opened;
             } catch (CloudException e) {

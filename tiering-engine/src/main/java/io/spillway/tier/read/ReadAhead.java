@@ -16,7 +16,6 @@ import io.spillway.cloud.api.CloudReader;
 import io.spillway.cloud.api.CloudReader.CloudContent;
 import io.spillway.cloud.api.CloudReader.ReadRange;
 import io.spillway.cloud.api.CloudRef;
-import io.spillway.tier.encryption.DecryptingReader;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -95,14 +94,12 @@ final class ReadAhead {
         try {
             if (run.packEnd < 0) {
                 // A pointer does not tell it, and a range past the end is an error.
-                run.packEnd = DecryptingReader.readable(pack.key(), reader.recorded(pack).length());
+                run.packEnd = reader.recorded(pack).length();
             }
             ByteBuffer bytes = ByteBuffer.allocate((int) Math.max(1, Math.min(window.to, run.packEnd) - window.from));
             CloudContent content = reader.open(pack, ReadRange.of(window.from, bytes.capacity()));
             try (content) {
-                while (bytes.hasRemaining() && content.read(bytes) >= 0) {
-                    // Until it is there.
-                }
+                boolean _ = content.fill(bytes);
             } catch (CloudException _) {
                 // A body that broke off says nothing of the target: each asks for its own bytes, and goes on where those break off.
             }

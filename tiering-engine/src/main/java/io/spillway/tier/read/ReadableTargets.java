@@ -5,6 +5,7 @@ import java.util.Optional;
 import io.spillway.cloud.api.CloudReader;
 import io.spillway.cloud.api.TargetIdentity;
 import io.spillway.tier.archive.ArchiveRestores;
+import io.spillway.tier.encryption.EncryptionKeys;
 
 /** The targets that this node can read; the appliance implements it. */
 @FunctionalInterface
@@ -15,11 +16,14 @@ public interface ReadableTargets {
     /**
      * A target and what it is.
      *
+     * @param reader of the bytes as they stand there
+     * @param keys that some or all of them are encrypted with
      * @param restores of its archive classes; empty where nobody can ask for any
      */
-    record ReadableTarget(TargetIdentity identity, CloudReader reader, Optional<ArchiveRestores> restores) {
-        public ReadableTarget(TargetIdentity identity, CloudReader reader) {
-            this(identity, reader, Optional.empty());
+    record ReadableTarget(TargetIdentity identity, CloudReader reader, EncryptionKeys keys,
+            Optional<ArchiveRestores> restores) {
+        public ReadableTarget(TargetIdentity identity, CloudReader reader, EncryptionKeys keys) {
+            this(identity, reader, keys, Optional.empty());
         }
     }
 }

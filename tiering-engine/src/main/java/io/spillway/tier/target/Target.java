@@ -10,7 +10,6 @@ import java.util.stream.Stream;
 import io.spillway.cloud.api.Checksum;
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cloud.api.CloudKey;
-import io.spillway.cloud.api.CloudReader;
 import io.spillway.cloud.api.CloudReader.UploadListing;
 import io.spillway.cloud.api.CloudRef.ExactRef;
 import io.spillway.cloud.api.CloudRemover;
@@ -116,10 +115,8 @@ public record Target(String name, String storageClass, CloudStore store, Ownersh
     }
 
     /** Reads the bytes as they were before they were encrypted. */
-    public CloudReader reader() {
-        return store instanceof PairedCloudStore both
-                ? both.through(member -> new DecryptingReader(member, keys))
-                : new DecryptingReader(store, keys);
+    public DecryptingReader reader() {
+        return new DecryptingReader(store, keys);
     }
 
     /**
@@ -127,7 +124,7 @@ public record Target(String name, String storageClass, CloudStore store, Ownersh
      * were written.
      */
     public CloudSource stored(RemoteObject remote) throws CloudException {
-        return new DecryptingReader(store, keys).stored(exact(remote).ref(), remote.length(), remote.crc32c());
+        return reader().stored(exact(remote).ref(), remote.length(), remote.crc32c());
     }
 
     /**
@@ -160,7 +157,7 @@ public record Target(String name, String storageClass, CloudStore store, Ownersh
      *
      * @throws CloudException.Corrupt if the key was destroyed meanwhile; the next attempt has another
      */
-    public CloudSource asStored(CloudKey key, CloudSource clear) throws CloudException, IOException {
+    public CloudSource asStored(CloudKey key, Pack clear) throws CloudException, IOException {
         Optional<PackName> name = PackName.of(key);
         Optional<String> id = name.flatMap(PackName::keyId);
         if (id.isEmpty()) {
@@ -168,7 +165,7 @@ public record Target(String name, String storageClass, CloudStore store, Ownersh
         }
         EncryptionKey secret = keys.find(id.get()).orElseThrow(() -> new CloudException.Corrupt(
                 "the encryption key of \"" + key + "\" was destroyed before its bytes arrived"));
-        return EncryptedSource.under(key, clear, secret);
+        return EncryptedSource.under(key, clear, clear.layout(), secret);
     }
 
     /** Whether an object there is plain, or its key is here. */

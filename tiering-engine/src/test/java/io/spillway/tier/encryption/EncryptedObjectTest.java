@@ -5,6 +5,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -14,6 +15,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cloud.api.CloudKey;
@@ -27,7 +30,11 @@ import io.spillway.cloud.api.UploadJournal.InMemoryUploadJournal;
 import io.spillway.cloud.directory.DirectoryCloudStore;
 import io.spillway.cloud.directory.DirectoryTarget;
 import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.transition.TransitionState.PackEntry;
+import io.spillway.tier.encryption.DecryptingReader.ClearPack;
 import io.spillway.tier.node.FaultyCloud;
+import io.spillway.tier.node.TestPacks;
+import io.spillway.tier.pack.Pack;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,8 +48,12 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 /** The format on a real folder: what comes back, what does not, and the example of docs/formats/encrypted-object.md. */
 class EncryptedObjectTest {
     private static final EncryptionKey KEY = new EncryptionKey("00112233445566778899aabbccddeeff", new byte[32]);
+    /** The key whose 32 bytes are 1, wrapped. */
+    private static final String WRAPPED = "CwiIqL0vHpjrXjnPcLFr0sG9Q_2e3ncZ7yvNoUseTcZSFXpVvyGwiA";
     private static final CloudKey NAME = new CloudKey(
-            "6f1c2d3e-4a5b-4c6d-8e9f-0a1b2c3d4e5f/" + KEY.id() + "/2026/12/21/i-1.pack");
+            "6f1c2d3e-4a5b-4c6d-8e9f-0a1b2c3d4e5f/" + KEY.id() + "/2026/12/21/i." + WRAPPED + "-1.pack");
+    private static final int STORED = Sections.BLOCK + Sections.TAG;
+    private static final CloudRef REF = CloudRef.newest(NAME);
 
     @TempDir
     Path folder;
@@ -83,11 +94,42 @@ class EncryptedObjectTest {
         var _ = store.put(NAME, source, PutCondition.ALWAYS, new InMemoryUploadJournal());
     }
 
+    /** Puts a pack of objects of these lengths. Together they are {@link #bytes}. */
+    private List<PackEntry> put(int... lengths) throws Exception {
+        Pack pack = TestPacks.of(bytes(Arrays.stream(lengths).sum()), lengths);
+        put(encrypted(NAME, pack));
+        return EncryptedSource.entries(pack.layout());
+    }
+
+    private static CloudSource encrypted(CloudKey name, Pack pack) throws CloudException {
+        return EncryptedSource.under(name, pack, pack.layout(), KEY);
+    }
+
+    private byte[] stored() throws Exception {
+        return all(store.open(REF, ReadRange.WHOLE));
+    }
+
+    private byte[] read(PackEntry entry, int from, int length) throws CloudException {
+        return all(reader.open(REF, entry, new ReadRange.Part(from, length)));
+    }
+
+    private static byte[] all(CloudContent content) throws CloudException {
+        try (content) {
+            ByteArrayOutputStream out = new ByteArrayOutputStream();
+            ByteBuffer buffer = ByteBuffer.allocate(5000);
+            while (content.read(buffer.clear()) >= 0) {
+                out.write(buffer.array(), 0, buffer.position());
+            }
+            assertThat(out.size()).isEqualTo((int) content.length());
+            return out.toByteArray();
+        }
+    }
+
     @Test
     void whatIsSentInPartsIsEncryptedOnce() throws Exception {
         byte[] clear = bytes(9 << 20);
         AtomicLong read = new AtomicLong();
-        CloudSource source = EncryptedSource.under(NAME, new CloudSource() {
+        CloudSource source = EncryptedSource.whole(NAME, new CloudSource() {
             @Override
             public long length() {
                 return clear.length;
@@ -121,57 +163,59 @@ class EncryptedObjectTest {
         assertThat(read.get()).isBetween((long) clear.length, clear.length + 200_000L);
     }
 
-    private byte[] read(ReadRange range) throws CloudException {
-        try (CloudContent content = reader.open(CloudRef.newest(NAME), range)) {
-            ByteArrayOutputStream out = new ByteArrayOutputStream();
-            ByteBuffer buffer = ByteBuffer.allocate(5000);
-            while (content.read(buffer.clear()) >= 0) {
-                out.write(buffer.array(), 0, buffer.position());
-            }
-            assertThat(out.size()).isEqualTo((int) content.length());
-            return out.toByteArray();
-        }
-    }
-
     @ParameterizedTest
-    @ValueSource(ints = {1, 16_375, 16_376, 16_377, 16_384, 16_385, 100_000})
-    void everyRangeComesBack(int length) throws Exception {
-        byte[] bytes = bytes(length);
-        put(EncryptedSource.under(NAME, new BytesSource(bytes), KEY));
+    @ValueSource(ints = {1, 16_383, 16_384, 16_385, 100_000})
+    void everyRangeOfAnEntryComesBack(int length) throws Exception {
+        PackEntry entry = put(700, length, 5).get(1);
+        byte[] bytes = Arrays.copyOfRange(bytes(705 + length), 700, 700 + length);
 
-        assertThat(read(ReadRange.WHOLE)).isEqualTo(bytes);
+        assertThat(read(entry, 0, length)).isEqualTo(bytes);
         Random random = new Random(1);
         for (int i = 0; i < 50; i++) {
             int from = random.nextInt(length);
             int count = 1 + random.nextInt(length - from);
-            assertThat(read(ReadRange.of(from, count))).as("%d from %d", count, from)
+            assertThat(read(entry, from, count)).as("%d from %d", count, from)
                     .isEqualTo(Arrays.copyOfRange(bytes, from, from + count));
         }
     }
 
-    /** Copies are the same bytes, from any offset, or none. */
+    /** The table of the larger one has several blocks, and does not come with the first request. */
     @ParameterizedTest
-    @ValueSource(ints = {1, 16_376, 16_377, 50_000})
-    void whatIsCopiedProvesItself(int length) throws Exception {
-        CloudSource source = EncryptedSource.under(NAME, new BytesSource(bytes(length)), KEY);
+    @ValueSource(ints = {1, 4096, 5000})
+    void allOfAPackComesBack(int entries) throws Exception {
+        Pack pack = TestPacks.of(bytes(3 * entries), IntStream.range(0, entries).map(_ -> 3).toArray());
+        CloudSource source = encrypted(NAME, pack);
         put(source);
-        byte[] stored = source.open(0).readAllBytes();
-        CloudSource copy = reader.stored(CloudRef.newest(NAME), stored.length, source.crc32c());
-        for (int offset : new int[]{0, 1, 71, 72, 73, stored.length / 2, stored.length - 1, stored.length}) {
-            assertThat(copy.open(offset).readAllBytes()).as("from " + offset)
+        List<ReadRange> asked = count();
+
+        ClearPack clear = reader.pack(REF, source.length());
+
+        assertThat(asked).hasSize(entries > 4096 ? 2 : 1);
+        assertThat(all(clear.ranges().open(new ReadRange.Part(0, clear.length()))))
+                .isEqualTo(pack.open(0).readAllBytes());
+    }
+
+    /** Copies are the same bytes, from any offset, or none. */
+    @Test
+    void whatIsCopiedProvesItself() throws Exception {
+        put(1, 16_384, 20_000);
+        byte[] stored = stored();
+        for (int offset = 0; offset <= stored.length; offset += offset < 130 ? 1 : 997) {
+            assertThat(reader.stored(REF, stored.length, "").open(offset).readAllBytes()).as("from " + offset)
                     .isEqualTo(Arrays.copyOfRange(stored, offset, stored.length));
         }
-        for (int at : new int[]{0, 15, 30, 71, 72, stored.length / 2, stored.length - 1}) {
+        for (int at : new int[]{0, 15, 30, 71, 75, 76, 100, 130, stored.length / 2, stored.length - 1}) {
             byte[] forged = stored.clone();
             forged[at] ^= 1;
             put(new BytesSource(forged));
             assertThatExceptionOfType(IOException.class).as("byte " + at)
-                    .isThrownBy(() -> copy.open(0).readAllBytes()).withMessageContaining("is damaged");
+                    .isThrownBy(() -> reader.stored(REF, stored.length, "").open(0).readAllBytes())
+                    .withMessageContaining("is damaged");
         }
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {0, 1, 16_376, 16_377, 50_000})
+    @ValueSource(ints = {0, 1, 16_384, 16_385, 50_000})
     void anUploadCanGoOnAnywhere(int length) throws Exception {
         CloudSource source = EncryptedSource.whole(NAME, new BytesSource(bytes(length)), KEY);
         byte[] all;
@@ -191,46 +235,46 @@ class EncryptedObjectTest {
 
     @Test
     void noBlockCanBeChangedMovedOrCutOff() throws Exception {
-        byte[] bytes = bytes(50_000);
-        CloudSource source = EncryptedSource.under(NAME, new BytesSource(bytes), KEY);
-        byte[] all;
-        try (InputStream in = source.open(0)) {
-            all = in.readAllBytes();
-        }
+        List<PackEntry> entries = put(50_000, 50_000);
+        int first = (int) entries.getFirst().offset();
+        byte[] all = stored();
         byte[] flipped = all.clone();
-        flipped[EncryptedObject.HEADER_BYTES + 20_000] ^= 1;
-        byte[] swapped = all.clone();
-        System.arraycopy(all, EncryptedObject.HEADER_BYTES, swapped,
-                EncryptedObject.HEADER_BYTES + EncryptedObject.BLOCK, EncryptedObject.BLOCK);
-        for (byte[] damaged : new byte[][]{flipped, swapped}) {
+        flipped[first + 20_000] ^= 1;
+        byte[] ofTheSameEntry = all.clone();
+        System.arraycopy(all, first, ofTheSameEntry, first + STORED, STORED);
+        byte[] ofAnotherEntry = all.clone();
+        System.arraycopy(all, (int) entries.getLast().offset() + STORED, ofAnotherEntry, first + STORED, STORED);
+        for (byte[] damaged : new byte[][]{flipped, ofTheSameEntry, ofAnotherEntry}) {
             put(new BytesSource(damaged));
-            assertThatExceptionOfType(CloudException.Corrupt.class).isThrownBy(() -> read(ReadRange.of(20_000, 1)));
-            assertThat(read(ReadRange.of(0, 10))).as("a block of its own").isEqualTo(Arrays.copyOf(bytes, 10));
+            assertThatExceptionOfType(CloudException.Corrupt.class)
+                    .isThrownBy(() -> read(entries.getFirst(), 20_000, 1));
+            assertThat(read(entries.getFirst(), 0, 10)).as("a block of its own")
+                    .isEqualTo(Arrays.copyOf(bytes(100_000), 10));
         }
-        put(new BytesSource(Arrays.copyOf(all, all.length - EncryptedObject.BLOCK)));
-        assertThatExceptionOfType(CloudException.Corrupt.class).isThrownBy(() -> read(ReadRange.WHOLE));
+        put(new BytesSource(Arrays.copyOf(all, all.length - STORED)));
+        assertThatExceptionOfType(CloudException.Corrupt.class).isThrownBy(() -> reader.pack(REF, all.length - STORED));
     }
 
-    /** Both have the same key of the account and the same bytes, and the block keeps its number. */
+    /** Key and nonce are right in both cases, so only the associated data can tell. */
     @Test
-    void aBlockOfAnotherPackDoesNotDecrypt() throws Exception {
-        byte[] bytes = bytes(50_000);
-        var other = new CloudKey(NAME.value().replace("i-1", "i-2"));
-        byte[] mixed = EncryptedSource.under(NAME, new BytesSource(bytes), KEY).open(0).readAllBytes();
-        int second = EncryptedObject.HEADER_BYTES + EncryptedObject.BLOCK;
-        System.arraycopy(EncryptedSource.under(other, new BytesSource(bytes), KEY).open(0).readAllBytes(), second,
-                mixed, second, EncryptedObject.BLOCK);
-        put(new BytesSource(mixed));
+    void aBlockBelongsToItsPackAndItsEntry() throws Exception {
+        PackEntry entry = put(50_000).getFirst();
+        assertThatExceptionOfType(CloudException.Corrupt.class).as("the second block as the first of an entry")
+                .isThrownBy(() -> read(new PackEntry(entry.offset() + STORED, 16_384), 0, 1));
 
-        assertThatExceptionOfType(CloudException.Corrupt.class).isThrownBy(() -> read(ReadRange.of(20_000, 1)));
-        assertThat(read(ReadRange.of(0, 10))).as("a block of its own").isEqualTo(Arrays.copyOf(bytes, 10));
+        put(encrypted(new CloudKey(NAME.value().replace("-1.pack", "-2.pack")), TestPacks.of(bytes(50_000), 50_000)));
+        assertThatExceptionOfType(CloudException.Corrupt.class).isThrownBy(() -> read(entry, 0, 1));
     }
 
-    @ParameterizedTest
-    @CsvSource({"0,1,0,1", "16383,1,0,1", "16383,2,0,2", "16384,16384,1,1", "40000,30000,2,3", "99999,1,6,1"})
-    void aRangeFetchesOnlyTheBlocksThatHoldIt(int from, int length, int firstBlock, int blocks) throws Exception {
-        byte[] bytes = bytes(100_000);
-        put(EncryptedSource.under(NAME, new BytesSource(bytes), KEY));
+    @Test
+    void eachObjectHasAKeyOfItsOwnWhichOnlyItsAccountsKeyUnwraps() throws Exception {
+        assertThat(KEY.newDataKey()).isNotEqualTo(KEY.newDataKey());
+        PackEntry entry = put(10).getFirst();
+        reader = new DecryptingReader(store, new OneKey(Optional.of(new EncryptionKey(KEY.id(), bytes(32)))));
+        assertThatExceptionOfType(CloudException.Corrupt.class).isThrownBy(() -> read(entry, 0, 1));
+    }
+
+    private List<ReadRange> count() {
         List<ReadRange> asked = new ArrayList<>();
         var faults = new FaultyCloud.Faults();
         faults.onOpen((target, ref, range) -> {
@@ -238,21 +282,27 @@ class EncryptedObjectTest {
             return target.open(ref, range);
         });
         reader = new DecryptingReader(faults.apply(store), new OneKey(Optional.of(KEY)));
+        return asked;
+    }
 
-        assertThat(read(ReadRange.of(from, length))).isEqualTo(Arrays.copyOfRange(bytes, from, from + length));
+    @ParameterizedTest
+    @CsvSource({"0,1,0,16400", "16383,1,0,16400", "16383,2,0,32800", "16384,16384,1,16400", "40000,30000,2,49200",
+            "99999,1,6,1712"})
+    void aRangeFetchesOnlyTheBlocksThatHoldIt(int from, int length, int firstBlock, int fetched) throws Exception {
+        PackEntry entry = put(100_000, 100).getFirst();
+        List<ReadRange> asked = count();
 
-        assertThat(asked).containsExactly(ReadRange.of(
-                EncryptedObject.HEADER_BYTES + (long) firstBlock * EncryptedObject.BLOCK,
-                (long) blocks * EncryptedObject.BLOCK));
+        assertThat(read(entry, from, length)).isEqualTo(Arrays.copyOfRange(bytes(100_100), from, from + length));
+
+        assertThat(asked).containsExactly(ReadRange.of(entry.offset() + (long) firstBlock * STORED, fetched));
     }
 
     @Test
     void withoutItsKeyItSaysSo() throws Exception {
-        put(EncryptedSource.under(NAME, new BytesSource(bytes(10)), KEY));
-        DecryptingReader without = new DecryptingReader(store, EncryptionKeys.NONE);
+        PackEntry entry = put(10).getFirst();
+        reader = new DecryptingReader(store, EncryptionKeys.NONE);
 
-        assertThatExceptionOfType(CloudException.Refused.class)
-                .isThrownBy(() -> without.open(CloudRef.newest(NAME), ReadRange.WHOLE))
+        assertThatExceptionOfType(CloudException.Refused.class).isThrownBy(() -> read(entry, 0, 1))
                 .withMessageContaining(KEY.id()).withMessageContaining("not here");
     }
 
@@ -274,17 +324,15 @@ class EncryptedObjectTest {
                 .isThrownBy(() -> DecryptingReader.decrypt(copy, NAME, EncryptionKeys.NONE));
     }
 
+    /** The example was also computed with another language's library, from the text of the document alone. */
     @Test
     void theExampleOfTheDocumentIsRight() throws Exception {
-        CloudSource source = EncryptedSource.under(NAME, new BytesSource("hello, tier".getBytes()), KEY);
-        byte[] all;
-        try (InputStream in = source.open(0)) {
-            all = in.readAllBytes();
-        }
+        Pack pack = TestPacks.of("hello, tier".getBytes(StandardCharsets.US_ASCII), 11);
+        byte[] all = encrypted(NAME, pack).open(0).readAllBytes();
         String document = Files.readString(Path.of("../docs/formats/encrypted-object.md"));
-        assertThat(all).hasSize(72 + 16_400);
-        assertThat(document.replaceAll("[ |\n]", ""))
-                .contains(HexFormat.of().formatHex(all, 68, 72)).contains(HexFormat.of().formatHex(all, 72, 88))
-                .contains(HexFormat.of().formatHex(all, all.length - 16, all.length));
+        String dump = document.lines().filter(line -> line.matches(" +\\d+ \\|.*"))
+                .map(line -> line.split("\\|", -1)[1].replace(" ", "")).collect(Collectors.joining());
+        assertThat(document).contains(NAME.value());
+        assertThat(dump).isEqualTo(HexFormat.of().formatHex(all));
     }
 }

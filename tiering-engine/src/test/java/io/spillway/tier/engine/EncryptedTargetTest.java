@@ -120,6 +120,31 @@ class EncryptedTargetTest extends EngineScenario {
         assertThat(node.read("small-1")).isEqualTo(text(100));
     }
 
+    @Test
+    void aPackThatIsRewrittenIsReadOnceAndNotObjectByObject() throws Exception {
+        node.delete("k");
+        for (int i = 0; i < 20; i++) {
+            node.put("small-" + i, text(100));
+        }
+        release();
+        String former = remoteKeys().getFirst();
+        node.delete("small-0");
+        collectPastTheGrace();
+        List<ReadRange> asked = new CopyOnWriteArrayList<>();
+        faults.onOpen((store, ref, range) -> {
+            if (ref.key().value().equals(former)) {
+                asked.add(range);
+            }
+            return store.open(ref, range);
+        });
+
+        node.clock().advance(TestNode.DEAD);
+        node.engine().collect();
+
+        assertThat(packOf("small-1")).doesNotEndWith(former);
+        assertThat(asked).as("its table, then all of it").hasSize(2);
+    }
+
     /** One bad sector at the provider. */
     @Test
     void aDamagedBlockKeepsItsObjectsInThePackAndNoOthers() throws Exception {

@@ -323,7 +323,7 @@ class NativeLayoutTest extends EngineScenario {
         faults.onPut((store, key, source, condition, journal) -> {
             StoredObject stored = store.put(key, source, condition, journal);
             return new StoredObject(key, Optional.of("null"), stored.etag(), stored.length(), stored.evidence(),
-                    stored.modified(), stored.mark());
+                    stored.modified(), stored.mark(), Optional.empty());
         });
         run(monthAhead(), RunRequest.Reach.EVERYTHING);
         node.workUntil(() -> !node.engine().alarms().isEmpty());
@@ -342,7 +342,7 @@ class NativeLayoutTest extends EngineScenario {
             return sentAgain.get()
                     ? stored
                     : new StoredObject(stored.key(), Optional.of("null"), stored.etag(), stored.length(),
-                            stored.evidence(), stored.modified(), stored.mark());
+                            stored.evidence(), stored.modified(), stored.mark(), Optional.empty());
         });
         clock.advance(Duration.ofHours(1));
         assertThat(node.settle(monthAhead())).isTrue();

@@ -9,8 +9,13 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
@@ -21,6 +26,7 @@ import io.spillway.cluster.api.location.Location;
 import io.spillway.cluster.api.location.Location.RemoteCopy;
 import io.spillway.cluster.api.object.ObjectContent;
 import io.spillway.cluster.api.transition.GarbageNote;
+import io.spillway.cluster.api.transition.Transitions.SharedPack;
 import io.spillway.tier.alarm.Alarm;
 import io.spillway.tier.fault.Failpoints.Side;
 import io.spillway.tier.fault.Step;
@@ -101,6 +107,36 @@ class PacksTest extends EngineScenario {
         assertThat(location("small-11")).isInstanceOf(Location.Remote.class);
         everythingReads();
         assertThat(notes()).isEmpty();
+    }
+
+    /** The log of this node takes entries of 256 KiB. */
+    @Test
+    void theLargestPackHasOneIntentOneUploadOneCommitAndOneRelease() throws Exception {
+        node.delete("k");
+        node.close();
+        Queue<Step> steps = new ConcurrentLinkedQueue<>();
+        node = TestNode.open(folder, setup.withPacks(new PackLimits(16 << 20, SharedPack.MOST, TestNode.DEAD))
+                .withFailpoints((step, side) -> {
+                    if (side == Side.AFTER && !step.name().matches("PLAN|BACKUP.*|NAMESPACE.*")) {
+                        steps.add(step);
+                    }
+                }));
+        try (ExecutorService clients = Executors.newFixedThreadPool(32)) {
+            for (int i = 0; i < SharedPack.MOST; i++) {
+                String key = "tiny-" + i;
+                Future<?> _ = clients.submit(() -> {
+                    node.put(key, bytes(1, 10));
+                    return key;
+                });
+            }
+        }
+
+        tier();
+        assertThat(node.settle(monthAhead())).isTrue();
+
+        assertThat(steps).containsExactly(Step.ATTEMPT, Step.PUT, Step.COMMIT, Step.SECOND_PROOF, Step.RELEASE);
+        assertThat(location("tiny-4095")).isInstanceOf(Location.Remote.class);
+        assertThat(node.read("tiny-4095")).isEqualTo(bytes(1, 10));
     }
 
     /** Alone, each would cost an upload of its own for ever. */

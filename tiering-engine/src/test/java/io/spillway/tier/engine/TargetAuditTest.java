@@ -58,6 +58,8 @@ class TargetAuditTest extends EngineScenario {
     private TestNode.Setup setup = super.setup();
     private final AtomicLong calls = new AtomicLong();
 
+    private volatile Optional<Instant> lockedUntil = Optional.empty();
+
     @Override
     TestNode.Setup setup() {
         return setup.withCloud(store -> new Cloud(faults.apply(store)));
@@ -105,7 +107,9 @@ class TargetAuditTest extends EngineScenario {
         @Override
         public StoredObject recorded(CloudRef ref) throws CloudException {
             calls.incrementAndGet();
-            return super.recorded(ref);
+            StoredObject stored = super.recorded(ref);
+            return new StoredObject(stored.key(), stored.version(), stored.etag(), stored.length(), stored.evidence(),
+                    stored.modified(), stored.mark(), lockedUntil);
         }
 
         @Override
@@ -234,7 +238,7 @@ class TargetAuditTest extends EngineScenario {
         for (int i = 0; i < 30 && known.isEmpty(); i++) {
             assertThat(node.engine().settle("archive", now(), Duration.ofSeconds(2))).isFalse();
         }
-        CloudKey unknown = new CloudKey(known.getFirst().value().replaceFirst("[^/]+$", "0123-1.pack"));
+        CloudKey unknown = new CloudKey(known.getFirst().value().replace("-1.pack", "-9.pack"));
         assertThatExceptionOfType(IOException.class).isThrownBy(() -> node.cloud().put(unknown,
                 new BrokenSource(new CloudSource.BytesSource(large)), PutCondition.ALWAYS,
                 new UploadJournal.InMemoryUploadJournal()));
@@ -522,23 +526,27 @@ class TargetAuditTest extends EngineScenario {
 
     /** A rule of the bucket can do that to all objects in a night, whose proofs are fresh. */
     @Test
-    void eachDayAListingTellsWhatIsArchivedMissingOrOfNobody() throws Exception {
+    void aListingTellsSoonWhatIsArchivedMissingOrOfNobody() throws Exception {
         readsAgain = false;
         node.put("other", OTHER);
         release();
         assertThat(audit().troubles()).isEmpty();
         long proven = report().count(Figure.WHOLE);
         calls.set(0);
-        node.clock().advance(Duration.ofHours(23));
+        node.clock().advance(Duration.ofMinutes(9));
         node.engine().auditor().look();
-        assertThat(calls).as("it is not a day yet").hasValue(0);
+        assertThat(calls).as("it is not ten minutes yet").hasValue(0);
 
         isArchived = true;
-        node.clock().advance(Duration.ofHours(2));
+        node.clock().advance(Duration.ofMinutes(2));
         node.engine().auditor().look();
 
         assertThat(report().troubles()).containsExactly(
                 new Trouble(Cause.ARCHIVED, 2, 2, report().troubles().getFirst().example()));
+        calls.set(0);
+        node.clock().advance(Duration.ofHours(23));
+        node.engine().auditor().look();
+        assertThat(calls).as("what is in doubt is proven again once a day").hasValue(0);
         isArchived = false;
         node.clock().advance(Duration.ofDays(2));
         node.engine().auditor().look();
@@ -550,6 +558,20 @@ class TargetAuditTest extends EngineScenario {
         assertThat(report().troubles()).extracting(Trouble::cause).containsExactly(Cause.MISSING);
         assertThat(report().count(Figure.UNOWNED)).isOne();
         assertThat(report().count(Figure.WHOLE)).as("a look proves nothing").isEqualTo(proven);
+    }
+
+    @Test
+    void aLockThatWouldKeepDeletedBytesTooLongIsAnAlarm() throws Exception {
+        release();
+        for (Duration lock : List.of(TestNode.DEAD.minusDays(1), TestNode.DEAD.plusDays(1), Duration.ZERO)) {
+            lockedUntil = Optional.of(node.clock().instant().plus(lock));
+            boolean tooLong = lock.compareTo(TestNode.DEAD) > 0;
+
+            assertThat(audit().count(Figure.LOCKED)).isEqualTo(tooLong ? 1 : 0);
+
+            assertThat(node.engine().alarms().stream().map(Alarm::subject))
+                    .isEqualTo(tooLong ? List.of("objects locked in target cold") : List.of());
+        }
     }
 
     /** A look has no aim that an audit could take over. */

@@ -60,7 +60,6 @@ import io.spillway.policy.fact.PoolUse;
 import io.spillway.tier.archive.ArchiveRestores;
 import io.spillway.tier.audit.AuditSettings;
 import io.spillway.tier.collect.CollectSettings;
-import io.spillway.tier.encryption.DecryptingReader;
 import io.spillway.tier.encryption.EncryptionKeys;
 import io.spillway.tier.engine.EngineSettings;
 import io.spillway.tier.engine.TieringEngine;
@@ -282,15 +281,13 @@ public final class TestNode implements AutoCloseable {
         CloudStore plain = setup.target().open(folder);
         CloudStore deep = new FolderTarget().open(folder.resolve("deep"));
         CloudStore far = new FolderTarget().open(folder.resolve("far"));
-        var reader = new AtomicReference<CloudReader>(
-                new DecryptingReader(setup.decoration().apply(plain), setup.keys()));
+        var reader = new AtomicReference<CloudReader>(setup.decoration().apply(plain));
         var restores = new AtomicReference<Optional<ArchiveRestores>>(Optional.empty());
         var deepFaults = new FaultyCloud.Faults();
         var farFaults = new FaultyCloud.Faults();
         var pair = new PairedCloudStore(setup.decoration().apply(plain), deepFaults.apply(deep));
         var otherPair = new PairedCloudStore(deepFaults.apply(deep), farFaults.apply(far));
-        var both = new AtomicReference<CloudReader>(
-                pair.through(member -> new DecryptingReader(member, setup.keys())));
+        var both = new AtomicReference<CloudReader>(pair.reader());
         var storage = new ClusterConfiguration.Storage(StoragePolicies.single(), setup.metachunk(), 8 << 10,
                 GARBAGE_GRACE, Duration.ofDays(7), Duration.ofDays(2), 1 << 20, 1000,
                 Duration.ofDays(36_500));
@@ -299,14 +296,15 @@ public final class TestNode implements AutoCloseable {
         ClusterNode cluster = ClusterNode.open(configuration,
                 new ClusterNode.Surroundings((_, _, _) -> {}, new CloudRemoteChunks(name -> Optional.of(
                         switch (name) {
-                            case "cold" -> new ReadableTarget(plain.identity(), reader.get(), restores.get());
-                            case PAIR -> new ReadableTarget(pair.identity(), both.get(), restores.get());
+                            case "cold" ->
+                                new ReadableTarget(plain.identity(), reader.get(), setup.keys(), restores.get());
+                            case PAIR -> new ReadableTarget(pair.identity(), both.get(), setup.keys(), restores.get());
                             case OTHER_PAIR -> new ReadableTarget(otherPair.identity(),
-                                    otherPair.through(member -> new DecryptingReader(member, setup.keys())),
+                                    otherPair.reader(), setup.keys(),
                                     restores.get());
                             case "far" -> new ReadableTarget(far.identity(),
-                                    new DecryptingReader(far, setup.keys()), restores.get());
-                            default -> new ReadableTarget(deep.identity(), new DecryptingReader(deep, setup.keys()),
+                                    far, setup.keys(), restores.get());
+                            default -> new ReadableTarget(deep.identity(), deep, setup.keys(),
                                     restores.get());
                         })),
                         setup.clock(), setup.clock()::ticks, new SecureRandom()));

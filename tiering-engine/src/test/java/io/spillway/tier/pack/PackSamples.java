@@ -19,7 +19,7 @@ import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
 
 /** Versions of chosen sizes, and their packs. */
-final class PackSamples {
+public final class PackSamples {
     static final ClusterId CLUSTER = new ClusterId(new UUID(1, 2));
 
     private PackSamples() {}
@@ -44,7 +44,7 @@ final class PackSamples {
     }
 
     /** What the directory has of a metachunk: the SHA-256 of its block checksums. */
-    static String digest(byte[] metachunk) {
+    public static String digest(byte[] metachunk) {
         var checksums = ByteBuffer.allocate(4 * PackFormat.blocks(metachunk.length));
         for (int from = 0; from < metachunk.length; from += PackFormat.BLOCK_BYTES) {
             var crc = new CRC32C();

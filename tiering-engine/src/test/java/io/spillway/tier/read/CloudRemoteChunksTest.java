@@ -15,6 +15,7 @@ import io.spillway.cluster.api.location.Location.RemoteCopy;
 import io.spillway.cluster.api.location.RemoteChunks.RemoteBytes;
 import io.spillway.cluster.api.object.ObjectContent.ByteRange;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.tier.encryption.EncryptionKeys;
 import io.spillway.tier.read.ReadableTargets.ReadableTarget;
 import org.junit.jupiter.api.Test;
 
@@ -29,7 +30,9 @@ class CloudRemoteChunksTest {
     private final byte[] object = bytes();
     private final FaultyReader reader = new FaultyReader(object);
     private final CloudRemoteChunks chunks = new CloudRemoteChunks(
-            name -> name.equals("cold") ? Optional.of(new ReadableTarget(IDENTITY, reader)) : Optional.empty());
+            name -> name.equals("cold")
+                    ? Optional.of(new ReadableTarget(IDENTITY, reader, EncryptionKeys.NONE))
+                    : Optional.empty());
 
     @Test
     void aRangeOfAMetachunkIsARangeOfThePack() throws Exception {

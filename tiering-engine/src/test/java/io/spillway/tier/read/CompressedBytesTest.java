@@ -12,6 +12,7 @@ import io.spillway.cluster.api.location.Location.RemoteCopy;
 import io.spillway.cluster.api.location.RemoteChunks.RemoteBytes;
 import io.spillway.cluster.api.object.ObjectContent.ByteRange;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.tier.encryption.EncryptionKeys;
 import io.spillway.tier.pack.BlockCompressor;
 import io.spillway.tier.pack.Pack;
 import io.spillway.tier.read.ReadableTargets.ReadableTarget;
@@ -40,7 +41,7 @@ class CompressedBytesTest {
             stored = new byte[OFFSET + compressed.length + 50];
             System.arraycopy(compressed, 0, stored, OFFSET, compressed.length);
             reader = new FaultyReader(stored);
-            chunks = new CloudRemoteChunks(_ -> Optional.of(new ReadableTarget(IDENTITY, reader)));
+            chunks = new CloudRemoteChunks(_ -> Optional.of(new ReadableTarget(IDENTITY, reader, EncryptionKeys.NONE)));
             return new RemoteCopy("cold", IDENTITY.fingerprint(), "folder-1", "tier/c/1.pack", Optional.of("v7"),
                     Optional.of("tag"), OFFSET, metachunk.length, compressed.length);
         }

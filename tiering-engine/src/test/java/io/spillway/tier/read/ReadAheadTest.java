@@ -22,7 +22,6 @@ import io.spillway.cloud.api.CloudException;
 import io.spillway.cloud.api.CloudKey;
 import io.spillway.cloud.api.CloudReader.CloudContent;
 import io.spillway.cloud.api.CloudReader.ReadRange;
-import io.spillway.cloud.api.CloudSource.BytesSource;
 import io.spillway.cloud.api.CloudStore;
 import io.spillway.cloud.api.CloudStore.PutCondition;
 import io.spillway.cloud.api.StoredObject;
@@ -32,13 +31,15 @@ import io.spillway.cluster.api.location.Location.RemoteCopy;
 import io.spillway.cluster.api.location.RemoteChunks.RemoteBytes;
 import io.spillway.cluster.api.object.ObjectContent.ByteRange;
 import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.tier.encryption.DecryptingReader;
+import io.spillway.cluster.api.transition.TransitionState.PackEntry;
 import io.spillway.tier.encryption.EncryptedSource;
 import io.spillway.tier.encryption.EncryptionKey;
 import io.spillway.tier.node.FaultyCloud;
 import io.spillway.tier.node.FolderTarget;
 import io.spillway.tier.node.TestKeys;
 import io.spillway.tier.node.TestNode;
+import io.spillway.tier.node.TestPacks;
+import io.spillway.tier.pack.Pack;
 import io.spillway.tier.pack.PackName;
 import io.spillway.tier.read.ReadableTargets.ReadableTarget;
 import org.junit.jupiter.api.AfterEach;
@@ -53,18 +54,18 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 class ReadAheadTest {
     private static final int OBJECTS = 400;
     private static final int LENGTH = 10_000;
-    private static final int STEP = LENGTH + 300;
 
     @TempDir
     Path folder;
 
-    private final byte[] clear = new byte[OBJECTS * STEP];
+    private final byte[] clear = new byte[OBJECTS * LENGTH];
     private final FaultyCloud.Faults faults = new FaultyCloud.Faults();
     private final Queue<Long> asked = new ConcurrentLinkedQueue<>();
     private final AtomicLong ticks = new AtomicLong();
     private TargetIdentity identity = new TargetIdentity("s3", "", "bucket", "");
     private CloudStore store;
     private StoredObject pack;
+    private List<PackEntry> entries;
     private CloudRemoteChunks chunks;
 
     @BeforeEach
@@ -72,14 +73,16 @@ class ReadAheadTest {
         new Random(1).nextBytes(clear);
         TestKeys keys = new TestKeys();
         EncryptionKey key = keys.of(TestNode.ACCOUNT).orElseThrow();
-        CloudKey name = new PackName(TestNode.CLUSTER.toString(), Optional.of(key.id()), "2026/12/25", "intent",
+        CloudKey name = new PackName(TestNode.CLUSTER.toString(), Optional.of(key.newDataKey()), "2026/12/25", "intent",
                 PackName.SHARED).key();
         store = new FolderTarget().open(folder);
-        pack = store.put(name, EncryptedSource.under(name, new BytesSource(clear), key), PutCondition.ALWAYS,
+        Pack packed = TestPacks.of(clear, IntStream.range(0, OBJECTS).map(_ -> LENGTH).toArray());
+        entries = EncryptedSource.entries(packed.layout());
+        pack = store.put(name, EncryptedSource.under(name, packed, packed.layout(), key), PutCondition.ALWAYS,
                 new InMemoryUploadJournal());
         count();
-        DecryptingReader reader = new DecryptingReader(faults.apply(store), keys);
-        chunks = new CloudRemoteChunks(_ -> Optional.of(new ReadableTarget(identity, reader)), ticks::get);
+        CloudStore reader = faults.apply(store);
+        chunks = new CloudRemoteChunks(_ -> Optional.of(new ReadableTarget(identity, reader, keys)), ticks::get);
     }
 
     private void count() {
@@ -96,7 +99,7 @@ class ReadAheadTest {
 
     private RemoteBytes open(int object) throws ObjectStoreException {
         return chunks.open(new RemoteCopy("cold", identity.fingerprint(), "bucket", pack.key().value(), pack.version(),
-                Optional.of(pack.etag()), (long) object * STEP, LENGTH), new ByteRange(0, LENGTH));
+                Optional.of(pack.etag()), entries.get(object).offset(), LENGTH), new ByteRange(0, LENGTH));
     }
 
     private void assertGives(RemoteBytes bytes, int object) throws ObjectStoreException {
@@ -104,7 +107,7 @@ class ReadAheadTest {
         while (bytes.read(read) >= 0) {
             // More comes.
         }
-        assertThat(read.flip()).isEqualTo(ByteBuffer.wrap(clear, object * STEP, LENGTH));
+        assertThat(read.flip()).isEqualTo(ByteBuffer.wrap(clear, object * LENGTH, LENGTH));
     }
 
     private void read(int... objects) throws ObjectStoreException {
@@ -165,7 +168,7 @@ class ReadAheadTest {
         Collections.shuffle(all, new Random(2));
         read(all.stream().mapToInt(Integer::intValue).toArray());
         read(IntStream.range(0, OBJECTS / 4).map(i -> 4 * i).toArray());
-        assertThat(asked).hasSize(OBJECTS + OBJECTS / 4).allMatch(length -> length < 2 * (17 << 10));
+        assertThat(asked).hasSize(OBJECTS + OBJECTS / 4).allMatch(length -> length == LENGTH + 16);
     }
 
     @Test
@@ -218,7 +221,7 @@ class ReadAheadTest {
             content.close();
             return (CloudContent) Proxy.newProxyInstance(getClass().getClassLoader(),
                     new Class<?>[]{CloudContent.class}, (_, method, arguments) -> {
-                        if (method.getName().equals("read")) {
+                        if (method.getName().equals("fill")) {
                             throw new CloudException.Unavailable("connection reset", Duration.ofSeconds(5));
                         }
                         return method.invoke(content, arguments);

@@ -63,6 +63,14 @@ public interface CloudReader {
          */
         int read(ByteBuffer target) throws CloudException;
 
+        /** Reads until the buffer is full, and answers whether it is. It is not if the content has ended before. */
+        default boolean fill(ByteBuffer target) throws CloudException {
+            while (target.hasRemaining() && read(target) >= 0) {
+                // Until it is there.
+            }
+            return !target.hasRemaining();
+        }
+
         /**
          * Goes back by so many of the bytes that came last, which whoever reads has found damaged, and on with another copy of
          * them. False where there is none; then nothing more is to be read.

@@ -5,7 +5,10 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
+import com.backblaze.b2.client.exceptions.B2ForbiddenException;
+import com.backblaze.b2.client.structures.B2FileRetention;
 import com.backblaze.b2.client.structures.B2FileVersion;
+import com.backblaze.b2.client.structures.B2LegalHold;
 import com.backblaze.b2.util.B2StringUtil;
 import io.spillway.cloud.api.Checksum;
 import io.spillway.cloud.api.CloudException;
@@ -38,7 +41,20 @@ final class StoredFile {
     static StoredObject of(CloudKey key, B2FileVersion file) {
         return new StoredObject(key, Optional.of(file.getFileId()), file.getFileId(), file.getContentLength(),
                 evidence(file), Instant.ofEpochMilli(file.getUploadTimestamp()),
-                Optional.ofNullable(file.getFileInfo()).map(info -> info.get(CloudLabel.MARK)));
+                Optional.ofNullable(file.getFileInfo()).map(info -> info.get(CloudLabel.MARK)), lockedUntil(file));
+    }
+
+    private static Optional<Instant> lockedUntil(B2FileVersion file) {
+        try {
+            if (file.isClientAuthorizedToReadLegalHold() && B2LegalHold.ON.equals(file.getLegalHold())) {
+                return Optional.of(Instant.MAX);
+            }
+            return Optional.ofNullable(file.getFileRetention()).map(B2FileRetention::getRetainUntilTimestamp)
+                    .map(Instant::ofEpochMilli);
+        } catch (B2ForbiddenException _) {
+            // A key need not be allowed to read locks.
+            return Optional.empty();
+        }
     }
 
     /**

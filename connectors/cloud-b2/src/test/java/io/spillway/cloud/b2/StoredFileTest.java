@@ -1,10 +1,15 @@
 package io.spillway.cloud.b2;
 
+import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
+import com.backblaze.b2.client.structures.B2FileVersion;
+import com.backblaze.b2.json.B2Json;
+import com.backblaze.b2.json.B2JsonException;
 import com.backblaze.b2.util.B2StringUtil;
+import io.spillway.cloud.api.CloudKey;
 import io.spillway.cloud.api.CloudLabel;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,6 +39,25 @@ final class StoredFileTest {
                 .sum();
         assertThat(sent + Math.min(type, 600)).isLessThan(2048);
         assertThat(info).containsEntry("spillway-attempt", "who").containsAllEntriesOf(OWN);
+    }
+
+    private static Optional<Instant> lockedUntil(String retention, String hold) throws B2JsonException {
+        String answer = """
+                {"fileId": "4_z", "fileName": "k", "contentLength": 1, "uploadTimestamp": 1, "action": "upload",
+                 "fileRetention": {"isClientAuthorizedToRead": %s, "value": %s},
+                 "legalHold": {"isClientAuthorizedToRead": %s, "value": %s}}
+                """.formatted(!retention.equals("null"), retention, !hold.equals("null"), hold);
+        return StoredFile.of(new CloudKey("k"), B2Json.get().fromJson(answer, B2FileVersion.class)).lockedUntil();
+    }
+
+    @Test
+    void aFileTellsUntilWhenItIsLockedIfTheKeyMayKnow() throws Exception {
+        String none = "{\"mode\": null, \"retainUntilTimestamp\": null}";
+        assertThat(lockedUntil(none, "\"off\"")).isEmpty();
+        assertThat(lockedUntil("{\"mode\": \"governance\", \"retainUntilTimestamp\": 5000}", "\"off\""))
+                .hasValue(Instant.ofEpochSecond(5));
+        assertThat(lockedUntil(none, "\"on\"")).hasValue(Instant.MAX);
+        assertThat(lockedUntil("null", "null")).isEmpty();
     }
 
     @Test

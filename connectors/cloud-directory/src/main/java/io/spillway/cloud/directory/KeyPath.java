@@ -14,7 +14,7 @@ import io.spillway.cloud.api.CloudKey;
 /**
  * The file that a key is kept in, and back. Segments become folders; every byte but letters, digits, '-', '_' and '.'
  * is written %XX, and so is a dot in front, so no name is special to a file system. Files end in ".object" and folders
- * do not, so "a" and "a/b" live side by side. A segment of more than {@value #PIECE_BYTES} bytes is cut, because a
+ * do not, so "a" and "a/b" live side by side. A segment that takes more than 192 characters is cut, because a
  * file name has at most 255: every piece but the last is a folder that ends with a bare '%'.
  */
 final class KeyPath {
@@ -33,7 +33,8 @@ final class KeyPath {
         for (int i = 0; i < segments.length; i++) {
             byte[] bytes = segments[i].getBytes(StandardCharsets.UTF_8);
             int at = 0;
-            for (; bytes.length - at > PIECE_BYTES; at += PIECE_BYTES) {
+            boolean isTooLong = encode(bytes, 0, bytes.length).length() > 3 * PIECE_BYTES;
+            for (; isTooLong && bytes.length - at > PIECE_BYTES; at += PIECE_BYTES) {
                 names.add(encode(bytes, at, at + PIECE_BYTES) + CUT);
             }
             String last = encode(bytes, at, bytes.length);

@@ -138,6 +138,7 @@ final class S3Puts {
                     + "; it has to keep the checksum that it is sent");
         }
         return new StoredObject(key, Optional.ofNullable(answer.versionId()), S3Bucket.unquoted(answer.eTag()),
-                source.length(), evidence, S3Bucket.date(answer.sdkHttpResponse()), source.label().mark());
+                source.length(), evidence, S3Bucket.date(answer.sdkHttpResponse()), source.label().mark(),
+                Optional.empty());
     }
 }

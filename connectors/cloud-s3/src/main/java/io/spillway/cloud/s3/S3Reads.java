@@ -18,6 +18,7 @@ import software.amazon.awssdk.services.s3.model.GetObjectRequest;
 import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 import software.amazon.awssdk.services.s3.model.HeadObjectRequest;
 import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
+import software.amazon.awssdk.services.s3.model.ObjectLockLegalHoldStatus;
 
 /** Opening and describing objects. */
 final class S3Reads {
@@ -97,7 +98,10 @@ final class S3Reads {
         return new StoredObject(ref.key(), Optional.ofNullable(head.versionId()), S3Bucket.unquoted(head.eTag()),
                 head.contentLength(), evidence(head),
                 head.lastModified() == null ? Instant.EPOCH : head.lastModified(),
-                Optional.ofNullable(head.metadata().get(CloudLabel.MARK)));
+                Optional.ofNullable(head.metadata().get(CloudLabel.MARK)),
+                head.objectLockLegalHoldStatus() == ObjectLockLegalHoldStatus.ON
+                        ? Optional.of(Instant.MAX)
+                        : Optional.ofNullable(head.objectLockRetainUntilDate()));
     }
 
     private static Optional<Checksum> evidence(HeadObjectResponse head) {

@@ -105,7 +105,8 @@ final class TieredNode implements AutoCloseable {
                         .withProfile(ClusterConfiguration.Profile.SMALL),
                 new ClusterNode.Surroundings(new AccountAuthoriser(),
                         new CloudRemoteChunks(
-                                _ -> Optional.of(new ReadableTarget(target.identity(), reads, Optional.of(restores)))),
+                                _ -> Optional.of(new ReadableTarget(target.identity(), reads, EncryptionKeys.NONE,
+                                        Optional.of(restores)))),
                         Clock.systemUTC(), new SecureRandom()));
     }
 

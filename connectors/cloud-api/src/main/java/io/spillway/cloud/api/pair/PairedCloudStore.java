@@ -7,7 +7,6 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.UnaryOperator;
 
 import io.spillway.cloud.api.Checksum;
 import io.spillway.cloud.api.ChecksumCalculation;
@@ -52,9 +51,9 @@ public final class PairedCloudStore implements CloudStore {
         this.reader = new PairedReader(first, second);
     }
 
-    /** Reads the pair with each member's answers changed, such as decrypted: what the change refuses is read from the other one. */
-    public CloudReader through(UnaryOperator<CloudReader> change) {
-        return reader.through(change);
+    /** Reads the pair, and can tell of copies that it finds damaged. */
+    public PairedReader reader() {
+        return reader;
     }
 
     @Override

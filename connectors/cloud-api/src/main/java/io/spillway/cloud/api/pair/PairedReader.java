@@ -11,7 +11,6 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
-import java.util.function.UnaryOperator;
 
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cloud.api.CloudKey;
@@ -114,13 +113,6 @@ public final class PairedReader implements CloudReader {
     /** The same reader, which tells of what it finds damaged. */
     public PairedReader telling(Damage listener) {
         return new PairedReader(members, listener);
-    }
-
-    /** The same pair through readers that change what is read, such as by decrypting it: then what they refuse is read from the other. */
-    PairedReader through(UnaryOperator<CloudReader> change) {
-        return new PairedReader(members.stream()
-                .map(member -> new Member(member.index(), change.apply(member.reader()), member.distance())).toList(),
-                damage);
     }
 
     /** What a member has said of the object itself, and not of its own state. */

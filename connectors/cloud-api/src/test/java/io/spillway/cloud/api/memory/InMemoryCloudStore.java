@@ -136,7 +136,7 @@ public final class InMemoryCloudStore implements CloudStore {
             case NONE -> Optional.empty();
         };
         return new StoredObject(key, version, write, source.length(), Optional.of(evidence), clock.instant(),
-                source.label().mark());
+                source.label().mark(), Optional.empty());
     }
 
     private static byte[] read(CloudKey key, CloudSource source) throws IOException {

@@ -1,0 +1,62 @@
+package io.spillway.tier.encryption;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.Objects;
+
+import io.spillway.tier.encryption.Sections.Block;
+
+/** An encrypted object as it stands in a target, from any offset on. Its blocks are asked for one after the other. */
+abstract class StoredStream extends InputStream {
+    private final Sections sections;
+    private final byte[] buffer;
+    /** The header with the table, or the block that was made last; and where that begins and ends in the object. */
+    private byte[] part;
+    private long partBegin;
+    private long partEnd;
+    private long position;
+
+    StoredStream(byte[] front, Sections sections, long offset) {
+        this.sections = sections;
+        this.buffer = sections.storedBuffer();
+        this.part = front;
+        this.partEnd = front.length;
+        this.position = offset;
+    }
+
+    /** Puts the bytes of the next block there, with its tag. */
+    abstract void make(Block block, byte[] into, int at) throws IOException;
+
+    @Override
+    public int read() throws IOException {
+        byte[] one = new byte[1];
+        return read(one, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(one[0]);
+    }
+
+    @Override
+    public int read(byte[] target, int offset, int length) throws IOException {
+        Objects.checkFromIndexSize(offset, length, target.length);
+        if (length == 0) {
+            return 0;
+        }
+        if (position == sections.end()) {
+            return -1;
+        }
+        if (position >= partEnd) {
+            Block block = sections.atStored(position);
+            if (position == block.offset() && length >= block.stored()) {
+                make(block, target, offset);
+                position = block.end();
+                return block.stored();
+            }
+            make(block, buffer, 0);
+            part = buffer;
+            partBegin = block.offset();
+            partEnd = block.end();
+        }
+        int read = (int) Math.min(length, partEnd - position);
+        System.arraycopy(part, (int) (position - partBegin), target, offset, read);
+        position += read;
+        return read;
+    }
+}
