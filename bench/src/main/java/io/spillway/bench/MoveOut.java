@@ -9,7 +9,7 @@ import java.util.OptionalLong;
 
 /**
  * Objects that move to an encrypted folder: how fast they go, and how soon the first bytes of one come from there, beside others that
- * have stayed.
+ * have stayed. As many move before, so that it is not the compiler that is measured.
  *
  * @param small how many small ones; there are far fewer large ones
  */
@@ -46,11 +46,15 @@ record MoveOut(Bed bed, long small) implements Scenario {
     private void move(Appliance appliance, Path folder, Report report) throws IOException, InterruptedException {
         Tier tier = Tier.of(bed.launcher(), appliance.data(), folder);
         double command = tier.secondsOfACommand();
+        Cell warmUp = new Cell(SMALL, small);
+        Measurement _ = put(appliance.load("warm-up-move"), warmUp, new Body(SMALL.bytes()));
+        Tier.Run _ = tier.moveEverything("warm-up-move");
         for (Cell cell : List.of(new Cell(SMALL, small),
                 new Cell(LARGE, Math.clamp(small / SMALL_TO_A_LARGE, 1, MOST_LARGE)))) {
             Body body = new Body(cell.size().bytes());
             Measurement put = put(appliance.load(cell.moved()), cell, body);
-            Measurement stayed = put(appliance.load(cell.stayed()), cell, body);
+            Measurement stayed = put(appliance.load(cell.stayed()),
+                    new Cell(cell.size(), Math.min(cell.objects(), TURNS * READS_IN_A_TURN)), body);
             report.add(out(appliance, tier, cell, put, command));
             new ByTurns(beginnings(appliance, cell, "local", cell.stayed(), stayed),
                     beginnings(appliance, cell, "cold", cell.moved(), put)).run(TURNS, report);

@@ -100,7 +100,12 @@ public final class NodeCluster implements AutoCloseable {
         this.membership = MemberFile.read(data);
         if (membership.isPresent()) {
             certificates = NodeCertificates.open(MemberFile.certificates(data));
-            listen(membership.get().address());
+            NodeAddress known = membership.get().address();
+            configured.filter(other -> !other.equals(known)).ifPresent(other -> LOG.warn(
+                    "cluster.address is {}, but the other nodes know this one as {}, so it listens there. To move it, stop it"
+                            + " and let it join anew with its volumes: spillway cluster replace",
+                    other, known));
+            listen(known);
         }
         this.watch = Thread.ofVirtual().name("cluster-watch").unstarted(this::watch);
     }

@@ -54,7 +54,7 @@ public final class PolicyRuns implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PolicyRuns.class);
 
     /** So many times as long as a count took, the next one waits. */
-    private static final int COUNTING_PAUSE = 20;
+    private static final int COUNTING_PAUSE = 40;
 
     private final TieringEngine engine;
     private final RegisteredPolicies policies;

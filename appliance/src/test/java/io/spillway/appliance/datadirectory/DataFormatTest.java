@@ -37,7 +37,7 @@ class DataFormatTest {
                     .collect(Collectors.toCollection(TreeSet::new));
             assertThat(versions)
                     .as("when one of these changes, raise NodeIdentity.FORMAT too; it is now " + NodeIdentity.FORMAT)
-                    .containsExactly("container 19", "directory.db 10", "group.db 4");
+                    .containsExactly("container 20", "directory.db 10", "group.db 4");
         }
         assertThat(NodeIdentity.FORMAT).isEqualTo(22);
     }

@@ -64,7 +64,7 @@ public final class MoveOut {
     private final ArchiveRestores restores;
     private final MoveContext around;
     /**
-     * A pack is put together in memory, plain and encrypted, outside the heap, and a rewrite holds the former one in it. So much memory
+     * A pack is put together in memory, outside the heap, and a rewrite holds the former one in it. So much memory
      * suits a machine that has this heap. Each MiB of a pack takes a permit.
      */
     private final PackRoom room;

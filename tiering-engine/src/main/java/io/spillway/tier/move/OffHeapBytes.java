@@ -1,6 +1,5 @@
 package io.spillway.tier.move;
 
-import java.io.IOException;
 import java.io.InputStream;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -22,14 +21,6 @@ final class OffHeapBytes implements PackContent, AutoCloseable {
     private final Arena memory = Arena.ofShared();
     private final List<MemorySegment> slabs = new ArrayList<>();
     private long length;
-
-    /** Takes in what is left of a stream. */
-    void add(InputStream in) throws IOException {
-        byte[] some = new byte[64 << 10];
-        for (int read = in.read(some); read >= 0; read = in.read(some)) {
-            add(some, read);
-        }
-    }
 
     /** Takes in the first bytes of an array. */
     void add(byte[] bytes, int count) {

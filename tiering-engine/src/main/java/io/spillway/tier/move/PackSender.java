@@ -1,9 +1,7 @@
 package io.spillway.tier.move;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 
@@ -23,7 +21,6 @@ import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 import io.spillway.tier.fault.Step;
 import io.spillway.tier.pack.BlockCompressor;
 import io.spillway.tier.pack.Pack;
-import io.spillway.tier.pack.PackContent;
 import io.spillway.tier.pack.PackIdentity;
 import io.spillway.tier.pack.PackLayout;
 import io.spillway.tier.proof.Proofs;
@@ -86,19 +83,13 @@ final class PackSender implements AutoCloseable {
         Pack pack = Target.clear(key, PackLayout.of(identities), around.gently(objects));
         long expected = around.journal().expect(container, target, attempt,
                 around.now().plus(around.settings().longestUpload()));
-        try (OffHeapBytes encrypted = new OffHeapBytes()) {
-            boolean isKept = Target.isEncrypted(key);
-            CloudSource source = isKept ? kept(target.asStored(key, pack), encrypted) : pack;
-            if (isKept) {
-                objects.close();
-            }
-            StoredObject stored = put(around, target, source, key);
-            RemoteObject remote = target.remote(stored, source.length(), source.crc32c());
-            // What the target answers to a put is what it has stored; it is asked again before local bytes go.
-            Evidence evidence = Proofs.compare(stored, remote, () -> source, around.now());
-            target.compression().note(pack.layout());
-            return new Sent(expected, remote, evidence, Packer.entries(key, pack.layout()));
-        }
+        CloudSource source = target.asStored(key, pack);
+        StoredObject stored = put(around, target, source, key);
+        RemoteObject remote = target.remote(stored, source.length(), source.crc32c());
+        // What the target answers to a put is what it has stored; it is asked again before local bytes go.
+        Evidence evidence = Proofs.compare(stored, remote, () -> source, around.now());
+        target.compression().note(pack.layout());
+        return new Sent(expected, remote, evidence, Packer.entries(key, pack.layout()));
     }
 
     /** Brings what was made already. It may stand there though no answer came. */
@@ -129,31 +120,5 @@ final class PackSender implements AutoCloseable {
     public void close() {
         compressor.ifPresent(BlockCompressor::close);
         objects.close();
-    }
-
-    /** Encrypts once, since an adapter reads the bytes two or three times. */
-    private CloudSource kept(CloudSource encrypted, OffHeapBytes empty) throws IOException {
-        try (InputStream in = encrypted.open(0)) {
-            empty.add(in);
-        }
-        return new Kept(encrypted.length(), encrypted.crc32c(), around.gently(empty));
-    }
-
-    private record Kept(long length, String crc32c, PackContent bytes) implements CloudSource {
-        @Override
-        public Optional<byte[]> knownCrc32c(long from, long count) {
-            return from == 0 && count == length ? Optional.of(HexFormat.of().parseHex(crc32c)) : Optional.empty();
-        }
-
-        /** Nothing else is kept. */
-        @Override
-        public boolean isAuthentic() {
-            return true;
-        }
-
-        @Override
-        public InputStream open(long offset) throws IOException {
-            return bytes.open(offset);
-        }
     }
 }

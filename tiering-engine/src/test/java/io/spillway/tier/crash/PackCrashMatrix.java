@@ -94,6 +94,23 @@ public abstract class PackCrashMatrix extends CrashMatrix {
                 collectAfter(node, TestNode.GARBAGE_GRACE);
             }
         },
+        /** The same before its time, since most of the pack is dead. */
+        EARLY_REWRITE(Step.COMMIT, Step.SETTLE) {
+            @Override
+            void begin(TestNode node, Ledger ledger) throws Exception {
+                move(node);
+                release(node);
+                for (String key : List.of("small-5", "small-2", "small-1", "small-4")) {
+                    node.delete(key);
+                    ledger.deleted(key);
+                }
+            }
+
+            @Override
+            void tell(TestNode node) throws Exception {
+                collectAfter(node, TestNode.GARBAGE_GRACE);
+            }
+        },
         /** The target is emptied into another one. */
         EVACUATION(Step.PLAN, Step.ATTEMPT, Step.PUT, Step.UPLOAD_ID, Step.UPLOADED, Step.PROOF, Step.VERIFIED,
                 Step.COMMIT, Step.BACKUP_PUT, Step.BACKUP_RECORD, Step.SECOND_PROOF, Step.RELEASE, Step.REMOVE,

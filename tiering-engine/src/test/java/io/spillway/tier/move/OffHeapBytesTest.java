@@ -1,6 +1,5 @@
 package io.spillway.tier.move;
 
-import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 import java.util.Arrays;
 import java.util.Random;
@@ -18,7 +17,7 @@ class OffHeapBytesTest {
         new Random(1).nextBytes(all);
         try (OffHeapBytes bytes = new OffHeapBytes()) {
             bytes.add(all, 100);
-            bytes.add(new ByteArrayInputStream(all, 100, all.length - 100));
+            bytes.add(Arrays.copyOfRange(all, 100, all.length), all.length - 100);
             for (int offset : new int[]{0, 99, 1 << 20, (2 << 20) - 1, all.length - 1, all.length}) {
                 try (InputStream in = bytes.open(offset)) {
                     assertThat(in.readAllBytes()).isEqualTo(Arrays.copyOfRange(all, offset, all.length));

@@ -5,6 +5,12 @@ import java.util.random.RandomGenerator;
 
 /** Ids that are written as lower-case hex digits. */
 public final class HexId {
+    private static final boolean[] IS_DIGIT = new boolean[128];
+
+    static {
+        "0123456789abcdef".chars().forEach(digit -> IS_DIGIT[digit] = true);
+    }
+
     private static final int TIME_DIGITS = 12;
 
     private HexId() {}
@@ -16,9 +22,10 @@ public final class HexId {
      */
     public static void require(String kind, String value, int digits) {
         boolean legal = value.length() == digits;
+        // By a table: no processor can foresee whether a random digit is a letter, and ids are read by the million.
         for (int i = 0; legal && i < digits; i++) {
             char digit = value.charAt(i);
-            legal = (digit >= '0' && digit <= '9') || (digit >= 'a' && digit <= 'f');
+            legal = digit < IS_DIGIT.length && IS_DIGIT[digit];
         }
         if (!legal) {
             throw new IllegalArgumentException(

@@ -151,7 +151,9 @@ final class IntentTable {
 
     /** Stores a commit, with the change that it wrote. */
     static void commit(Transaction tx, Intent committed, long change) {
-        new Stored(committed, true, committed.planned().toEpochMilli(), change).update(tx);
+        // It stays open, so its index need not be written.
+        new Stored(committed, true, committed.planned().toEpochMilli(), change).store(tx,
+                "UPDATE intent SET change_sequence=?5, body=?6, crc=?7 WHERE id=?1");
     }
 
     /** The row that tells why a version is in a target names the remote object and its class too. */
