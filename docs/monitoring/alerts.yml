@@ -45,7 +45,7 @@ groups:
         annotations:
           summary: '{{ $value }} objects in target {{ $labels.target }} are missing or not as they were written; spillway lost tells whose they are'
       - alert: SpillwayObjectsUnowned
-        # Each daily listing counts from 0 again, which must not end the alert.
+        # Each listing counts from 0 again, which must not end the alert.
         expr: max_over_time(spillway_target_unowned_objects[1h]) > 0
         for: 5m
         labels: { severity: ticket }

@@ -76,7 +76,7 @@ public record HistoryAnswer(@Nullable Transition last, @Nullable Proof proof, @N
         /** The same of the last listing; null if a proof has failed. */
         public @Nullable String listing(Function<Instant, String> when) {
             if (listed == null) {
-                return failed == null ? "not yet; each target is listed once a day" : null;
+                return failed == null ? "not yet; each target is listed at least once a day" : null;
             }
             return "there with its length, " + when.apply(listed);
         }

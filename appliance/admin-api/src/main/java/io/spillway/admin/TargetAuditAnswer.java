@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param repaired objects of a pair of targets that were missing or altered in one, and were written anew from the other
  * @param unowned objects that Spillway once wrote and nothing refers to
  * @param foreign objects that somebody else has put there
- * @param locked objects that the target keeps locked for too long to keep {@code tier.erase-within}
+ * @param locked objects that the target keeps locked for longer than {@code tier.erase-within}
  * @param refused deleted objects that the target does not remove
  */
 @Serdeable

@@ -97,7 +97,7 @@ final class TargetAuditCommand implements Callable<Integer> {
         }
         stray(text, audit.unowned(), "once written by Spillway, and needed by nothing here");
         stray(text, audit.foreign(), "put there by somebody else");
-        stray(text, audit.locked(), "locked there for too long to keep tier.erase-within");
+        stray(text, audit.locked(), "locked there for longer than tier.erase-within");
         stray(text, audit.refused(), "deleted here, and not removed by the target");
         return text.append(audit.problem() == null
                 ? ""

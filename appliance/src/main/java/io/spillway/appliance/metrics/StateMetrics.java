@@ -234,7 +234,7 @@ public final class StateMetrics {
         gauge("target.foreign.objects", "Objects in a target that somebody else has put there, by the last listing.",
                 foreign);
         gauge("target.locked.objects",
-                "Objects that a target keeps locked for too long to keep tier.erase-within, by the last audit.",
+                "Objects that a target keeps locked for longer than tier.erase-within, by the last audit.",
                 locked);
         gauge("target.audit.age.seconds", "Time since the last whole audit of a target, if there was one.", ages);
     }

@@ -157,7 +157,7 @@ class ConfigurationTest {
         assertThat(configuration.store().longestRetention()).isEqualTo(Duration.ofDays(365));
         assertThat(configuration.tier()).isEqualTo(new TierConfiguration(Duration.ofHours(2), Duration.ofDays(14),
                 Duration.ofDays(2), Duration.ofDays(60), 8, new DataSize(1 << 30), Duration.ofSeconds(10),
-                Duration.ofHours(12), new AuditSettings(Duration.ofDays(7), 500, 1 << 30),
+                Duration.ofHours(12), new AuditSettings(Duration.ofDays(7), 500, 1 << 30, Duration.ofDays(60)),
                 Optional.of(Path.of("/etc/prices.yaml")), Optional.of("12.50")));
         assertThat(configuration.s3()).isEqualTo(
                 new S3Configuration(new HostPort("0.0.0.0", 80), Optional.of("s3.example.com"), "eu-west-3",

@@ -37,8 +37,9 @@ final class AuditAlarms {
                 "missing or altered in one target of their pair: %s. They were written anew from the other. The first is"
                         + " %s. Find out who changes the target"));
         tell("objects locked in target " + target, counted(report, Figure.LOCKED,
-                "the target keeps %s locked for too long to keep tier.erase-within, such as %s. What you delete of them stays"
-                        + " there, and you pay for it. Lift the locks, or raise tier.erase-within"));
+                "the target keeps %s locked for longer than tier.erase-within, such as %s. What you delete of them stays"
+                        + " there, and you pay for it. Lift the locks, or raise tier.erase-within; then run: spillway target audit "
+                        + target));
         tell("objects of nobody in target " + target, counted(report, Figure.UNOWNED,
                 "nothing here refers to %s that Spillway once wrote, such as %s. A restore from an old backup leaves such."
                         + " Spillway does not remove them; delete them there if no other node needs them, and"

@@ -34,7 +34,7 @@ public record AuditReport(String target, boolean over, Optional<Instant> began, 
         UNOWNED, UNOWNED_BYTES,
         /** Remote objects that somebody else has put there. */
         FOREIGN, FOREIGN_BYTES,
-        /** Remote objects that were proven, and that the target keeps locked for too long to keep {@code tier.erase-within}. */
+        /** Remote objects that were proven, and that the target keeps locked for longer than {@code tier.erase-within}. */
         LOCKED,
         /** Remote objects that nobody needs and that the target refuses to remove, such as locked ones. */
         REFUSED

@@ -30,6 +30,8 @@ final class AuditState {
     private static final String LISTING = "listing";
     /** The same of the last one that came to its end. */
     private static final String COMPARED = "compared";
+    /** A figure as it was when the last look began. */
+    private static final String BEFORE = "before ";
     private static final String DOUBTFUL = "doubtful ";
     private static final String EXAMPLE = "example ";
 
@@ -86,6 +88,14 @@ final class AuditState {
         values.put(REACHED, "");
         values.put(LISTING, now.toString());
         values.put(LOOK, "");
+        Stream.of(Figure.REQUESTS, Figure.BYTES_READ)
+                .forEach(figure -> values.put(BEFORE + name(figure), Long.toString(count(figure))));
+    }
+
+    /** What the last look has spent of requests or bytes; 0 if an audit came after it. */
+    synchronized long ofLook(Figure figure) {
+        String before = values.get(BEFORE + name(figure));
+        return before == null ? 0 : count(figure) - Long.parseLong(before);
     }
 
     /** Whether what is under way, or was the last, proves nothing by itself. */

@@ -28,7 +28,6 @@ import io.spillway.cluster.api.transition.RemoteObjects.Unreadable;
 import io.spillway.cluster.api.transition.RemoteObjects.Version;
 import io.spillway.tier.audit.AuditReport.Figure;
 import io.spillway.tier.audit.AuditReport.Trouble;
-import io.spillway.tier.move.MoveSettings;
 import io.spillway.tier.target.Target;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,7 +42,7 @@ public final class Auditor {
 
     private final AuditPorts ports;
     private final AuditSettings settings;
-    private final MoveSettings moves;
+    private final Duration longestUpload;
     private final Map<String, AuditState> states = new ConcurrentHashMap<>();
     private final Set<String> asked = ConcurrentHashMap.newKeySet();
     private final Semaphore wake = new Semaphore(0);
@@ -52,10 +51,10 @@ public final class Auditor {
     private final Set<String> stopped = new HashSet<>();
     private boolean looked;
 
-    public Auditor(AuditPorts ports, AuditSettings settings, MoveSettings moves) {
+    public Auditor(AuditPorts ports, AuditSettings settings, Duration longestUpload) {
         this.ports = ports;
         this.settings = settings;
-        this.moves = moves;
+        this.longestUpload = longestUpload;
         this.alarms = new AuditAlarms(ports.alarms());
     }
 
@@ -262,9 +261,10 @@ public final class Auditor {
         long listing = Budget.listing(state.count(Figure.OBJECTS));
         return budget.allows(listing, 0) && state.listed().map(listed -> {
             Duration took = state.isLook() ? Duration.between(state.compared().orElse(listed), listed) : Duration.ZERO;
-            // Each listing proves again what is in doubt, and may ask for what is not ours.
+            // Each listing proves again what is in doubt.
             Duration rest = state.doubtful().isEmpty()
-                    ? budget.betweenListings(listing + state.count(Figure.FOREIGN) + state.count(Figure.UNOWNED), took)
+                    ? budget.betweenListings(Math.max(listing, state.ofLook(Figure.REQUESTS)),
+                            state.ofLook(Figure.BYTES_READ), took)
                     : Budget.LONGEST_REST;
             return !listed.plus(rest).isAfter(now);
         }).orElse(true);
@@ -276,7 +276,7 @@ public final class Auditor {
             return Optional.of("target " + target.name() + " is paused");
         }
         try {
-            new TargetAudit(ports, target, state, settings, moves, () -> keep(target, state)).run();
+            new TargetAudit(ports, target, state, settings, longestUpload, () -> keep(target, state)).run();
             ports.breaker().answered(target);
             goesOn(target);
             return Optional.empty();

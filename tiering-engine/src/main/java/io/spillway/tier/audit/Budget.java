@@ -37,7 +37,7 @@ final class Budget {
 
     /** Whether there is enough for a proof that nobody needs to make. */
     boolean allows(long requests, long bytes) {
-        return requestsLeft() >= requests && bytesLeft() >= bytes;
+        return requestsLeft() >= requests && (bytes == 0 || bytesLeft() >= bytes);
     }
 
     /** Requests that it takes to look through so many objects without proving any. */
@@ -46,13 +46,15 @@ final class Budget {
     }
 
     /**
-     * From the end of one listing to the beginning of the next, so that all of them take a quarter of the requests.
+     * From the end of one listing to the beginning of the next, so that all of them take a quarter of the budget.
      *
      * @param listing requests of one
+     * @param read bytes that it reads, of objects that do not stand as they should
      * @param took the last one
      */
-    Duration betweenListings(long listing, Duration took) {
-        long paid = (long) (settings.every().toSeconds() * 4.0 * listing / settings.requests());
+    Duration betweenListings(long listing, long read, Duration took) {
+        long paid = (long) (settings.every().toSeconds() * 4 * Math.max((double) listing / settings.requests(),
+                (double) read / Math.max(1, settings.bytes())));
         return Duration.ofSeconds(Math.clamp(Math.max(paid, took.toSeconds() * RESTS), SHORTEST_REST.toSeconds(),
                 LONGEST_REST.toSeconds()));
     }
@@ -89,7 +91,7 @@ final class Budget {
      */
     Aim aim(SortedMap<Long, SameDay> days, long listing, int each, boolean onlyWhole) {
         // Where there are too many objects for daily looks, these take half of what there is.
-        long looks = Math.min(settings.every().dividedBy(betweenListings(listing, Duration.ZERO)) * listing,
+        long looks = Math.min(settings.every().dividedBy(betweenListings(listing, 0, Duration.ZERO)) * listing,
                 settings.requests() / 2);
         long proofs = (requestsLeft() - listing - looks) / each;
         long objects = 0;

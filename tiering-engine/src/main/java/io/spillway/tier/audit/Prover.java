@@ -34,7 +34,9 @@ import io.spillway.tier.target.Target;
 /** Proves remote objects anew, as thoroughly as it is told to. */
 final class Prover {
     /** What a sample reads: an encrypted object is fetched in blocks of about this size. */
-    static final int SAMPLE = 16 << 10;
+    private static final int SAMPLE = 16 << 10;
+    /** With the table of an encrypted pack. */
+    static final int MOST_OF_A_SAMPLE = SAMPLE + DecryptingReader.TABLE_BYTES;
     /** Requests of the most thorough proof. */
     static final int REQUESTS = 3;
 

@@ -37,7 +37,6 @@ import io.spillway.tier.audit.References.Reference;
 import io.spillway.tier.backup.BackupKeys;
 import io.spillway.tier.backup.BackupName;
 import io.spillway.tier.fault.Step;
-import io.spillway.tier.move.MoveSettings;
 import io.spillway.tier.pack.NativeName;
 import io.spillway.tier.pack.PackName;
 import io.spillway.tier.target.Target;
@@ -77,17 +76,19 @@ final class TargetAudit {
         void keep() throws ObjectStoreException;
     }
 
-    TargetAudit(AuditPorts ports, Target target, AuditState state, AuditSettings settings, MoveSettings moves,
+    /** @param longestUpload an object that came later than this ago is not taken for nobody's */
+    TargetAudit(AuditPorts ports, Target target, AuditState state, AuditSettings settings, Duration longestUpload,
             Keeping keeping) throws CloudException {
         this.ports = ports;
         this.target = target;
         this.state = state;
         this.budget = new Budget(settings, state);
         // A shorter lock keeps nothing that is deleted now for longer than is promised.
-        Instant erased = now().plus(moves.packs().dead());
-        this.prover = new Prover(target, budget, ports, stored -> stored.lockedUntil().filter(erased::isBefore)
-                .ifPresent(_ -> state.add(Figure.LOCKED, stored.key().value())));
-        this.settled = now().minus(moves.longestUpload());
+        Instant erased = now().plus(settings.eraseWithin());
+        this.prover = new Prover(target, budget, ports,
+                stored -> stored.lockedUntil().filter(erased::isBefore).filter(_ -> !state.isLook())
+                        .ifPresent(_ -> state.add(Figure.LOCKED, stored.key().value())));
+        this.settled = now().minus(longestUpload);
         this.keeping = keeping;
     }
 
@@ -243,7 +244,8 @@ final class TargetAudit {
             if (whole) {
                 prove(reference, held, Grade.WHOLE);
             } else if (!prover.readsAgain() && budget.allows(Prover.REQUESTS, 0)) {
-                prove(reference, held, budget.allows(Prover.REQUESTS, Prover.SAMPLE) ? Grade.SAMPLE : Grade.DIGEST);
+                prove(reference, held,
+                        budget.allows(Prover.REQUESTS, Prover.MOST_OF_A_SAMPLE) ? Grade.SAMPLE : Grade.DIGEST);
             }
         }
     }

@@ -54,13 +54,14 @@ final class EncryptedPack {
     private Front front() throws CloudException {
         Front known = front;
         if (known == null) {
-            known = fetchFront((int) Math.min(length, USUAL_FRONT));
+            known = fetchFront((int) Math.min(length, USUAL_FRONT), 2);
             front = known;
         }
         return known;
     }
 
-    private Front fetchFront(int wanted) throws CloudException {
+    /** @param longer how often a header may ask for more: once for each copy, since one may be forged */
+    private Front fetchFront(int wanted, int longer) throws CloudException {
         try (CloudContent content = target.open(ref, ReadRange.of(0, wanted))) {
             while (true) {
                 ByteBuffer buffer = ByteBuffer.allocate(wanted);
@@ -68,8 +69,8 @@ final class EncryptedPack {
                         ? Header.decode(buffer.array()).filter(read -> read.key().equals(wrapped))
                         : Optional.empty();
                 int needed = header.map(Header::front).orElse(0);
-                if (needed > wanted && needed < length && wanted == USUAL_FRONT) {
-                    return fetchFront(needed);
+                if (needed > wanted && needed < length && longer > 0) {
+                    return fetchFront(needed, longer - 1);
                 }
                 Optional<Sections> sections = header
                         .flatMap(read -> new EncryptedObject(ref.key(), key).sections(read, buffer.array()))

@@ -99,7 +99,7 @@ record EngineParts(AlarmBook alarms, TargetCircuitBreaker breaker, IntentJournal
                 node.cluster(),
                 node.scratch(), directory.texts(), node.turn()::isOurs, directory.time(), tools.random()),
                 settings.audit(),
-                settings.move());
+                settings.move().longestUpload());
         return new EngineParts(alarms, breaker, journal, moves, recalls, backups, releaser, collector, gate, relief,
                 spending, new ExpiryBrakeAlarms(directory.expiry(), directory.candidates(), ports.policies(), alarms),
                 watch,

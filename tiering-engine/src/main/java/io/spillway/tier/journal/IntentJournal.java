@@ -127,7 +127,7 @@ public final class IntentJournal {
      */
     public Set<IntentId> commit(SharedPack pack) throws ObjectStoreException {
         Set<IntentId> committed = new HashSet<>();
-        inParts(Step.COMMIT, pack.intents().size(), ofPack(),
+        inParts(Step.COMMIT, pack.intents().size(), SharedPack.MOST,
                 (from, to) -> committed.addAll(transitions.commit(new SharedPack(pack.expected(), pack.remote(),
                         pack.evidence(), pack.releaseDue(), pack.entries(), pack.deadUntil(),
                         pack.intents().subList(from, to), pack.places().subList(from, to)))));
@@ -159,14 +159,9 @@ public final class IntentJournal {
     /** As {@link Transitions#release}. */
     public Set<IntentId> release(List<Intent> committed, Evidence again) throws ObjectStoreException {
         Set<IntentId> released = new HashSet<>();
-        inParts(Step.RELEASE, committed.size(), ofPack(),
+        inParts(Step.RELEASE, committed.size(), SharedPack.MOST,
                 (from, to) -> released.addAll(transitions.release(committed.subList(from, to), again)));
         return released;
-    }
-
-    /** A pack is one command, unless clients would have to wait behind that. */
-    private int ofPack() {
-        return clients.areThere() ? TOGETHER : SharedPack.MOST;
     }
 
     /** A command about the objects from one index to another. */
@@ -174,27 +169,30 @@ public final class IntentJournal {
         void make(int from, int to) throws ObjectStoreException;
     }
 
-    private void inParts(Step step, int objects, int together, Command command) throws ObjectStoreException {
+    /** @param most objects in one command, unless clients would have to wait behind that */
+    private void inParts(Step step, int objects, int most, Command command) throws ObjectStoreException {
         int from = 0;
         while (from < objects) {
-            int to = Math.min(from + together, objects);
             failpoints.before(step);
             if (objects == 1) {
-                command.make(from, to);
+                command.make(0, 1);
+                from = 1;
             } else {
-                inTurn(command, from, to);
+                from = inTurn(command, from, Math.min(from + most, objects));
             }
             failpoints.after(step);
-            from = to;
         }
     }
 
-    private void inTurn(Command command, int from, int to) throws ObjectStoreException {
+    /** Answers how far it came. */
+    private int inTurn(Command command, int from, int last) throws ObjectStoreException {
         turn.lock();
         try {
+            int to = clients.areThere() ? Math.min(from + TOGETHER, last) : last;
             long begun = System.nanoTime();
             command.make(from, to);
             clients.restAfter(begun);
+            return to;
         } finally {
             turn.unlock();
         }

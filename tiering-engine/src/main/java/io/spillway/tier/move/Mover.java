@@ -163,6 +163,9 @@ final class Mover {
         StoredObject stored;
         try {
             made = sent(uploading, layout);
+            if (Target.isEncrypted(key)) {
+                upload.encrypts(made.layout());
+            }
             CloudSource bytes = made.source();
             if (bytes.length() > target.store().capabilities().maxObjectBytes()) {
                 throw drop(uploading, "what would be sent, " + bytes.length() + " bytes, is more than target "

@@ -5,6 +5,7 @@ import java.util.Arrays;
 
 import com.github.luben.zstd.Zstd;
 import com.github.luben.zstd.ZstdCompressCtx;
+import com.github.luben.zstd.util.ZstdVersion;
 
 /** Makes blocks smaller, where that pays: what a film or a zip file has is left as it is. For one thread. */
 public final class BlockCompressor implements AutoCloseable {
@@ -26,6 +27,11 @@ public final class BlockCompressor implements AutoCloseable {
         return pays(length, compressed)
                 ? ByteBuffer.wrap(frame, 0, compressed)
                 : ByteBuffer.wrap(bytes, offset, length);
+    }
+
+    /** Another one may make other bytes of the same block. */
+    static String version() {
+        return ZstdVersion.VERSION + " " + LEVEL;
     }
 
     /** Whether so many bytes instead of those are worth it. */

@@ -1,7 +1,10 @@
 package io.spillway.tier.pack;
 
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 
 import io.spillway.cluster.api.name.ClusterId;
@@ -70,6 +73,16 @@ public final class PackLayout {
 
     private List<PackIdentity> clear() {
         return entries.stream().map(Entry::identity).map(identity -> identity.taking(identity.length())).toList();
+    }
+
+    /** Tells apart packs of the same metachunks that are compressed otherwise, in 32 hex digits. */
+    public String fingerprint() {
+        MessageDigest digest = PackFormat.sha256();
+        digest.update(index());
+        if (entries.stream().anyMatch(entry -> entry.identity().stored() != entry.identity().length())) {
+            digest.update(BlockCompressor.version().getBytes(StandardCharsets.UTF_8));
+        }
+        return HexFormat.of().formatHex(digest.digest(), 0, 16);
     }
 
     /** Bytes of the whole pack. */

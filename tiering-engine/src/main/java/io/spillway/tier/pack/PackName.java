@@ -33,10 +33,12 @@ public record PackName(String cluster, Optional<DataKey> dataKey, String day, St
     public static Optional<PackName> of(CloudKey key) {
         Matcher parts = FORM.matcher(key.value());
         return parts.matches() && (parts.group(2) == null) == (parts.group(5) == null)
-                ? Optional.of(new PackName(parts.group(1),
-                        Optional.ofNullable(parts.group(2)).map(id -> new DataKey(id, parts.group(5))), parts.group(3),
-                        parts.group(4), Integer.parseInt(parts.group(6))))
-                : Optional.empty();
+                && Long.parseLong(parts.group(6)) <= Integer.MAX_VALUE
+                        ? Optional.of(new PackName(parts.group(1),
+                                Optional.ofNullable(parts.group(2)).map(id -> new DataKey(id, parts.group(5))),
+                                parts.group(3),
+                                parts.group(4), Integer.parseInt(parts.group(6))))
+                        : Optional.empty();
     }
 
     public CloudKey key() {

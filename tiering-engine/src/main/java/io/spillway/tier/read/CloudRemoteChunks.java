@@ -269,12 +269,16 @@ public final class CloudRemoteChunks implements RemoteChunks {
         }
 
         @Override
-        public boolean again(long bytes) {
+        public boolean again(long bytes) throws ObjectStoreException {
             CloudContent open = content;
-            boolean other = fetched.isPresent() || open != null && open.again(bytes);
-            fetched = Optional.empty();
-            position -= other ? bytes : 0;
-            return other;
+            try {
+                boolean other = fetched.isPresent() || open != null && open.again(bytes);
+                fetched = Optional.empty();
+                position -= other ? bytes : 0;
+                return other;
+            } catch (CloudException e) {
+                throw translated(copy, e);
+            }
         }
 
         private CloudContent open() throws ObjectStoreException {

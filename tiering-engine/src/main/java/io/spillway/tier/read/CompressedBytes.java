@@ -78,7 +78,7 @@ final class CompressedBytes implements RemoteBytes {
 
     /** The blocks that these bytes came from are read anew. */
     @Override
-    public boolean again(long bytes) {
+    public boolean again(long bytes) throws ObjectStoreException {
         doubt.run();
         long back = position - bytes;
         int behind = (int) ((position + Pack.BLOCK_BYTES - 1) / Pack.BLOCK_BYTES);
@@ -121,7 +121,7 @@ final class CompressedBytes implements RemoteBytes {
 
     /** Goes back by these damaged bytes, if there is another copy of them. */
     private static void requireOther(RemoteCopy copy, RemoteBytes stored, long bytes, MalformedPackException e)
-            throws ObjectStoreException.Damaged {
+            throws ObjectStoreException {
         if (!stored.again(bytes)) {
             throw new ObjectStoreException.Damaged(
                     "target " + copy.target() + ": object " + copy.key() + " is damaged: " + e.getMessage(), e);

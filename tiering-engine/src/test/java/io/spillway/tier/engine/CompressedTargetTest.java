@@ -269,6 +269,7 @@ class CompressedTargetTest extends EngineScenario {
         assertThat(node.settle(monthAhead())).isTrue();
 
         assertThat(targets()).containsExactly("cold");
+        assertThat(remoteKeys()).as("other bytes get another data key").singleElement().asString().endsWith("-2.pack");
         assertThat(node.engine().alarms()).isEmpty();
         everythingReads();
     }

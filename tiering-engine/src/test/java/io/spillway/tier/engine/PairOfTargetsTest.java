@@ -555,6 +555,24 @@ class PairOfTargetsTest extends EngineScenario {
     }
 
     @Test
+    void whatIsDamagedInOneIsNotLostWhileTheOtherIsAway() throws Exception {
+        tierAll();
+        for (Path pack : packs("target")) {
+            byte[] bytes = Files.readAllBytes(pack);
+            bytes[bytes.length / 2] ^= 1;
+            Files.write(pack, bytes);
+        }
+        node.deepFaults().onOpen((_, _, _) -> {
+            throw new CloudException.Unavailable("away", Duration.ofSeconds(1));
+        });
+
+        assertThatThrownBy(() -> node.read("k")).isInstanceOf(ObjectStoreException.Unavailable.class);
+
+        node.deepFaults().none();
+        everythingReads();
+    }
+
+    @Test
     void whatIsDamagedInBothIsLost() throws Exception {
         tierAll();
         Files.delete(packs("target").getFirst());

@@ -563,15 +563,40 @@ class TargetAuditTest extends EngineScenario {
     @Test
     void aLockThatWouldKeepDeletedBytesTooLongIsAnAlarm() throws Exception {
         release();
-        for (Duration lock : List.of(TestNode.DEAD.minusDays(1), TestNode.DEAD.plusDays(1), Duration.ZERO)) {
+        for (Duration lock : List.of(Duration.ofDays(89), Duration.ofDays(91), Duration.ZERO)) {
             lockedUntil = Optional.of(node.clock().instant().plus(lock));
-            boolean tooLong = lock.compareTo(TestNode.DEAD) > 0;
+            boolean tooLong = lock.toDays() > 90;
 
             assertThat(audit().count(Figure.LOCKED)).isEqualTo(tooLong ? 1 : 0);
 
             assertThat(node.engine().alarms().stream().map(Alarm::subject))
                     .isEqualTo(tooLong ? List.of("objects locked in target cold") : List.of());
         }
+    }
+
+    @Test
+    void listingsGoOnWhenTheBytesOfTheBudgetAreSpent() throws Exception {
+        readsAgain = false;
+        release();
+        restart(setup.withAudit(new AuditSettings(Duration.ofDays(30), 1000, 1)));
+        node.engine().auditor().look();
+        isArchived = true;
+        assertThat(audit().count(Figure.BYTES_READ)).as("a doubt is looked into at any price").isGreaterThan(1);
+        isArchived = false;
+
+        node.clock().advance(Duration.ofHours(25));
+        node.engine().auditor().look();
+
+        assertThat(report().troubles()).isEmpty();
+    }
+
+    @Test
+    void aNameThatOnlyLooksLikeAPacksIsSomebodyElses() throws Exception {
+        release();
+        foreign(TestNode.CLUSTER + "/2026/01/01/x-9999999999.pack");
+        node.clock().advance(TestNode.LONGEST_UPLOAD.plusHours(1));
+
+        assertThat(audit().count(Figure.FOREIGN)).isOne();
     }
 
     /** A look has no aim that an audit could take over. */

@@ -74,8 +74,10 @@ public interface CloudReader {
         /**
          * Goes back by so many of the bytes that came last, which whoever reads has found damaged, and on with another copy of
          * them. False where there is none; then nothing more is to be read.
+         *
+         * @throws CloudException if there may be another copy, which cannot be read now
          */
-        default boolean again(long bytes) {
+        default boolean again(long bytes) throws CloudException {
             return false;
         }
 

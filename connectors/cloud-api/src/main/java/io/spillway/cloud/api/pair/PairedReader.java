@@ -266,7 +266,7 @@ public final class PairedReader implements CloudReader {
         }
 
         @Override
-        public boolean again(long bytes) {
+        public boolean again(long bytes) throws CloudException {
             if (bytes > position) {
                 return false;
             }
@@ -274,8 +274,11 @@ public final class PairedReader implements CloudReader {
             try {
                 change(new CloudException.Corrupt("the bytes are damaged"));
                 return true;
-            } catch (CloudException _) {
-                return false;
+            } catch (CloudException e) {
+                if (isDefinite(e)) {
+                    return false;
+                }
+                throw e;
             }
         }
 

@@ -60,7 +60,7 @@ public interface RemoteChunks {
          * Goes back by so many of the bytes that came last, since they are damaged, and on with another copy of them. False
          * where there is none; then nothing more is to be read.
          */
-        default boolean again(long bytes) {
+        default boolean again(long bytes) throws ObjectStoreException {
             return false;
         }
 
