@@ -44,12 +44,15 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Two sites that read the same target: what is there is at the second one as a pointer, and never as a dead one. */
+@Execution(ExecutionMode.CONCURRENT)
 class PointersTest {
     private static final String BUCKET = "archive";
     private static final String RULE = """

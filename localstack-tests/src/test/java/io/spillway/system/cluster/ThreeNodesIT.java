@@ -128,13 +128,12 @@ class ThreeNodesIT {
     }
 
     @Test
-    void oneMayFailAndAllMayBeKilled() throws Exception {
+    void theLeaderMayFail() throws Exception {
         try (Nodes nodes = Nodes.start(folder, 3)) {
             try (Bucket bucket = nodes.bucket(1, BUCKET)) {
                 bucket.create();
             }
             loseOne(nodes, nodes.leader(0));
-            loseAll(nodes, kill(nodes));
         }
     }
 

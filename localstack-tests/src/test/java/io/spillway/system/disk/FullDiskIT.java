@@ -30,6 +30,7 @@ class FullDiskIT {
     Path folder;
 
     @Test
+    @Tag("faults")
     void aFullDiskRefusesWritesAndNothingElse() throws Exception {
         try (LoopDisk disk = LoopDisk.make(LoopDisk.Kind.EXT4, folder, DISK)) {
             ApplianceProcess.Launch launch = ApplianceProcess.Launch.on(disk.mountPoint().resolve("data"));

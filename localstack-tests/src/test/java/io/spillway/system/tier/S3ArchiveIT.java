@@ -66,6 +66,7 @@ class S3ArchiveIT extends TierScenario {
     }
 
     @Test
+    @Tag("faults")
     void clientsAndRecallsRestoreWhatIsArchived() throws Exception {
         byte[] film = random(33 * MIB, 1);
         put("film.mov", film);

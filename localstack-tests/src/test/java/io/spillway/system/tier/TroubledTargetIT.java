@@ -101,6 +101,7 @@ class TroubledTargetIT extends TierScenario {
     }
 
     @Test
+    @Tag("faults")
     void aTargetThatHangsSlowsNoOtherDown() throws Exception {
         client.createBucket(create -> create.bucket("near-1"));
         done(spillway("target", "add", "near", "--type", "directory", "--path", folder.resolve("near")));

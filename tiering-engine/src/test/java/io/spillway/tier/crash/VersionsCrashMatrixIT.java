@@ -32,6 +32,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * suspended and enabled again in between, so some of them are {@code null}.
  */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("faults")
 final class VersionsCrashMatrixIT {
     private static final Duration MONTH = Duration.ofDays(31);
     /** Those that the story comes to after the first versions have changed. */
