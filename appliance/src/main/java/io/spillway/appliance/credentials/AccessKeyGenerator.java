@@ -28,9 +28,11 @@ public final class AccessKeyGenerator {
         return new AccessKey(id.toString(), new Secret(token(random, SECRET_BYTES)), account);
     }
 
+    /** None begins with a dash, which a command line may take for an option. */
     static String token(SecureRandom random, int bytes) {
         byte[] drawn = new byte[bytes];
         random.nextBytes(drawn);
-        return Base64.getUrlEncoder().withoutPadding().encodeToString(drawn);
+        String token = Base64.getUrlEncoder().withoutPadding().encodeToString(drawn);
+        return token.startsWith("-") ? token(random, bytes) : token;
     }
 }

@@ -8,6 +8,7 @@ import java.util.Random;
 
 import io.spillway.system.appliance.ApplianceCredentials;
 import io.spillway.system.appliance.ApplianceProcess;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.core.sync.RequestBody;
@@ -17,6 +18,7 @@ import software.amazon.awssdk.services.s3.S3Client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Bytes stream: an object that is larger than the appliance's heap goes in and out through it. */
+@Tag("faults")
 class SmallHeapIT {
     private static final long SIZE = 256L << 20;
 

@@ -15,6 +15,7 @@ import io.spillway.cloud.api.contract.PatternSource;
 import io.spillway.cloud.b2.B2Settings;
 import io.spillway.system.appliance.Poll;
 import io.spillway.system.b2.B2Fault;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -22,6 +23,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** The same of an upload in parts: its beginning, its parts, its finish. */
+@Tag("faults")
 final class B2LargeUploadFaultsIT extends B2FaultScenario {
     private static final String PART = "b2_upload_part";
     private static final String FINISH = "b2_finish_large_file";

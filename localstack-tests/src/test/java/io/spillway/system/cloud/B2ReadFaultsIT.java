@@ -19,6 +19,7 @@ import io.spillway.cloud.api.contract.ContractTarget;
 import io.spillway.cloud.api.contract.PatternSource;
 import io.spillway.system.appliance.Poll;
 import io.spillway.system.b2.B2Fault;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -27,6 +28,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** What becomes of reads, questions and removals when the service, or the way to them, fails at them. */
+@Tag("faults")
 final class B2ReadFaultsIT extends B2FaultScenario {
     private static final int BYTES = 3_000_000;
 

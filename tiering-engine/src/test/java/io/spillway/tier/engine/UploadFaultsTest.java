@@ -111,6 +111,8 @@ class UploadFaultsTest extends EngineScenario {
         assertThat(location()).isInstanceOf(Location.Local.class);
         assertThat(node.read("k")).isEqualTo(OTHER);
         assertThat(remoteKeys()).isEmpty();
+        // The intent is over a moment before its upload is cancelled.
+        node.workUntil(() -> node.cloud().uploads("", ListCursor.START, 10).uploads().isEmpty());
         assertThat(node.cloud().uploads("", ListCursor.START, 10).uploads()).isEmpty();
     }
 

@@ -1,0 +1,18 @@
+package io.spillway.appliance.credentials;
+
+import java.security.SecureRandom;
+import java.util.stream.Stream;
+
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+class AccessKeyGeneratorTest {
+    /** One in 64 would. */
+    @Test
+    void noTokenLooksLikeAnOption() {
+        SecureRandom random = new SecureRandom();
+        assertThat(Stream.generate(() -> AccessKeyGenerator.token(random, 30)).limit(2000))
+                .noneMatch(token -> token.startsWith("-"));
+    }
+}
