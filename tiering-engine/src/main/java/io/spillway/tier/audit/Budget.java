@@ -90,7 +90,7 @@ final class Budget {
      * @param onlyWhole whether a proof always reads all bytes
      */
     Aim aim(SortedMap<Long, SameDay> days, long listing, int each, boolean onlyWhole) {
-        // Where there are too many objects for daily looks, these take half of what there is.
+        // Where there are too many objects even for daily looks, these take half of what there is.
         long looks = Math.min(settings.every().dividedBy(betweenListings(listing, 0, Duration.ZERO)) * listing,
                 settings.requests() / 2);
         long proofs = (requestsLeft() - listing - looks) / each;
