@@ -50,6 +50,11 @@ public final class DecryptingReader {
                 : new Decrypted(ref, unwrap(wrapped.get(), ref.key()), section(entry), range);
     }
 
+    /** Whether what {@link #open} gives of this pack is decrypted, and so is what was written. */
+    public static boolean decrypts(CloudKey pack) {
+        return dataKey(pack).isPresent();
+    }
+
     /** What holds all of an entry in the target. */
     public static ReadRange.Part place(CloudKey pack, PackEntry entry) {
         return new ReadRange.Part(entry.offset(),

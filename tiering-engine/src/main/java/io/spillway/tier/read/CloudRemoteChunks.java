@@ -71,6 +71,14 @@ public final class CloudRemoteChunks implements RemoteChunks {
         return copy.stored() == copy.length() ? stored.open(range) : compressed(copy, range, stored);
     }
 
+    /** Encrypted blocks are small, and have tags that hold for their own place alone. What is compressed has large blocks. */
+    @Override
+    public Optional<RemoteBytes> openChecked(RemoteCopy copy, ByteRange range) throws ObjectStoreException {
+        return copy.stored() == copy.length() && DecryptingReader.decrypts(ref(target(copy), copy).key())
+                ? Optional.of(open(copy, range))
+                : Optional.empty();
+    }
+
     /** A whole small object may come with those beside it. Not from a folder, whose requests cost nothing. */
     private Optional<ByteBuffer> withNeighbours(ReadableTarget target, DecryptingReader reader, RemoteCopy copy,
             CloudRef ref, ByteRange part)

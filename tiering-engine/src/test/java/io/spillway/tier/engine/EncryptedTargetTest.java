@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** What a target learns of what it holds, and what is left when an account's key is gone. */
 class EncryptedTargetTest extends EngineScenario {
@@ -94,9 +95,23 @@ class EncryptedTargetTest extends EngineScenario {
 
         assertThat(read.array()).isEqualTo(Arrays.copyOfRange(film, from, from + read.capacity()));
         assertThat(asked).singleElement().isInstanceOfSatisfying(ReadRange.Part.class, part -> {
-            assertThat(part.offset()).isBetween(1L << 20, (long) from + 2_000);
-            assertThat(part.length()).isLessThanOrEqualTo(17 * 16_400);
+            assertThat(part.offset()).isBetween(from - 16_400L, from + 2_000L);
+            assertThat(part.length()).isEqualTo(16_400);
         });
+    }
+
+    @Test
+    void aShortRangeIsNotServedFromTheBlockOfAnotherPlace() throws Exception {
+        release();
+        faults.onOpen((store, ref, range) -> store.open(ref,
+                ReadRange.of(((ReadRange.Part) range).offset() + 16_400, 16_400)));
+
+        ByteBuffer read = ByteBuffer.allocate(100);
+        try (ObjectContent content = node.open("k")) {
+            content.select(new ObjectContent.ByteRange(5, read.capacity()));
+            assertThatThrownBy(() -> content.read(read)).isInstanceOf(ObjectStoreException.Damaged.class);
+        }
+        assertThat(read.position()).isZero();
     }
 
     @Test

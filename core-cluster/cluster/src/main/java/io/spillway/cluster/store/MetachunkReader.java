@@ -158,9 +158,31 @@ final class MetachunkReader implements AutoCloseable {
             if (remote.isEmpty()) {
                 throw failure.orElseThrow();
             }
+            // All of a metachunk is always held against the directory's checksums.
+            if (wanted == end - offset && wanted <= target.remaining()
+                    && wanted < Math.min(BlockChecksums.BLOCK_BYTES, digest.length())
+                    && readChecked(remote.get(), new ByteRange(offset, wanted), target)) {
+                return wanted;
+            }
             far = new RemoteBlocks(node, remote.get(), digest);
         }
         return far.read(offset, wanted, end, target);
+    }
+
+    /** Reads all of a range that is shorter than a block. False if nothing but whole blocks can be checked. */
+    private boolean readChecked(RemoteCopy copy, ByteRange range, ByteBuffer target) throws ObjectStoreException {
+        Optional<RemoteChunks.RemoteBytes> opened = node.remote().openChecked(copy, range);
+        if (opened.isEmpty()) {
+            return false;
+        }
+        try (RemoteChunks.RemoteBytes bytes = opened.get()) {
+            ByteBuffer rest = target.slice(target.position(), (int) range.length());
+            while (rest.hasRemaining()) {
+                int _ = bytes.read(rest);
+            }
+            target.position(target.position() + rest.position());
+            return true;
+        }
     }
 
     private void closeLocal() {

@@ -14,7 +14,7 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 /**
  * Reads metachunks whose bytes are in a cloud target. The adapter asks the target named in the copy, if it still has
  * the copy's fingerprint, for the exact version or entity tag; retries, budgets and caches are its own. The store
- * checks every block that it gets against the directory's checksums.
+ * checks every block that it gets against the directory's checksums, but for what it has from {@link #openChecked}.
  */
 public interface RemoteChunks {
     /** For a node without targets. */
@@ -31,6 +31,14 @@ public interface RemoteChunks {
      * @throws ObjectStoreException.Damaged if the target is reached and has no such object
      */
     RemoteBytes open(RemoteCopy copy, ByteRange range) throws ObjectStoreException;
+
+    /**
+     * The same, where the adapter can check a range by itself, and fetches less for that than the store's blocks. It gives no byte
+     * that it has not checked. Empty where it cannot.
+     */
+    default Optional<RemoteBytes> openChecked(RemoteCopy copy, ByteRange range) throws ObjectStoreException {
+        return Optional.empty();
+    }
 
     /**
      * Whether bytes in two targets have to be restored before they are read, as the targets answer now: the one that reads at
