@@ -39,6 +39,22 @@ record DiskBaseline(Path folder) {
         });
     }
 
+    /** Writes so many files into one, and removes them. */
+    Load.Client packs(List<Path> files, int each) throws IOException {
+        return client((number, file) -> {
+            int first = Math.toIntExact(number) * each;
+            List<Path> some = files.subList(first, Math.min(first + each, files.size()));
+            for (Path one : some) {
+                for (ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(one)); bytes.hasRemaining();) {
+                    file.write(bytes);
+                }
+            }
+            for (Path one : some) {
+                Files.delete(one);
+            }
+        });
+    }
+
     private interface Content {
         void write(long number, FileChannel file) throws IOException;
     }

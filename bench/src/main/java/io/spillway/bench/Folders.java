@@ -1,12 +1,15 @@
 package io.spillway.bench;
 
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -65,5 +68,18 @@ final class Folders {
             }
         }
         return sum;
+    }
+
+    /** The chunk files of a volume, which may go meanwhile. */
+    static List<Path> chunks(Path volume) throws IOException {
+        List<Path> chunks = new ArrayList<>();
+        try (DirectoryStream<Path> folders = Files.newDirectoryStream(volume.resolve("chunks"))) {
+            for (Path folder : folders) {
+                try (DirectoryStream<Path> files = Files.newDirectoryStream(folder)) {
+                    files.forEach(chunks::add);
+                }
+            }
+        }
+        return chunks;
     }
 }

@@ -1,11 +1,8 @@
 package io.spillway.bench;
 
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -92,17 +89,8 @@ record LostVolume(Bed bed, long objects) implements Scenario {
         Measurement _ = new Load(bucket, 16, count, LONGEST, OptionalLong.empty()).run(() -> s3.puts(body));
     }
 
-    /** The chunk files, which may go meanwhile. */
     private static List<Path> copies(Volume volume) throws IOException {
-        List<Path> copies = new ArrayList<>();
-        try (DirectoryStream<Path> folders = Files.newDirectoryStream(volume.folder().resolve("chunks"))) {
-            for (Path folder : folders) {
-                try (DirectoryStream<Path> files = Files.newDirectoryStream(folder)) {
-                    files.forEach(copies::add);
-                }
-            }
-        }
-        return copies;
+        return Folders.chunks(volume.folder());
     }
 
     private interface Condition {

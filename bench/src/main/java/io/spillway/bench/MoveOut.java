@@ -9,7 +9,7 @@ import java.util.OptionalLong;
 
 /**
  * Objects that move to an encrypted folder: how fast they go, and how soon the first bytes of one come from there, beside others that
- * have stayed. As many move before, so that it is not the compiler that is measured.
+ * have stayed. As many move before, and half of those are read, so that it is not the compiler that is measured.
  *
  * @param small how many small ones; there are far fewer large ones
  */
@@ -17,6 +17,9 @@ record MoveOut(Bed bed, long small) implements Scenario {
     private static final Size SMALL = Size.parse("16KiB");
     private static final Size LARGE = Size.parse("64MiB");
     private static final int SMALL_TO_A_LARGE = 160;
+    private static final int SMALL_TO_A_PLAIN = 5;
+    private static final Size PACK = Size.parse("16MiB");
+    private static final int AT_ONCE = 4;
     private static final int MOST_LARGE = 25;
     private static final Size BEGINNING = Size.parse("4KiB");
     private static final int TURNS = 10;
@@ -36,19 +39,36 @@ record MoveOut(Bed bed, long small) implements Scenario {
     @Override
     public void round(Report report) throws IOException, InterruptedException {
         bed.withFolder("data", data -> {
+            List<Path> files;
             try (Appliance appliance = bed.start(data, Tier.AT_ONCE.toArray(String[]::new))) {
+                Measurement _ = put(appliance.load("plain"), new Cell(SMALL, Math.ceilDiv(small, SMALL_TO_A_PLAIN)),
+                        new Body(SMALL.bytes()));
+                files = Folders.chunks(data.resolve("volume"));
                 bed.warmUp(appliance);
                 bed.withFolder("tier", folder -> move(appliance, folder, report));
             }
+            bed.withFolder("plain", folder -> report.add(plainly(files, folder)));
         });
+    }
+
+    /** What any program must ask of the system to pack chunk files: no directory, no checksum and no encryption. */
+    private static Measurement plainly(List<Path> files, Path folder) throws IOException, InterruptedException {
+        int packed = Math.toIntExact(PACK.bytes() / SMALL.bytes());
+        Measurement packs = new Load("packs", AT_ONCE, Math.ceilDiv(files.size(), packed), LONGEST,
+                OptionalLong.of(ProcessHandle.current().pid()))
+                .run(() -> new DiskBaseline(folder).packs(files, packed));
+        return new Measurement("the plain disk packs and removes files of " + SMALL, files.size(), packs.bytes(),
+                packs.seconds(), packs.errors(), new Latencies(), packs.server());
     }
 
     private void move(Appliance appliance, Path folder, Report report) throws IOException, InterruptedException {
         Tier tier = Tier.of(bed.launcher(), appliance.data(), folder);
         double command = tier.secondsOfACommand();
         Cell warmUp = new Cell(SMALL, small);
-        Measurement _ = put(appliance.load("warm-up-move"), warmUp, new Body(SMALL.bytes()));
+        Measurement warm = put(appliance.load("warm-up-move"), warmUp, new Body(SMALL.bytes()));
         Tier.Run _ = tier.moveEverything("warm-up-move");
+        Measurement _ = new Load("warm-up", 4, small / 2, LONGEST, OptionalLong.empty())
+                .run(beginnings(appliance, warmUp, "cold", "warm-up-move", warm).clients());
         for (Cell cell : List.of(new Cell(SMALL, small),
                 new Cell(LARGE, Math.clamp(small / SMALL_TO_A_LARGE, 1, MOST_LARGE)))) {
             Body body = new Body(cell.size().bytes());

@@ -87,8 +87,10 @@ public final class BulkCommit {
     }
 
     private static void plan(Transaction tx, PlanIntents command) {
-        command.plans().forEach(plan -> IntentTable.insert(tx, new Intent(plan.intent(), command.container(),
-                plan.generation(), command.cause(), command.movement(), tx.instant(), new Planned())));
+        try (var intents = new IntentTable.Writer(tx)) {
+            command.plans().forEach(plan -> intents.insert(new Intent(plan.intent(), command.container(),
+                    plan.generation(), command.cause(), command.movement(), tx.instant(), new Planned())));
+        }
     }
 
     private static void commit(Database database, Header header, CommitObject commit) {
