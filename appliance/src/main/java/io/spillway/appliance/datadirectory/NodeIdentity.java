@@ -22,7 +22,7 @@ import io.spillway.cluster.api.name.NodeId;
  */
 public record NodeIdentity(int format, ClusterId cluster, NodeId node, Instant created) {
     /** The one format that this build reads and writes: of the folder and of every file in it. */
-    public static final int FORMAT = 22;
+    public static final int FORMAT = 23;
 
     /** A new node of a new cluster. */
     public static NodeIdentity fresh(Clock clock) {

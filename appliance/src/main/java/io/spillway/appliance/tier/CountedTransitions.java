@@ -20,6 +20,7 @@ import io.spillway.cluster.api.name.StoragePolicyName;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.TargetRecords;
 import io.spillway.cluster.api.transition.Candidates.Candidate;
+import io.spillway.cluster.api.transition.Cohort;
 import io.spillway.cluster.api.transition.Intent;
 import io.spillway.cluster.api.transition.Intent.Cause;
 import io.spillway.cluster.api.transition.Intent.Generation;
@@ -246,6 +247,11 @@ public final class CountedTransitions implements Transitions, AutoCloseable {
     public List<ContainerRef> containersWithOpenIntents(Optional<ContainerRef> after, int limit)
             throws ObjectStoreException {
         return transitions.containersWithOpenIntents(after, limit);
+    }
+
+    @Override
+    public List<Cohort> cohorts(ContainerRef container, long after, int limit) throws ObjectStoreException {
+        return transitions.cohorts(container, after, limit);
     }
 
     @Override

@@ -31,8 +31,8 @@ import io.spillway.cluster.api.restore.DirectoryRebuild.LostObjects.LostObject;
 import io.spillway.cluster.api.transition.Candidates;
 import io.spillway.cluster.api.transition.Candidates.Candidate;
 import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
+import io.spillway.cluster.api.transition.Cohort;
 import io.spillway.cluster.api.transition.ContainerBackups;
-import io.spillway.cluster.api.transition.Intent;
 import io.spillway.cluster.api.transition.Intent.Movement;
 import io.spillway.cluster.api.transition.LocalChunks;
 import io.spillway.cluster.api.transition.TransitionState;
@@ -50,7 +50,7 @@ import org.slf4j.LoggerFactory;
 public final class TierCensus {
     private static final Logger LOG = LoggerFactory.getLogger(TierCensus.class);
     private static final int CONTAINERS = 100;
-    private static final int INTENTS = 500;
+    private static final int COHORTS = 2000;
     private static final int LINES = 2000;
     private static final Duration PATIENCE = Duration.ofSeconds(2);
     /** A count is made again when it is this many times older than it took, and never sooner than this. */
@@ -248,31 +248,32 @@ public final class TierCensus {
                     BackupName.of(new CloudKey(backup.object().key())).map(BackupName::made)), InTarget::plus);
         }
         long pageBegin = System.nanoTime();
-        List<Intent> page = transitions.all(container, Optional.empty(), INTENTS);
+        List<Cohort> page = transitions.cohorts(container, 0, COHORTS);
         while (!page.isEmpty()) {
-            page.forEach(intent -> count(intent, targets));
+            page.forEach(cohort -> count(cohort, targets));
             long now = System.nanoTime();
             if (now - begin > UNHURRIED.toNanos()) {
                 TimeUnit.NANOSECONDS.sleep(3 * (now - pageBegin));
             }
             pageBegin = System.nanoTime();
-            page = transitions.all(container, Optional.of(page.getLast().id()), INTENTS);
+            page = page.size() < COHORTS ? List.of() : transitions.cohorts(container, page.getLast().number(), COHORTS);
         }
     }
 
-    private void count(Intent intent, Map<String, InTarget> targets) {
-        switch (intent.state()) {
+    private void count(Cohort cohort, Map<String, InTarget> targets) {
+        long objects = cohort.intents();
+        switch (cohort.course().state()) {
             case TransitionState.Committed there -> targets.merge(there.remote().target(),
-                    new InTarget(1, intent.generation().length(), 0, 0, 1, 0, Optional.empty()), InTarget::plus);
+                    new InTarget(objects, cohort.bytes(), 0, 0, objects, 0, Optional.empty()), InTarget::plus);
             case TransitionState.Released there -> targets.merge(there.remote().target(),
-                    new InTarget(1, intent.generation().length(), intent.generation().length(), 0, 0,
-                            keys.isShredded(there.remote().key()) ? 1 : 0, Optional.empty()),
+                    new InTarget(objects, cohort.bytes(), cohort.bytes(), 0, 0,
+                            keys.isShredded(there.remote().key()) ? objects : 0, Optional.empty()),
                     InTarget::plus);
             case TransitionState.Planned _,TransitionState.Uploading _,TransitionState.Uploaded _,TransitionState.Verified _,TransitionState.Fetching _,TransitionState.Fetched _ ->
-                targets.merge(switch (intent.movement()) {
+                targets.merge(switch (cohort.course().movement()) {
                     case Movement.Tier tier -> tier.target();
                     case Movement.Recall _ -> CountedTransitions.HERE;
-                }, new InTarget(0, 0, 0, 1, 0, 0, Optional.empty()), InTarget::plus);
+                }, new InTarget(0, 0, 0, objects, 0, 0, Optional.empty()), InTarget::plus);
             case TransitionState.Recalled _,TransitionState.Abandoned _ -> {
             }
         }

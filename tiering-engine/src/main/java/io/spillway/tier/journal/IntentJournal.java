@@ -48,7 +48,7 @@ import io.spillway.tier.target.Target;
 public final class IntentJournal {
     /** The directory has already tried for its own patience; once more after reading is enough. */
     private static final int TRIES = 2;
-    /** Objects in one command: some milliseconds. */
+    /** Objects in one command beside clients: some milliseconds. */
     private static final int TOGETHER = 64;
 
     private final Transitions transitions;
@@ -80,7 +80,7 @@ public final class IntentJournal {
     public List<Intent> plan(ContainerRef container, List<Generation> versions, Cause cause, Movement movement)
             throws ObjectStoreException {
         List<Intent> planned = new ArrayList<>();
-        inParts(Step.PLAN, versions.size(), TOGETHER,
+        inParts(Step.PLAN, versions.size(), SharedPack.MOST,
                 (from, to) -> planned.addAll(planSome(container, versions.subList(from, to), cause, movement)));
         return planned;
     }

@@ -1,13 +1,14 @@
 package io.spillway.tier.run;
 
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.Candidates;
 import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
-import io.spillway.cluster.api.transition.Intent;
+import io.spillway.cluster.api.transition.Cohort;
 import io.spillway.cluster.api.transition.Intent.Cause;
 import io.spillway.cluster.api.transition.TransitionState;
 import io.spillway.cluster.api.transition.Transitions;
@@ -22,7 +23,7 @@ import io.spillway.cluster.api.transition.Transitions;
 public record IntentCounts(Map<String, Map<String, Long>> byRule, Map<String, Long> givenUp) {
     /** Before anything has been counted. */
     public static final IntentCounts NONE = new IntentCounts(Map.of(), Map.of());
-    private static final int INTENTS = 500;
+    private static final int COHORTS = 2000;
 
     public IntentCounts {
         byRule = Map.copyOf(byRule);
@@ -47,23 +48,25 @@ public record IntentCounts(Map<String, Map<String, Long>> byRule, Map<String, Lo
 
     private record Counting(RunRequest run, Map<String, Map<String, Long>> byRule, Map<String, Long> givenUp) {
         void container(ContainerEntry container, Transitions transitions) throws ObjectStoreException {
-            var page = transitions.all(container.ref(), Optional.empty(), INTENTS);
+            var page = transitions.cohorts(container.ref(), 0, COHORTS);
             while (!page.isEmpty()) {
-                for (Intent intent : page) {
-                    if (intent.cause() instanceof Cause.ByRule cause
+                for (Cohort cohort : page) {
+                    if (cohort.course().cause() instanceof Cause.ByRule cause
                             && cause.policy().equals(run.policy().policy().name())) {
-                        count(cause, intent.state());
+                        count(cause, cohort.course().state(), cohort.intents());
                     }
                 }
-                page = transitions.all(container.ref(), Optional.of(page.getLast().id()), INTENTS);
+                page = page.size() < COHORTS
+                        ? List.of()
+                        : transitions.cohorts(container.ref(), page.getLast().number(), COHORTS);
             }
         }
 
-        private void count(Cause.ByRule cause, TransitionState state) {
-            byRule.computeIfAbsent(cause.rule(), _ -> new LinkedHashMap<>()).merge(name(state), 1L, Long::sum);
+        private void count(Cause.ByRule cause, TransitionState state, long intents) {
+            byRule.computeIfAbsent(cause.rule(), _ -> new LinkedHashMap<>()).merge(name(state), intents, Long::sum);
             if (state instanceof TransitionState.Abandoned && cause.policyVersion() == run.policy().number()
                     && cause.instant().equals(run.instant())) {
-                givenUp.merge(cause.rule(), 1L, Long::sum);
+                givenUp.merge(cause.rule(), intents, Long::sum);
             }
         }
     }

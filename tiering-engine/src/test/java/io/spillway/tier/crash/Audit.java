@@ -3,11 +3,13 @@ package io.spillway.tier.crash;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BinaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -29,10 +31,12 @@ import io.spillway.cluster.api.object.ObjectReader.VersionListRequest;
 import io.spillway.cluster.api.object.ObjectReader.VersionListing;
 import io.spillway.cluster.api.transition.Candidates.Candidate;
 import io.spillway.cluster.api.transition.Candidates.CandidateFilter;
+import io.spillway.cluster.api.transition.Cohort.Course;
 import io.spillway.cluster.api.transition.GarbageNote;
 import io.spillway.cluster.api.transition.Intent;
 import io.spillway.cluster.api.transition.Metachunks.Metachunk;
 import io.spillway.cluster.api.transition.TransitionState;
+import io.spillway.cluster.api.transition.Transitions;
 import io.spillway.tier.node.TestNode;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -58,6 +62,19 @@ final class Audit {
                     .isTrue();
             range(object.getKey(), object.getValue());
         }
+        cohortsCountTheirIntents();
+    }
+
+    private void cohortsCountTheirIntents() throws Exception {
+        Transitions transitions = node.directory().transitions();
+        Map<Course, List<Long>> counted = new HashMap<>();
+        Map<Course, List<Long>> found = new HashMap<>();
+        BinaryOperator<List<Long>> sum = (a, b) -> List.of(a.get(0) + b.get(0), a.get(1) + b.get(1));
+        transitions.cohorts(node.bucket().ref(), 0, 1000)
+                .forEach(cohort -> counted.merge(cohort.course(), List.of(cohort.intents(), cohort.bytes()), sum));
+        transitions.all(node.bucket().ref(), Optional.empty(), 1000)
+                .forEach(intent -> found.merge(Course.of(intent), List.of(1L, intent.generation().length()), sum));
+        assertThat(counted).isEqualTo(found);
     }
 
     /** All pieces of a version are in the same places, and what is in the target alone stands there. */

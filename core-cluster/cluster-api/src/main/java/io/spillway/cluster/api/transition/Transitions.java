@@ -185,6 +185,12 @@ public interface Transitions {
     /** Every intent that the container has a row of, open or over, by id, behind {@code after}, at most {@code limit}. */
     List<Intent> all(ContainerRef container, Optional<IntentId> after, int limit) throws ObjectStoreException;
 
+    /**
+     * The same intents in cohorts, by number, behind {@code after}, at most {@code limit}. The first number is 1. An intent that
+     * takes a step between two pages may be in both.
+     */
+    List<Cohort> cohorts(ContainerRef container, long after, int limit) throws ObjectStoreException;
+
     /** Open intents of a container by id, behind {@code after}, at most {@code limit}. */
     List<Intent> open(ContainerRef container, Optional<IntentId> after, int limit) throws ObjectStoreException;
 

@@ -34,6 +34,7 @@ import io.spillway.cluster.api.transition.Candidates.Candidate;
 import io.spillway.cluster.api.transition.Candidates.Outline;
 import io.spillway.cluster.api.transition.Candidates.Placed;
 import io.spillway.cluster.api.transition.Candidates.Standing;
+import io.spillway.cluster.api.transition.Cohort;
 import io.spillway.cluster.api.transition.ContainerBackups;
 import io.spillway.cluster.api.transition.Expiry;
 import io.spillway.cluster.api.transition.Expiry.Expired;
@@ -339,6 +340,10 @@ public final class ContainerReads {
 
     public List<Intent> intents(Optional<IntentId> after, int limit) {
         return IntentTable.all(file, after.orElse(null), limit);
+    }
+
+    public List<Cohort> cohorts(long after, int limit) {
+        return Cohorts.behind(file, after, limit);
     }
 
     public List<Intent> openIntents(Optional<IntentId> after, int limit) {

@@ -15,7 +15,7 @@ final class ContainerSchema {
     /** Copies do without it: they are sent to targets again and again, and it can be made anew. */
     static final String BY_CREATED = "CREATE INDEX version_created ON version (created, key, version)";
 
-    static final FileFormat FORMAT = new FileFormat("container file", APPLICATION_ID, 20, 20, List.of(
+    static final FileFormat FORMAT = new FileFormat("container file", APPLICATION_ID, 21, 21, List.of(
             """
                     CREATE TABLE container (
                       id INTEGER PRIMARY KEY CHECK (id = 1), ref TEXT NOT NULL, account TEXT NOT NULL, name TEXT NOT NULL,
@@ -127,11 +127,15 @@ final class ContainerSchema {
                     CREATE TABLE notification (
                       number INTEGER PRIMARY KEY, value BLOB NOT NULL, crc INTEGER NOT NULL) STRICT""",
             OperationTable.SCHEMA,
-            // With a rowid: its rows are wide, and would make the inner pages of the table hold only a few keys each.
+            """
+                    CREATE TABLE cohort (
+                      id INTEGER PRIMARY KEY, course BLOB NOT NULL, intents INTEGER NOT NULL, bytes INTEGER NOT NULL,
+                      crc INTEGER NOT NULL) STRICT""",
             """
                     CREATE TABLE intent (
                       id BLOB PRIMARY KEY, version BLOB NOT NULL, open INTEGER NOT NULL, planned INTEGER NOT NULL,
-                      change_sequence INTEGER NOT NULL, body BLOB NOT NULL, crc INTEGER NOT NULL) STRICT""",
+                      change_sequence INTEGER NOT NULL, cohort INTEGER NOT NULL, body BLOB NOT NULL,
+                      crc INTEGER NOT NULL) STRICT, WITHOUT ROWID""",
             """
                     CREATE UNIQUE INDEX intent_open ON intent (version) WHERE open = 1""", """
                     CREATE INDEX intent_version ON intent (version, planned)""", """

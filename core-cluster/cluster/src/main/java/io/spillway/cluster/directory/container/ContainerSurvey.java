@@ -13,8 +13,9 @@ import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.VolumeId;
 import io.spillway.cluster.api.restore.DirectoryRebuild.LostObjects;
 import io.spillway.cluster.api.restore.DirectoryRebuild.LostObjects.LostObject;
+import io.spillway.cluster.api.transition.Cohort;
+import io.spillway.cluster.api.transition.Cohort.Course;
 import io.spillway.cluster.api.transition.GarbageNote;
-import io.spillway.cluster.api.transition.Intent;
 import io.spillway.cluster.api.transition.Intent.Movement;
 import io.spillway.cluster.api.transition.TransitionState;
 import io.spillway.cluster.directory.sqlite.Database;
@@ -33,7 +34,7 @@ public final class ContainerSurvey implements AutoCloseable {
     /** The highest term of an owner of an open attempt or recall; 0 if there is none. */
     public long newestTerm() {
         AtomicLong newest = new AtomicLong();
-        intents(intent -> newest.accumulateAndGet(termOf(intent.state()), Math::max));
+        courses(course -> newest.accumulateAndGet(termOf(course.state()), Math::max));
         return newest.get();
     }
 
@@ -47,10 +48,10 @@ public final class ContainerSurvey implements AutoCloseable {
         };
     }
 
-    private void intents(Consumer<Intent> told) {
-        for (List<Intent> page = IntentTable.all(file, null, PAGE); !page.isEmpty(); page = IntentTable.all(file,
-                page.getLast().id(), PAGE)) {
-            page.forEach(told);
+    private void courses(Consumer<Course> told) {
+        for (List<Cohort> page = Cohorts.behind(file, 0, PAGE); !page.isEmpty(); page = Cohorts.behind(file,
+                page.getLast().number(), PAGE)) {
+            page.forEach(cohort -> told.accept(cohort.course()));
         }
     }
 
@@ -102,8 +103,8 @@ public final class ContainerSurvey implements AutoCloseable {
                 case GarbageNote.RemoteAttempt attempt -> told.target(attempt.target(), attempt.fingerprint(), 0);
             }
         });
-        intents(intent -> {
-            if (intent.state() instanceof TransitionState.Open && intent.movement() instanceof Movement.Tier tier) {
+        courses(course -> {
+            if (course.state() instanceof TransitionState.Open && course.movement() instanceof Movement.Tier tier) {
                 told.target(tier.target(), tier.fingerprint(), 0);
             }
         });

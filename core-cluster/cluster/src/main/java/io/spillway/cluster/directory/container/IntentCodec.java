@@ -15,20 +15,18 @@ import java.util.Optional;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.VersionId;
-import io.spillway.cluster.api.transition.Intent;
+import io.spillway.cluster.api.transition.Cohort.Course;
 import io.spillway.cluster.api.transition.Intent.Cause;
 import io.spillway.cluster.api.transition.Intent.Generation;
-import io.spillway.cluster.api.transition.Intent.IntentId;
 import io.spillway.cluster.api.transition.Intent.Movement;
 import io.spillway.cluster.api.transition.TransitionState;
 import io.spillway.cluster.api.transition.TransitionState.Evidence;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 import io.spillway.cluster.directory.command.Cbor;
-import org.jspecify.annotations.Nullable;
 
 /**
- * The body of an intent's row: values without names, since there is a row for each object in a target. What few rows have
- * (a step in the middle, a recall) is CBOR. Id, version and time stand in columns of their own.
+ * The bodies of intents and cohorts: values without names, since there may be a row of each for every object in a target. What
+ * few rows have (a step in the middle, a recall) is CBOR.
  */
 final class IntentCodec {
     /** Bytes of a usual one. */
@@ -44,72 +42,41 @@ final class IntentCodec {
     /** Of a SHA-256, in bytes; the name of a container is one too. */
     private static final int DIGEST = 32;
 
-    /**
-     * What an intent shares with thousands of others, which moved by the same rule in the same pack and whose rows follow each
-     * other. The last ones are kept, by length, so that states that take turns do not push each other out. Whichever thread
-     * comes first, each is whole.
-     */
-    private static final @Nullable Tail[] READ = new Tail[16];
-    private static volatile @Nullable Tail written;
-
-    @SuppressWarnings("ArrayRecordComponent") // never compared, and never leaves this class
-    private record Tail(byte[] bytes, ContainerRef container, Cause cause, Movement movement, TransitionState state) {}
-
     private IntentCodec() {}
 
-    static byte[] encode(Intent intent) {
-        byte[] key = intent.generation().key().utf8();
-        byte[] tail = tail(intent);
-        return ByteBuffer.allocate(Short.BYTES + key.length + Long.BYTES + DIGEST + tail.length)
-                .putShort((short) key.length).put(key).putLong(intent.generation().length())
-                .put(HEX.parseHex(intent.generation().digest())).put(tail).array();
+    /** All of it but the version's id, which has a column. */
+    static byte[] encode(Generation generation) {
+        byte[] key = generation.key().utf8();
+        return ByteBuffer.allocate(Long.BYTES + DIGEST + key.length).putLong(generation.length())
+                .put(HEX.parseHex(generation.digest())).put(key).array();
     }
 
-    private static byte[] tail(Intent intent) {
-        Tail last = written;
-        if (last == null || !last.state.equals(intent.state()) || !last.movement.equals(intent.movement())
-                || !last.cause.equals(intent.cause()) || !last.container.equals(intent.container())) {
-            ByteArrayOutputStream bytes = new ByteArrayOutputStream(USUAL);
-            try (DataOutputStream out = new DataOutputStream(bytes)) {
-                out.write(HEX.parseHex(intent.container().value()));
-                writeCause(out, intent.cause());
-                writeMovement(out, intent.movement());
-                writeState(out, intent.state());
-            } catch (IOException e) {
-                throw new UncheckedIOException("cannot encode an intent", e);
-            }
-            last = new Tail(bytes.toByteArray(), intent.container(), intent.cause(), intent.movement(), intent.state());
-            written = last;
+    static Generation generation(VersionId version, byte[] body) {
+        int key = Long.BYTES + DIGEST;
+        return new Generation(Ids.key(Arrays.copyOfRange(body, key, body.length)), version,
+                ByteBuffer.wrap(body).getLong(), HEX.formatHex(body, Long.BYTES, key));
+    }
+
+    static byte[] encode(Course course) {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream(USUAL);
+        try (DataOutputStream out = new DataOutputStream(bytes)) {
+            out.write(HEX.parseHex(course.container().value()));
+            writeCause(out, course.cause());
+            writeMovement(out, course.movement());
+            writeState(out, course.state());
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot encode a cohort", e);
         }
-        return last.bytes;
+        return bytes.toByteArray();
     }
 
-    static Intent decode(IntentId id, VersionId version, Instant planned, byte[] body) {
-        ByteBuffer head = ByteBuffer.wrap(body);
-        byte[] key = new byte[Short.toUnsignedInt(head.getShort())];
-        head.get(key);
-        long length = head.getLong();
-        byte[] digest = new byte[DIGEST];
-        head.get(digest);
-        Tail tail = tail(body, head.position());
-        return new Intent(id, tail.container, new Generation(Ids.key(key), version, length, HEX.formatHex(digest)),
-                tail.cause, tail.movement, planned, tail.state);
-    }
-
-    private static Tail tail(byte[] body, int from) {
-        int slot = (body.length - from) % READ.length;
-        Tail last = READ[slot];
-        if (last == null || !Arrays.equals(last.bytes, 0, last.bytes.length, body, from, body.length)) {
-            byte[] bytes = Arrays.copyOfRange(body, from, body.length);
-            try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes))) {
-                last = new Tail(bytes, new ContainerRef(HEX.formatHex(in.readNBytes(DIGEST))), readCause(in),
-                        readMovement(in), readState(in));
-            } catch (IOException e) {
-                throw new UncheckedIOException("these bytes are not an intent", e);
-            }
-            READ[slot] = last;
+    static Course course(byte[] bytes) {
+        try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes))) {
+            return new Course(new ContainerRef(HEX.formatHex(in.readNBytes(DIGEST))), readCause(in), readMovement(in),
+                    readState(in));
+        } catch (IOException e) {
+            throw new UncheckedIOException("these bytes are not a cohort", e);
         }
-        return last;
     }
 
     private static void writeCause(DataOutputStream out, Cause cause) throws IOException {

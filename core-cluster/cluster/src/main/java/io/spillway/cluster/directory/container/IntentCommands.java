@@ -53,14 +53,16 @@ final class IntentCommands {
 
     static Outcome plan(Transaction tx, PlanIntents command) {
         List<IntentId> planned = new ArrayList<>();
-        for (Plan plan : command.plans()) {
-            Optional<VersionRow> version = generation(tx, plan.generation());
-            if (version.isPresent() && version.get().value().metachunks() > 0
-                    && startsFrom(version.get(), command.movement())
-                    && !IntentTable.hasOpen(tx.file(), plan.generation().version())) {
-                IntentTable.insert(tx, new Intent(plan.intent(), command.container(), plan.generation(),
-                        command.cause(), command.movement(), tx.instant(), new Planned()));
-                planned.add(plan.intent());
+        try (var intents = new IntentTable.Writer(tx)) {
+            for (Plan plan : command.plans()) {
+                Optional<VersionRow> version = generation(tx, plan.generation());
+                if (version.isPresent() && version.get().value().metachunks() > 0
+                        && startsFrom(version.get(), command.movement())
+                        && !IntentTable.hasOpen(tx.file(), plan.generation().version())) {
+                    intents.insert(new Intent(plan.intent(), command.container(), plan.generation(),
+                            command.cause(), command.movement(), tx.instant(), new Planned()));
+                    planned.add(plan.intent());
+                }
             }
         }
         return new Outcome.Taken(planned, tx.instant());
@@ -82,17 +84,22 @@ final class IntentCommands {
         long pack = known.map(PackTable.Stored::id).orElseGet(() -> PackTable.next(tx.file()));
         List<IntentId> taken = new ArrayList<>();
         Share live = Share.NONE;
-        for (int i = 0; i < command.intents().size(); i++) {
-            Optional<Intent> intent = IntentTable.find(tx.file(), command.intents().get(i))
-                    .filter(found -> found.state() instanceof Planned && found.movement() instanceof Movement.Tier);
-            Optional<VersionRow> version = intent.flatMap(found -> generation(tx, found.generation()));
-            if (version.isPresent() && version.get().value().metachunks() == 1) {
-                Relocation.Tiered tiered = Relocation.toTarget(by(tx, intent.get()), version.get(), pack,
-                        List.of(command.places().get(i)), (Movement.Tier) intent.get().movement());
-                IntentTable.commit(tx, at(intent.get(), new Committed(command.remote(), command.evidence(),
-                        command.releaseDue(), tiered.former())), tiered.change());
-                taken.add(intent.get().id());
-                live = live.plus(new Share(1, command.places().get(i).length()));
+        try (var intents = new IntentTable.Writer(tx)) {
+            for (int i = 0; i < command.intents().size(); i++) {
+                Optional<IntentTable.Stored> stored = intents.stored(command.intents().get(i));
+                Optional<Intent> intent = stored.map(IntentTable.Stored::intent)
+                        .filter(found -> found.state() instanceof Planned && found.movement() instanceof Movement.Tier);
+                Optional<VersionRow> version = intent.flatMap(found -> generation(tx, found.generation()));
+                if (version.isPresent() && version.get().value().metachunks() == 1) {
+                    Relocation.Tiered tiered = Relocation.toTarget(by(tx, intent.get()), version.get(), pack,
+                            List.of(command.places().get(i)), (Movement.Tier) intent.get().movement());
+                    intents.commit(stored.orElseThrow(),
+                            at(intent.get(), new Committed(command.remote(), command.evidence(),
+                                    command.releaseDue(), tiered.former())),
+                            tiered.change());
+                    taken.add(intent.get().id());
+                    live = live.plus(new Share(1, command.places().get(i).length()));
+                }
             }
         }
         if (known.isPresent()) {
@@ -118,24 +125,26 @@ final class IntentCommands {
         long former = 0;
         Share moved = Share.NONE;
         Share leaving = Share.NONE;
-        for (InPack each : command.versions()) {
-            Optional<VersionRow> version = VersionTable.kept(tx.file(), each.key(), each.version())
-                    .filter(found -> found.value().placement() != Placement.LOCAL);
-            long there = version.isPresent() ? MetachunkTable.pack(tx.file(), version.get().raw()) : 0;
-            // Another rewrite, or a recall and a move, may have been quicker.
-            if (version.isPresent() && PackTable.get(tx.file(), there).object().key().equals(command.former())) {
-                leaving = leaving.plus(MetachunkTable.share(tx.file(), version.get().raw()));
-                MetachunkTable.setRemote(tx, version.get().raw(), pack, List.of(each.place()));
-                if (version.get().value().placement() == Placement.REMOTE) {
-                    VersionTable.place(tx, version.get(), Placement.REMOTE, command.remote().target(),
-                            command.storageClass());
+        try (var intents = new IntentTable.Writer(tx)) {
+            for (InPack each : command.versions()) {
+                Optional<VersionRow> version = VersionTable.kept(tx.file(), each.key(), each.version())
+                        .filter(found -> found.value().placement() != Placement.LOCAL);
+                long there = version.isPresent() ? MetachunkTable.pack(tx.file(), version.get().raw()) : 0;
+                // Another rewrite, or a recall and a move, may have been quicker.
+                if (version.isPresent() && PackTable.get(tx.file(), there).object().key().equals(command.former())) {
+                    leaving = leaving.plus(MetachunkTable.share(tx.file(), version.get().raw()));
+                    MetachunkTable.setRemote(tx, version.get().raw(), pack, List.of(each.place()));
+                    if (version.get().value().placement() == Placement.REMOTE) {
+                        VersionTable.place(tx, version.get(), Placement.REMOTE, command.remote().target(),
+                                command.storageClass());
+                    }
+                    intents.repack(version.get().raw(), command.remote(), command.storageClass(),
+                            command.evidence());
+                    // Backups that do not know of it are of no use when the former pack goes.
+                    tx.record(Change.Kind.TIERED, version.get());
+                    former = there;
+                    moved = moved.plus(new Share(1, each.place().length()));
                 }
-                IntentTable.repack(tx, version.get().raw(), command.remote(), command.storageClass(),
-                        command.evidence());
-                // Backups that do not know of it are of no use when the former pack goes.
-                tx.record(Change.Kind.TIERED, version.get());
-                former = there;
-                moved = moved.plus(new Share(1, each.place().length()));
             }
         }
         if (moved.versions() > 0) {
@@ -159,19 +168,21 @@ final class IntentCommands {
         if (pack.isEmpty() || expected.isEmpty()) {
             return new Outcome.Moved(0);
         }
-        for (InPlace each : command.versions()) {
-            VersionTable.kept(tx.file(), each.key(), each.version())
-                    .filter(found -> found.value().placement() == Placement.REMOTE
-                            || found.value().placement() == Placement.BOTH)
-                    .filter(found -> MetachunkTable.pack(tx.file(), found.raw()) == command.pack())
-                    .ifPresent(version -> {
-                        boolean only = version.value().placement() == Placement.REMOTE;
-                        VersionTable.place(tx, version, version.value().placement(), command.remote().target(),
-                                only ? command.storageClass() : null);
-                        IntentTable.repack(tx, version.raw(), command.remote(), command.storageClass(),
-                                command.evidence());
-                        tx.record(Change.Kind.TIERED, version);
-                    });
+        try (var intents = new IntentTable.Writer(tx)) {
+            for (InPlace each : command.versions()) {
+                VersionTable.kept(tx.file(), each.key(), each.version())
+                        .filter(found -> found.value().placement() == Placement.REMOTE
+                                || found.value().placement() == Placement.BOTH)
+                        .filter(found -> MetachunkTable.pack(tx.file(), found.raw()) == command.pack())
+                        .ifPresent(version -> {
+                            boolean only = version.value().placement() == Placement.REMOTE;
+                            VersionTable.place(tx, version, version.value().placement(), command.remote().target(),
+                                    only ? command.storageClass() : null);
+                            intents.repack(version.raw(), command.remote(), command.storageClass(),
+                                    command.evidence());
+                            tx.record(Change.Kind.TIERED, version);
+                        });
+            }
         }
         command.left().ifPresent(left -> {
             PackTable.rename(tx, pack.get(), command.remote(), command.evidence());
@@ -186,18 +197,20 @@ final class IntentCommands {
         List<IntentId> taken = new ArrayList<>();
         Map<Long, Long> left = new TreeMap<>();
         var released = new GarbageTable.Released();
-        for (IntentId id : command.intents()) {
-            Optional<IntentTable.Stored> stored = IntentTable.stored(tx.file(), id)
-                    .filter(found -> found.change() <= tx.header().backupSequence);
-            // A version that went has taken its committed intent along.
-            if (stored.isPresent() && stored.get().intent().state() instanceof Committed committed
-                    && committed.remote().key().equals(command.remoteKey())) {
-                Intent intent = stored.get().intent();
-                Relocation.toRemote(by(tx, intent), generation(tx, intent.generation()).orElseThrow(),
-                        (Movement.Tier) intent.movement(), released);
-                IntentTable.store(tx, stored.get(), at(intent, committed.release(command.again())));
-                committed.former().ifPresent(former -> left.merge(former.pack(), 1L, Long::sum));
-                taken.add(id);
+        try (var intents = new IntentTable.Writer(tx)) {
+            for (IntentId id : command.intents()) {
+                Optional<IntentTable.Stored> stored = intents.stored(id)
+                        .filter(found -> found.change() <= tx.header().backupSequence);
+                // A version that went has taken its committed intent along.
+                if (stored.isPresent() && stored.get().intent().state() instanceof Committed committed
+                        && committed.remote().key().equals(command.remoteKey())) {
+                    Intent intent = stored.get().intent();
+                    Relocation.toRemote(by(tx, intent), generation(tx, intent.generation()).orElseThrow(),
+                            (Movement.Tier) intent.movement(), released);
+                    intents.store(stored.get(), at(intent, committed.release(command.again())));
+                    committed.former().ifPresent(former -> left.merge(former.pack(), 1L, Long::sum));
+                    taken.add(id);
+                }
             }
         }
         released.note(tx);
@@ -327,11 +340,13 @@ final class IntentCommands {
                         (Movement.Tier) intent.movement());
                 Intent there = at(intent, new Committed(committed.remote(), committed.evidence(),
                         committed.releaseDue(), tiered.former()));
-                IntentTable.commit(tx, there, tiered.change());
+                try (var intents = new IntentTable.Writer(tx)) {
+                    intents.commit(intents.stored(intent.id()).orElseThrow(), there, tiered.change());
+                }
                 return new Advance.Advanced(there);
             }
             case Released _ -> {
-                if (tx.header().backupSequence < IntentTable.committedAt(tx.file(), intent.id())) {
+                if (tx.header().backupSequence < IntentTable.lastCommit(tx.file(), List.of(intent.id()))) {
                     return new Advance.NotBackedUp();
                 }
                 Relocation.toRemote(tx, version.orElseThrow(), (Movement.Tier) intent.movement());

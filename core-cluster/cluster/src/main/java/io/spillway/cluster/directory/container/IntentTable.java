@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 
 import io.spillway.cluster.api.name.VersionId;
+import io.spillway.cluster.api.transition.Cohort.Course;
 import io.spillway.cluster.api.transition.Intent;
 import io.spillway.cluster.api.transition.Intent.IntentId;
 import io.spillway.cluster.api.transition.Intent.Movement;
@@ -19,10 +20,10 @@ import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.cluster.directory.sqlite.Row;
 import org.jspecify.annotations.Nullable;
 
-/** Rows of intents: at most one open one of a version, and of those that are over the latest. */
+/** Rows of intents: at most one open one of a version, and of those that are over the latest. Their cohorts hold the most of them. */
 final class IntentTable {
     private static final String SELECT = """
-            SELECT id, version, open, planned, change_sequence, body, crc FROM intent
+            SELECT id, version, open, planned, change_sequence, cohort, body, crc FROM intent
             """;
 
     private IntentTable() {}
@@ -32,45 +33,133 @@ final class IntentTable {
      *
      * @param change that the commit of this intent wrote, which a backup must hold before the release; 0 before it
      */
-    record Stored(Intent intent, boolean open, long planned, long change) {
-        static Stored read(Row row) throws SQLException {
+    record Stored(Intent intent, long change, long cohort) {
+        private static Stored read(Row row, Cohorts cohorts) throws SQLException {
             row.begin();
             byte[] id = row.bytes(1);
             byte[] version = row.bytes(2);
-            boolean open = row.integer(3) == 1;
+            int _ = row.integer(3);
             long planned = row.number(4);
             long change = row.number(5);
-            byte[] body = row.bytes(6);
-            row.require("intent", 7);
-            return new Stored(IntentCodec.decode(new IntentId(Ids.hex(id)), Ids.version(version),
-                    Instant.ofEpochMilli(planned), body), open, planned, change);
+            long cohort = row.number(6);
+            byte[] body = row.bytes(7);
+            row.require("intent", 8);
+            Course course = cohorts.get(cohort).course();
+            return new Stored(new Intent(new IntentId(Ids.hex(id)), course.container(),
+                    IntentCodec.generation(Ids.version(version), body), course.cause(), course.movement(),
+                    Instant.ofEpochMilli(planned), course.state()), change, cohort);
         }
 
-        void insert(Transaction tx) {
-            store(tx, "INSERT INTO intent VALUES (?,?,?,?,?,?,?)");
-        }
-
-        /** For a row that is there already. */
-        void update(Transaction tx) {
-            store(tx, "UPDATE intent SET open=?3, change_sequence=?5, body=?6, crc=?7 WHERE id=?1");
-        }
-
-        private void store(Transaction tx, String statement) {
-            tx.file().updateChecked(statement, Ids.raw(intent.id()), Ids.raw(intent.generation().version()),
-                    open ? 1 : 0, planned, change, IntentCodec.encode(intent));
+        private boolean isOpen() {
+            return intent.state() instanceof TransitionState.Open;
         }
     }
 
-    static Optional<Stored> stored(Database file, IntentId id) {
-        return file.one(SELECT + "WHERE id=?", Stored::read, Ids.raw(id));
+    /** Changes rows, and keeps their cohorts and the count of open ones. A command about thousands uses one for all. */
+    static final class Writer implements AutoCloseable {
+        private final Transaction tx;
+        private final Cohorts cohorts;
+
+        Writer(Transaction tx) {
+            this.tx = tx;
+            this.cohorts = new Cohorts(tx.file());
+        }
+
+        Optional<Stored> stored(IntentId id) {
+            return rows(tx.file(), cohorts, "WHERE id=?", Ids.raw(id)).stream().findFirst();
+        }
+
+        private List<Stored> of(byte[] version) {
+            return rows(tx.file(), cohorts, "WHERE version=?", version);
+        }
+
+        void insert(Intent intent) {
+            write("INSERT INTO intent VALUES (?,?,?,?,?,?,?,?)", intent, 0);
+        }
+
+        /** Stores a commit, with the change that it wrote. */
+        void commit(Stored former, Intent committed, long change) {
+            leave(former);
+            // It stays open, so its index need not be written.
+            write("UPDATE intent SET change_sequence=?5, cohort=?6, crc=?8 WHERE id=?1", committed, change);
+        }
+
+        /** Stores a state that follows this one. One that is over also replaces what was over before of the same version. */
+        void store(Stored former, Intent intent) {
+            update(former, intent);
+            if (former.isOpen() && !(intent.state() instanceof TransitionState.Open)) {
+                boolean abandoned = intent.state() instanceof TransitionState.Abandoned;
+                if (abandoned) {
+                    VersionTable.touch(tx, intent.generation());
+                }
+                for (Stored over : rows(tx.file(), cohorts, "WHERE version=? AND open=0 AND id<>?",
+                        Ids.raw(intent.generation().version()), Ids.raw(intent.id()))) {
+                    // After an abandoned intent, the row that tells why the bytes are where they are stays.
+                    if (!abandoned || over.intent.state() instanceof TransitionState.Abandoned) {
+                        delete(over);
+                    }
+                }
+            }
+        }
+
+        private void update(Stored former, Intent intent) {
+            leave(former);
+            write("UPDATE intent SET open=?3, cohort=?6, crc=?8 WHERE id=?1", intent, former.change);
+        }
+
+        private void delete(Stored stored) {
+            leave(stored);
+            tx.file().update("DELETE FROM intent WHERE id=?", Ids.raw(stored.intent.id()));
+        }
+
+        private void leave(Stored stored) {
+            cohorts.leave(stored.cohort, stored.intent);
+            tx.header().openIntents -= stored.isOpen() ? 1 : 0;
+        }
+
+        private void write(String statement, Intent intent, long change) {
+            int open = intent.state() instanceof TransitionState.Open ? 1 : 0;
+            tx.file().updateChecked(statement, Ids.raw(intent.id()), Ids.raw(intent.generation().version()), open,
+                    intent.planned().toEpochMilli(), change, cohorts.join(intent),
+                    IntentCodec.encode(intent.generation()));
+            tx.header().openIntents += open;
+        }
+
+        /** The row that tells why a version is in a target names the remote object and its class too. */
+        void repack(byte[] version, RemoteObject remote, String storageClass, Evidence evidence) {
+            for (Stored stored : of(version)) {
+                Intent intent = stored.intent;
+                TransitionState there = switch (intent.state()) {
+                    case TransitionState.Committed committed -> new TransitionState.Committed(remote, evidence,
+                            committed.releaseDue(), committed.former());
+                    case TransitionState.Released _ -> new TransitionState.Released(remote, evidence);
+                    case TransitionState other -> other;
+                };
+                if (!there.equals(intent.state()) && intent.movement() instanceof Movement.Tier tier) {
+                    Movement movement = new Movement.Tier(remote.target(), remote.fingerprint(), storageClass,
+                            tier.keepLocal(), tier.from());
+                    update(stored, new Intent(intent.id(), intent.container(), intent.generation(), intent.cause(),
+                            movement, intent.planned(), there));
+                }
+            }
+        }
+
+        @Override
+        public void close() {
+            cohorts.close();
+        }
+    }
+
+    private static List<Stored> rows(Database file, Cohorts cohorts, String condition, @Nullable Object... values) {
+        return file.all(SELECT + condition, row -> Stored.read(row, cohorts), values);
     }
 
     private static List<Intent> intents(Database file, String condition, @Nullable Object... values) {
-        return file.all(SELECT + condition, Stored::read, values).stream().map(Stored::intent).toList();
+        return rows(file, new Cohorts(file), condition, values).stream().map(Stored::intent).toList();
     }
 
     static Optional<Intent> find(Database file, IntentId id) {
-        return stored(file, id).map(Stored::intent);
+        return intents(file, "WHERE id=?", Ids.raw(id)).stream().findFirst();
     }
 
     static Optional<Intent> latest(Database file, VersionId version) {
@@ -94,98 +183,35 @@ final class IntentTable {
 
     /** Whether an open recall writes its chunks under this id; only rows that mention the id are taken apart. */
     static boolean isRecalledBy(Transaction tx, WriteId write) {
-        return tx.header().openIntents > 0 && intents(tx.file(), "WHERE open=1 AND instr(body, ?)>0",
-                write.value().getBytes(StandardCharsets.UTF_8)).stream().map(Intent::state)
-                .anyMatch(state -> (state instanceof TransitionState.Fetching(var _, String id)
-                        && id.equals(write.value()))
-                        || (state instanceof TransitionState.Fetched(var _, String other, var _)
-                                && other.equals(write.value())));
-    }
-
-    static void insert(Transaction tx, Intent intent) {
-        new Stored(intent, true, tx.now(), 0).insert(tx);
-        tx.header().openIntents++;
+        return tx.header().openIntents > 0
+                && intents(tx.file(), "WHERE open=1 AND instr((SELECT course FROM cohort c WHERE c.id=cohort), ?)>0",
+                        write.value().getBytes(StandardCharsets.UTF_8)).stream().map(Intent::state)
+                        .anyMatch(state -> (state instanceof TransitionState.Fetching(var _, String id)
+                                && id.equals(write.value()))
+                                || (state instanceof TransitionState.Fetched(var _, String other, var _)
+                                        && other.equals(write.value())));
     }
 
     /** Stores a move that is over, and was another site's. */
     static void arrive(Transaction tx, Intent intent) {
-        Stored over = new Stored(intent, false, intent.planned().toEpochMilli(), 0);
-        if (stored(tx.file(), intent.id()).isPresent()) {
-            over.update(tx);
-        } else {
-            over.insert(tx);
+        try (Writer writer = new Writer(tx)) {
+            writer.stored(intent.id()).ifPresent(writer::delete);
+            writer.insert(intent);
         }
     }
 
-    /** Stores a state that follows. */
+    /** As {@link Writer#store}, of one alone. */
     static void store(Transaction tx, Intent intent) {
-        stored(tx.file(), intent.id()).ifPresent(former -> store(tx, former, intent));
-    }
-
-    /** Stores a state that follows this one. One that is over also replaces what was over before of the same version. */
-    static void store(Transaction tx, Stored former, Intent intent) {
-        boolean open = intent.state() instanceof TransitionState.Open;
-        new Stored(intent, open, former.planned, former.change).update(tx);
-        if (!open && former.open) {
-            tx.header().openIntents--;
-            if (intent.state() instanceof TransitionState.Abandoned) {
-                VersionTable.touch(tx, intent.generation());
-            }
-            forgetOver(tx, Ids.raw(intent.generation().version()), Ids.raw(intent.id()),
-                    intent.state() instanceof TransitionState.Abandoned);
+        try (Writer writer = new Writer(tx)) {
+            writer.stored(intent.id()).ifPresent(former -> writer.store(former, intent));
         }
     }
 
-    /** After an abandoned intent, the row that tells why the bytes are where they are stays. */
-    private static void forgetOver(Transaction tx, byte[] version, byte[] except, boolean abandoned) {
-        if (!abandoned) {
-            tx.file().update("DELETE FROM intent WHERE version=? AND open=0 AND id<>?", version, except);
-            return;
-        }
-        for (Intent over : intents(tx.file(), "WHERE version=? AND open=0 AND id<>?", version, except)) {
-            if (over.state() instanceof TransitionState.Abandoned) {
-                tx.file().update("DELETE FROM intent WHERE id=?", Ids.raw(over.id()));
-            }
-        }
-    }
-
-    /** Stores a commit, with the change that it wrote. */
-    static void commit(Transaction tx, Intent committed, long change) {
-        // It stays open, so its index need not be written.
-        new Stored(committed, true, committed.planned().toEpochMilli(), change).store(tx,
-                "UPDATE intent SET change_sequence=?5, body=?6, crc=?7 WHERE id=?1");
-    }
-
-    /** The row that tells why a version is in a target names the remote object and its class too. */
-    static void repack(Transaction tx, byte[] version, RemoteObject remote, String storageClass, Evidence evidence) {
-        for (Stored stored : tx.file().all(SELECT + "WHERE version=?", Stored::read, version)) {
-            Intent intent = stored.intent;
-            TransitionState there = switch (intent.state()) {
-                case TransitionState.Committed committed -> new TransitionState.Committed(remote, evidence,
-                        committed.releaseDue(), committed.former());
-                case TransitionState.Released _ -> new TransitionState.Released(remote, evidence);
-                case TransitionState other -> other;
-            };
-            if (!there.equals(intent.state()) && intent.movement() instanceof Movement.Tier tier) {
-                Movement movement = new Movement.Tier(remote.target(), remote.fingerprint(), storageClass,
-                        tier.keepLocal(), tier.from());
-                new Stored(new Intent(intent.id(), intent.container(), intent.generation(), intent.cause(), movement,
-                        intent.planned(), there), stored.open, stored.planned, stored.change).update(tx);
-            }
-        }
-    }
-
-    /** The latest such change; those whose versions have gone need no backup. */
+    /** The latest change that a commit of these wrote; those whose versions have gone need no backup. */
     static long lastCommit(Database file, List<IntentId> intents) {
-        long last = 0;
-        for (IntentId intent : intents) {
-            last = Math.max(last, stored(file, intent).map(Stored::change).orElse(0L));
-        }
-        return last;
-    }
-
-    static long committedAt(Database file, IntentId id) {
-        return stored(file, id).map(Stored::change).orElse(Long.MAX_VALUE);
+        Cohorts cohorts = new Cohorts(file);
+        return intents.stream().flatMap(id -> rows(file, cohorts, "WHERE id=?", Ids.raw(id)).stream())
+                .mapToLong(Stored::change).max().orElse(0);
     }
 
     /**
@@ -193,16 +219,15 @@ final class IntentTable {
      * finds it superseded and leaves its remote bytes as a note.
      */
     static void versionRemoved(Transaction tx, byte[] version, Graces graces) {
-        for (Intent intent : intents(tx.file(), "WHERE version=?", version)) {
-            boolean committed = false;
-            if (intent.state() instanceof TransitionState.Committed there) {
-                committed = true;
-                tx.header().openIntents--;
-                there.former().ifPresent(
-                        former -> GarbageTable.noteFormer(tx, former.pack(), 1, tx.after(graces.remote())));
-            }
-            if (committed || !(intent.state() instanceof TransitionState.Open)) {
-                tx.file().update("DELETE FROM intent WHERE id=?", Ids.raw(intent.id()));
+        try (Writer writer = new Writer(tx)) {
+            for (Stored stored : writer.of(version)) {
+                if (stored.intent.state() instanceof TransitionState.Committed there) {
+                    there.former().ifPresent(
+                            former -> GarbageTable.noteFormer(tx, former.pack(), 1, tx.after(graces.remote())));
+                    writer.delete(stored);
+                } else if (!stored.isOpen()) {
+                    writer.delete(stored);
+                }
             }
         }
     }

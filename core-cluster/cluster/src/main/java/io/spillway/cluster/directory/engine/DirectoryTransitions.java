@@ -11,6 +11,7 @@ import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.StoragePolicyName;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.Candidates.Candidate;
+import io.spillway.cluster.api.transition.Cohort;
 import io.spillway.cluster.api.transition.Intent;
 import io.spillway.cluster.api.transition.Intent.Cause;
 import io.spillway.cluster.api.transition.Intent.Generation;
@@ -44,8 +45,8 @@ import io.spillway.cluster.directory.Refusal;
 final class DirectoryTransitions implements Transitions {
     /** Versions in one command: with the longest keys they still fit an entry of the log. */
     private static final int STAYS = 64;
-    /** Of plans in one command: clients' writes wait behind one of them at most. */
-    private static final int COMMAND_BYTES = 32 << 10;
+    /** Of plans in one command: half of the smallest entry of the log. */
+    private static final int COMMAND_BYTES = 128 << 10;
     /** Of one plan without its key. */
     private static final int PLAN_BYTES = 160;
 
@@ -213,6 +214,11 @@ final class DirectoryTransitions implements Transitions {
     @Override
     public List<ContainerRef> containersWithOpenIntents(Optional<ContainerRef> after, int limit) {
         return group.files().index().withOpenIntents(after, limit);
+    }
+
+    @Override
+    public List<Cohort> cohorts(ContainerRef container, long after, int limit) throws ObjectStoreException {
+        return group.read(container, reads -> reads.cohorts(after, limit));
     }
 
     @Override

@@ -11,6 +11,7 @@ import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
+import io.spillway.cluster.api.transition.Cohort.Course;
 import io.spillway.cluster.api.transition.Intent;
 import io.spillway.cluster.api.transition.Intent.Cause;
 import io.spillway.cluster.api.transition.Intent.Generation;
@@ -59,7 +60,8 @@ class IntentCodecTest {
     }
 
     private static void assertReadsBack(Intent intent) {
-        assertThat(IntentCodec.decode(intent.id(), intent.generation().version(), PLANNED,
-                IntentCodec.encode(intent))).isEqualTo(intent);
+        assertThat(IntentCodec.generation(intent.generation().version(), IntentCodec.encode(intent.generation())))
+                .isEqualTo(intent.generation());
+        assertThat(IntentCodec.course(IntentCodec.encode(Course.of(intent)))).isEqualTo(Course.of(intent));
     }
 }

@@ -1,0 +1,92 @@
+package io.spillway.cluster.directory.container;
+
+import java.sql.SQLException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.TreeMap;
+
+import io.spillway.cluster.api.transition.Cohort;
+import io.spillway.cluster.api.transition.Cohort.Course;
+import io.spillway.cluster.api.transition.Intent;
+import io.spillway.cluster.directory.sqlite.DamagedRowException;
+import io.spillway.cluster.directory.sqlite.Database;
+import io.spillway.cluster.directory.sqlite.Row;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The cohorts that one command or one read meets. Each is read once, and written once when this is closed, however many of its
+ * intents are touched. So only one of these may change a file at a time.
+ */
+final class Cohorts implements AutoCloseable {
+    private static final String SELECT = "SELECT id, course, intents, bytes, crc FROM cohort ";
+
+    private final Database file;
+    private final Map<Long, Cohort> met = new HashMap<>();
+    private final NavigableMap<Long, Cohort> changed = new TreeMap<>();
+    private @Nullable Cohort joined;
+
+    Cohorts(Database file) {
+        this.file = file;
+    }
+
+    static List<Cohort> behind(Database file, long number, int limit) {
+        return file.all(SELECT + "WHERE id>? ORDER BY id LIMIT ?", Cohorts::read, number, limit);
+    }
+
+    private static Cohort read(Row row) throws SQLException {
+        row.begin();
+        long number = row.number(1);
+        byte[] course = row.bytes(2);
+        long intents = row.number(3);
+        long bytes = row.number(4);
+        row.require("cohort", 5);
+        return new Cohort(number, IntentCodec.course(course), intents, bytes);
+    }
+
+    Cohort get(long number) {
+        return met.computeIfAbsent(number, _ -> file.one(SELECT + "WHERE id=?", Cohorts::read, number).orElseThrow(
+                () -> new DamagedRowException(file.file() + " is damaged: cohort " + number + " is missing")));
+    }
+
+    /** Counts an intent in, and answers the number of its cohort: the newest if that fits, or else a new one. */
+    long join(Intent intent) {
+        Course course = Course.of(intent);
+        if (joined == null || !joined.course().equals(course)) {
+            joined = file.one(SELECT + "WHERE id=(SELECT max(id) FROM cohort) AND course=?", Cohorts::read,
+                    IntentCodec.encode(course)).orElseGet(() -> new Cohort(next(), course, 0, 0));
+            met.putIfAbsent(joined.number(), joined);
+        }
+        count(joined.number(), 1, intent);
+        return joined.number();
+    }
+
+    private long next() {
+        long stored = file.one("SELECT coalesce(max(id), 0) FROM cohort", row -> row.number(1)).orElseThrow();
+        return Math.max(stored, changed.isEmpty() ? 0 : changed.lastKey()) + 1;
+    }
+
+    void leave(long number, Intent intent) {
+        count(number, -1, intent);
+    }
+
+    private void count(long number, int intents, Intent intent) {
+        Cohort was = Objects.requireNonNullElseGet(changed.get(number), () -> get(number));
+        changed.put(number, new Cohort(number, was.course(), was.intents() + intents,
+                was.bytes() + intents * intent.generation().length()));
+    }
+
+    @Override
+    public void close() {
+        for (Cohort cohort : changed.values()) {
+            if (cohort.intents() == 0) {
+                file.update("DELETE FROM cohort WHERE id=?", cohort.number());
+            } else {
+                file.updateChecked("REPLACE INTO cohort VALUES (?,?,?,?,?)", cohort.number(),
+                        IntentCodec.encode(cohort.course()), cohort.intents(), cohort.bytes());
+            }
+        }
+    }
+}
