@@ -144,7 +144,7 @@ public class StatusController {
                 // One that was made while the clock was ahead says nothing, and the next one comes soon.
                 backup.last().filter(at -> !at.isAfter(clock.instant()))
                         .or(() -> there.backup().filter(at -> !at.isAfter(clock.instant()))).orElse(null),
-                backup.next(), there.shredded(),
+                backup.next(), there.shredded(), there.deadBytes(),
                 target.rest().map(Targets.Rest::until).orElse(null));
     }
 }

@@ -15,6 +15,8 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
+import static io.spillway.appliance.text.Plural.count;
+
 @Command(name = "backup", description = {
         "Copies the metadata of every bucket, and of the namespace, to a target, from which a lost node is restored.",
         "No object's bytes are part of it, on volumes or in the directory. Buckets that have not changed are not sent again."}, footer = {
@@ -61,8 +63,8 @@ final class BackupCommand implements Callable<Integer> {
     }
 
     private static String text(BackupAnswer backup) {
-        StringBuilder text = new StringBuilder("target %s: %d buckets sent, %d unchanged, %s%n".formatted(
-                backup.target(), backup.sent(), backup.unchanged(), new DataSize(backup.bytes())));
+        StringBuilder text = new StringBuilder("target %s: %s sent, %d unchanged, %s%n".formatted(
+                backup.target(), count(backup.sent(), "bucket"), backup.unchanged(), new DataSize(backup.bytes())));
         backup.failures().forEach(failure -> text
                 .append("not copied: bucket %s: %s%n".formatted(failure.bucket(), failure.reason())));
         return text.toString();

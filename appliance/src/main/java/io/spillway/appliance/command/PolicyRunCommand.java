@@ -17,6 +17,7 @@ import io.spillway.admin.RunAnswer;
 import io.spillway.admin.RunAnswer.AskedAnswer;
 import io.spillway.appliance.command.PolicyPlanCommand.InstantConverter;
 import io.spillway.appliance.text.Paragraph;
+import io.spillway.appliance.text.Plural;
 import io.spillway.appliance.text.TextTable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -90,7 +91,8 @@ final class PolicyRunCommand implements Callable<Integer> {
                 () -> AdminClient.read(client.get(route, Map.of()), RunAnswer.class),
                 now -> now.state().equals("waiting")
                         ? "waits for other runs to end"
-                        : "looked at %,d objects in %,d buckets".formatted(now.looked(), now.containers()),
+                        : "looked at %s in %s".formatted(Plural.count(now.looked(), "object"),
+                                Plural.count(now.containers(), "bucket")),
                 err);
         return waiting.wanted() && run.state().equals("done")
                 ? Waiting.until(now -> Boolean.TRUE.equals(now.settled()), end, run,
@@ -124,11 +126,13 @@ final class PolicyRunCommand implements Callable<Integer> {
                 run.run(),
                 run.at().truncatedTo(ChronoUnit.SECONDS))
                 + (run.passed() == 0
-                        ? "%d objects in %d buckets, %d stay"
-                                .formatted(run.objects(), run.containers(), run.staying())
-                        : ("looked at %d of %d objects in %d buckets; the others have not changed or come of age since "
+                        ? "%s in %s, %d stay"
+                                .formatted(Plural.count(run.objects(), "object"),
+                                        Plural.count(run.containers(), "bucket"), run.staying())
+                        : ("looked at %d of %s in %s; the others have not changed or come of age since "
                                 + "the last run. Of those looked at, %d stay")
-                                .formatted(run.looked(), run.objects(), run.containers(), run.staying()))))
+                                .formatted(run.looked(), Plural.count(run.objects(), "object"),
+                                        Plural.count(run.containers(), "bucket"), run.staying()))))
                 .append('\n');
         text.append(rules).append('\n');
         run.rules().forEach(rule -> text.append(Paragraph.of(fate(rule))));

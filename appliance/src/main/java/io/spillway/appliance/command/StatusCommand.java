@@ -22,6 +22,8 @@ import io.spillway.appliance.text.TextTable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
+import static io.spillway.appliance.text.Plural.count;
+
 @Command(name = "status", description = {
         "Shows the alarms, what is here and in each target, what moved today, and what waits."}, footer = {
                 "%nExamples:", "  spillway status", "  spillway status --data /srv/spillway --json"})
@@ -137,6 +139,11 @@ final class StatusCommand implements Callable<Integer> {
                 text.append(Paragraph.of("%s in %s and still here too, until tier.release-grace is over"
                         .formatted(count(target.releasing(), "object"), target.target())));
             }
+            if (target.deadBytes() > 0) {
+                text.append(Paragraph.of(
+                        "%s of objects that were deleted or have left are still in %s. They go with their packs, or when tier.erase-within demands it"
+                                .formatted(new DataSize(target.deadBytes()), target.target())));
+            }
             if (target.shredded() > 0) {
                 text.append(
                         Paragraph.of("%s in %s can be read by nobody: the encryption key of their account was destroyed"
@@ -168,9 +175,5 @@ final class StatusCommand implements Callable<Integer> {
         return target.restsUntil() == null
                 ? "they are moved one after the other"
                 : "its budget is used up, and begins anew at " + TIME.format(target.restsUntil());
-    }
-
-    private static String count(long number, String thing) {
-        return "%,d %s%s".formatted(number, thing, number == 1 ? "" : "s");
     }
 }

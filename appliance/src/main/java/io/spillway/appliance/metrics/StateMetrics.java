@@ -166,6 +166,7 @@ public final class StateMetrics {
         });
         Map<Tags, Number> objects = new LinkedHashMap<>();
         Map<Tags, Number> bytes = new LinkedHashMap<>();
+        Map<Tags, Number> dead = new LinkedHashMap<>();
         Map<Tags, Number> costs = new LinkedHashMap<>();
         Map<Tags, Number> waiting = new LinkedHashMap<>();
         sources.census().latest().ifPresent(count -> {
@@ -176,6 +177,7 @@ public final class StateMetrics {
                 waiting.put(tags, in.moving());
                 objects.put(tags, in.objects());
                 bytes.put(tags, in.bytes());
+                dead.put(tags, in.deadBytes());
                 sources.policies().price(target.record().name()).ifPresent(price -> costs.put(
                         tags.and("currency", price.currency()), price.standing(in.objects(), in.bytes()).amount()));
             }
@@ -186,6 +188,8 @@ public final class StateMetrics {
         Map<Tags, Number> budgets = new LinkedHashMap<>();
         sources.targets().list().forEach(target -> target.budget().forEach(limit -> budgets.put(
                 Tags.of(TARGET, target.record().name(), "limit", limit.limit()), limit.part())));
+        gauge("target.dead.bytes",
+                "Bytes in a target of objects that were deleted or have left. They are paid for until they go.", dead);
         gauge("target.budget.used",
                 "Part of a target's limit of a day or month that is used; from 1 on, no move there begins.", budgets);
         gauge("backup.age.seconds",

@@ -149,8 +149,7 @@ final class TierStart {
         var turn = new ReentrantLock(true);
         PolicyPlans plans = parts.add("policy plans", new PolicyPlans(engine, policies, registry.policies(),
                 directory.candidates(), directory.transitions(), prices, clock, turn));
-        var census = new TierCensus(directory.candidates(), directory.transitions(), directory.backups(),
-                registry.keys(),
+        var census = new TierCensus(directory, registry.keys(),
                 new TierCensus.Lost(data.resolve(LostObjectList.NAME), directory, cluster.localChunks()), clock);
         PolicyBills bills = parts.add("policy bills", new PolicyBills(policies, prices, targets, census,
                 directory.candidates(), () -> room(cluster).free() / copies(cluster.conscience().nodes()), clock,

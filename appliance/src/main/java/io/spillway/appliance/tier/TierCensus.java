@@ -35,9 +35,11 @@ import io.spillway.cluster.api.transition.Cohort;
 import io.spillway.cluster.api.transition.ContainerBackups;
 import io.spillway.cluster.api.transition.Intent.Movement;
 import io.spillway.cluster.api.transition.LocalChunks;
+import io.spillway.cluster.api.transition.RemoteObjects;
 import io.spillway.cluster.api.transition.TransitionState;
 import io.spillway.cluster.api.transition.Transitions;
 import io.spillway.cluster.directory.ContainerEntries;
+import io.spillway.cluster.directory.engine.DirectoryEngine;
 import io.spillway.tier.backup.BackupName;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -60,6 +62,7 @@ public final class TierCensus {
 
     private final Candidates candidates;
     private final Transitions transitions;
+    private final RemoteObjects remote;
     private final ContainerBackups backups;
     private final AccountKeys keys;
     private final Lost lost;
@@ -74,13 +77,14 @@ public final class TierCensus {
      */
     public record Lost(Path list, ContainerEntries containers, LocalChunks chunks) {}
 
-    public TierCensus(Candidates candidates, Transitions transitions, ContainerBackups backups, AccountKeys keys,
+    public TierCensus(DirectoryEngine directory, AccountKeys keys,
             Lost lost, Clock clock) {
-        this.backups = backups;
+        this.backups = directory.backups();
         this.keys = keys;
         this.lost = lost;
-        this.candidates = candidates;
-        this.transitions = transitions;
+        this.candidates = directory.candidates();
+        this.transitions = directory.transitions();
+        this.remote = directory.remoteObjects();
         this.clock = clock;
     }
 
@@ -109,16 +113,18 @@ public final class TierCensus {
      * @param moving that wait for their move, or are on their way
      * @param releasing that are there and wait for their local bytes to be deleted
      * @param shredded that are there only, and that nobody can read: the key of their account was destroyed
+     * @param deadBytes that are still there, of objects that were deleted or have left
      * @param backup when the newest copy of a bucket's metadata was made there
      */
     public record InTarget(long objects, long bytes, long bytesOnlyThere, long moving, long releasing, long shredded,
+            long deadBytes,
             Optional<Instant> backup) {
-        public static final InTarget NONE = new InTarget(0, 0, 0, 0, 0, 0, Optional.empty());
+        public static final InTarget NONE = new InTarget(0, 0, 0, 0, 0, 0, 0, Optional.empty());
 
         private InTarget plus(InTarget other) {
             return new InTarget(objects + other.objects, bytes + other.bytes, bytesOnlyThere + other.bytesOnlyThere,
                     moving + other.moving,
-                    releasing + other.releasing, shredded + other.shredded,
+                    releasing + other.releasing, shredded + other.shredded, deadBytes + other.deadBytes,
                     Stream.concat(backup.stream(), other.backup.stream()).max(Comparator.naturalOrder()));
         }
     }
@@ -244,36 +250,50 @@ public final class TierCensus {
     private void count(ContainerRef container, Map<String, InTarget> targets, long begin)
             throws ObjectStoreException, InterruptedException {
         for (ContainerBackups.Recorded backup : backups.recorded(container)) {
-            targets.merge(backup.object().target(), new InTarget(0, 0, 0, 0, 0, 0,
+            targets.merge(backup.object().target(), new InTarget(0, 0, 0, 0, 0, 0, 0,
                     BackupName.of(new CloudKey(backup.object().key())).map(BackupName::made)), InTarget::plus);
         }
         long pageBegin = System.nanoTime();
-        List<Cohort> page = transitions.cohorts(container, 0, COHORTS);
-        while (!page.isEmpty()) {
-            page.forEach(cohort -> count(cohort, targets));
-            long now = System.nanoTime();
-            if (now - begin > UNHURRIED.toNanos()) {
-                TimeUnit.NANOSECONDS.sleep(3 * (now - pageBegin));
-            }
-            pageBegin = System.nanoTime();
-            page = page.size() < COHORTS ? List.of() : transitions.cohorts(container, page.getLast().number(), COHORTS);
+        List<Cohort> cohorts = transitions.cohorts(container, 0, COHORTS);
+        while (!cohorts.isEmpty()) {
+            cohorts.forEach(cohort -> count(cohort, targets));
+            pageBegin = rest(begin, pageBegin);
+            cohorts = cohorts.size() < COHORTS
+                    ? List.of()
+                    : transitions.cohorts(container, cohorts.getLast().number(), COHORTS);
         }
+        List<RemoteObjects.Held> packs = remote.page(container, 0, RemoteObjects.PAGE);
+        while (!packs.isEmpty()) {
+            packs.stream().filter(pack -> pack.dead() > 0).forEach(pack -> targets.merge(pack.object().target(),
+                    new InTarget(0, 0, 0, 0, 0, 0, pack.dead(), Optional.empty()), InTarget::plus));
+            pageBegin = rest(begin, pageBegin);
+            packs = remote.page(container, packs.getLast().id(), RemoteObjects.PAGE);
+        }
+    }
+
+    /** Answers when the next page begins. */
+    private static long rest(long begin, long pageBegin) throws InterruptedException {
+        long now = System.nanoTime();
+        if (now - begin > UNHURRIED.toNanos()) {
+            TimeUnit.NANOSECONDS.sleep(3 * (now - pageBegin));
+        }
+        return System.nanoTime();
     }
 
     private void count(Cohort cohort, Map<String, InTarget> targets) {
         long objects = cohort.intents();
         switch (cohort.course().state()) {
             case TransitionState.Committed there -> targets.merge(there.remote().target(),
-                    new InTarget(objects, cohort.bytes(), 0, 0, objects, 0, Optional.empty()), InTarget::plus);
+                    new InTarget(objects, cohort.bytes(), 0, 0, objects, 0, 0, Optional.empty()), InTarget::plus);
             case TransitionState.Released there -> targets.merge(there.remote().target(),
                     new InTarget(objects, cohort.bytes(), cohort.bytes(), 0, 0,
-                            keys.isShredded(there.remote().key()) ? objects : 0, Optional.empty()),
+                            keys.isShredded(there.remote().key()) ? objects : 0, 0, Optional.empty()),
                     InTarget::plus);
             case TransitionState.Planned _,TransitionState.Uploading _,TransitionState.Uploaded _,TransitionState.Verified _,TransitionState.Fetching _,TransitionState.Fetched _ ->
                 targets.merge(switch (cohort.course().movement()) {
                     case Movement.Tier tier -> tier.target();
                     case Movement.Recall _ -> CountedTransitions.HERE;
-                }, new InTarget(0, 0, 0, objects, 0, 0, Optional.empty()), InTarget::plus);
+                }, new InTarget(0, 0, 0, objects, 0, 0, 0, Optional.empty()), InTarget::plus);
             case TransitionState.Recalled _,TransitionState.Abandoned _ -> {
             }
         }

@@ -105,6 +105,25 @@ class TargetBudgetTest {
         }
     }
 
+    @Test
+    void theCensusTellsTheBytesOfWhatWasDeletedUntilTheyGo() throws Exception {
+        clock.now = Instant.now();
+        try (TierOnDisk node = TierOnDisk.open(folder, NodeIdentity.fresh(clock), clock)) {
+            add(node, Map.of("compression", "off"));
+            node.createBucket("one");
+            move(node, "first");
+            TierCensus.InTarget before = node.routes().census().latest().orElseThrow().of("cold");
+            assertThat(before.deadBytes()).isZero();
+
+            node.delete("one", "first");
+
+            clock.now = clock.now.plus(Duration.ofMinutes(1));
+            TierCensus.InTarget after = node.routes().census().latest().orElseThrow().of("cold");
+            assertThat(after.objects()).isZero();
+            assertThat(after.deadBytes()).isPositive().isEqualTo(before.bytes());
+        }
+    }
+
     /** What nobody can read, and when there is a backup though none of everything was made yet. */
     @Test
     void theCensusTellsShreddedObjectsAndTheBackupThatCameWithAMove() throws Exception {

@@ -422,7 +422,7 @@ abstract class TierContract extends TierScenario {
         assertThat(shredded.out()).contains("is destroyed, here and in every target");
         assertThatExceptionOfType(S3Exception.class)
                 .isThrownBy(() -> lawyers.getObjectAsBytes(request -> request.bucket(PAPERS).key("paper-1")))
-                .withMessageContaining("destroyed");
+                .withMessageContaining("destroyed").satisfies(e -> assertThat(e.statusCode()).isEqualTo(403));
         lawyers.close();
         client.close();
         appliance.kill();

@@ -173,7 +173,7 @@ final class Known implements AutoCloseable {
 
     /** What the directory knows of an object, or of its copy if it is in a pair, as it stands in this target; empty if it is elsewhere. */
     static Optional<RemoteObjects.Held> own(Target target, RemoteObjects.Held held) {
-        return target.own(held.object()).map(own -> new RemoteObjects.Held(held.id(), own, held.versions(),
+        return target.own(held.object()).map(own -> new RemoteObjects.Held(held.id(), own, held.versions(), held.dead(),
                 target.evidence(held.object()).map(digest -> Proofs.evidence(digest, held.first().at()))
                         .orElse(held.first()),
                 held.proof()));

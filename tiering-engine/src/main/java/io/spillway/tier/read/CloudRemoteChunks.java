@@ -68,7 +68,13 @@ public final class CloudRemoteChunks implements RemoteChunks {
         DecryptingReader reader = new DecryptingReader(target.reader(), target.keys());
         Stored stored = part -> new ResumingBytes(reader, copy, ref, part,
                 withNeighbours(target, reader, copy, ref, part));
-        return copy.stored() == copy.length() ? stored.open(range) : compressed(copy, range, stored);
+        try {
+            return copy.stored() == copy.length() ? stored.open(range) : compressed(copy, range, stored);
+        } catch (ObjectStoreException.Unavailable e) {
+            throw PackName.of(ref.key()).flatMap(PackName::keyId).filter(target.keys()::isDestroyed).isPresent()
+                    ? new ObjectStoreException.Shredded(e)
+                    : e;
+        }
     }
 
     /** Encrypted blocks are small, and have tags that hold for their own place alone. What is compressed has large blocks. */

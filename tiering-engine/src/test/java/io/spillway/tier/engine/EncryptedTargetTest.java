@@ -257,7 +257,7 @@ class EncryptedTargetTest extends EngineScenario {
 
         keys.destroyTheAccounts();
 
-        assertThatExceptionOfType(ObjectStoreException.Unavailable.class).isThrownBy(() -> node.read("gone"))
+        assertThatExceptionOfType(ObjectStoreException.Shredded.class).isThrownBy(() -> node.read("gone"))
                 .withMessageContaining("destroyed");
         faults.onPut((store, key, source, condition, journal) -> {
             if (key.value().endsWith(".pack")) {

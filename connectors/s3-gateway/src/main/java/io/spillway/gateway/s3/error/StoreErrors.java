@@ -12,6 +12,8 @@ public final class StoreErrors {
 
     public static S3Exception translate(ObjectStoreException e) {
         return switch (e) {
+            // As S3 answers when the key of an object is gone.
+            case ObjectStoreException.Shredded _ -> error(S3ErrorCode.ACCESS_DENIED, e);
             case ObjectStoreException.Unavailable unavailable ->
                 retryLater(S3ErrorCode.SERVICE_UNAVAILABLE, text(e), unavailable.retryAfter());
             case ObjectStoreException.PreconditionFailed _ -> error(S3ErrorCode.PRECONDITION_FAILED, e)

@@ -285,7 +285,7 @@ public abstract sealed class ObjectStoreException extends Exception {
     }
 
     /** Cannot be answered now: a volume, a container file or a cloud target is out of reach. Never "not found". */
-    public static final class Unavailable extends ObjectStoreException {
+    public static sealed class Unavailable extends ObjectStoreException {
         private final Duration retryAfter;
 
         public Unavailable(String message, Duration retryAfter) {
@@ -300,6 +300,13 @@ public abstract sealed class ObjectStoreException extends Exception {
 
         public Duration retryAfter() {
             return retryAfter;
+        }
+    }
+
+    /** The key of the remote bytes was destroyed on purpose. That is no damage to repair, and no client is to ask again. */
+    public static final class Shredded extends Unavailable {
+        public Shredded(Unavailable why) {
+            super(String.valueOf(why.getMessage()), why.retryAfter(), why);
         }
     }
 

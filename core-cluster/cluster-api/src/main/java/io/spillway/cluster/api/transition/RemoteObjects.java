@@ -69,9 +69,10 @@ public interface RemoteObjects {
      * One that versions point to, or that a note of garbage keeps.
      *
      * @param versions that point there; 0 if it is garbage
+     * @param dead bytes of versions that pointed there once
      * @param first what proved it when it was committed
      */
-    record Held(long id, RemoteObject object, long versions, Evidence first, Proof proof) {}
+    record Held(long id, RemoteObject object, long versions, long dead, Evidence first, Proof proof) {}
 
     /**
      * The last proof that an object passed, and whether it has failed one since.

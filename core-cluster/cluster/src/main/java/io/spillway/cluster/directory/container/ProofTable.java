@@ -62,7 +62,8 @@ final class ProofTable {
         Instant at = Instant.ofEpochMilli(row.number(FIRST + 5));
         Optional<Doubt> doubt = doubt(row.numberOrNull(FIRST + 6), row.numberOrNull(FIRST + 7));
         row.require("proof", FIRST + 8);
-        return new Held(pack.id(), pack.object(), pack.versions(), first, new Proof(grade, at, doubt));
+        return new Held(pack.id(), pack.object(), pack.versions(), pack.filled() - pack.live().bytes(), first,
+                new Proof(grade, at, doubt));
     }
 
     private static Optional<Doubt> doubt(@Nullable Long cause, @Nullable Long since) {

@@ -1,0 +1,11 @@
+package io.spillway.appliance.text;
+
+/** Numbers of things in sentences. */
+public final class Plural {
+    private Plural() {}
+
+    /** {@code 1 object}, {@code 3,000 objects}. */
+    public static String count(long number, String thing) {
+        return "%,d %s%s".formatted(number, thing, number == 1 ? "" : "s");
+    }
+}
