@@ -16,8 +16,9 @@
 <p>Holds ${Words.size(row.holds().bytes())} in ${Words.count(row.holds().objects(), "object")}.@if(row.holds().movedToday() > 0) ${Words.count(row.holds().movedToday(), "object")} (${Words.size(row.holds().bytesToday())}) went there today.@endif@if(row.holds().waiting() > 0) <a href="/work">${Words.count(row.holds().waiting(), "object")} on the way</a>.@endif</p>
 @else
 <p class="alarm"><strong>Needs you.</strong> It ${row.target().state()}.</p>
-<p>It holds ${Words.size(row.holds().bytes())} in ${Words.count(row.holds().objects(), "object")}, of which ${Words.size(row.holds().bytesOnlyThere())} are nowhere else. ${Words.count(row.holds().waiting(), "move")} wait for it.@if(row.holds().deadBytes() > 0) Besides, ${Words.size(row.holds().deadBytes())} of objects that were deleted or have left are still there.@endif</p>
+<p>It holds ${Words.size(row.holds().bytes())} in ${Words.count(row.holds().objects(), "object")}, of which ${Words.size(row.holds().bytesOnlyThere())} are nowhere else. ${Words.count(row.holds().waiting(), "move")} wait for it.</p>
 @endif
+@if(row.holds().deadBytes() > 0)<p>Besides, ${Words.size(row.holds().deadBytes())} there are needed no more, and paid for until they go.</p>@endif
 <dl class="facts">
 <div><dt>Place</dt><dd>${row.target().where()}</dd></div>
 <div><dt>Class</dt><dd>${row.target().storageClass()}</dd></div>

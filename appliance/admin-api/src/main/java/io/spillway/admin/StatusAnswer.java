@@ -39,7 +39,7 @@ public record StatusAnswer(String version, String cluster, String node, String s
      * What a target holds; {@code bytesOnlyThere} are not here any more. {@code waiting} objects are to be moved there; {@code releasing} ones are there, and their
      * local bytes will be deleted when their time has come. All metadata was and will be backed up there at these times; until
      * the first time, {@code lastBackup} is that of the objects that moved there. {@code shredded} objects can be read by
-     * nobody, because the key of their account was destroyed. {@code deadBytes} belong to objects that were deleted or have left, and are still there. No move begins before {@code restsUntil}, when the target's
+     * nobody, because the key of their account was destroyed. {@code deadBytes} were deleted, moved away or packed anew, and are still there. No move begins before {@code restsUntil}, when the target's
      * budget begins anew.
      */
     @Serdeable

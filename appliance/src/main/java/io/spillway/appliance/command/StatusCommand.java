@@ -141,7 +141,7 @@ final class StatusCommand implements Callable<Integer> {
             }
             if (target.deadBytes() > 0) {
                 text.append(Paragraph.of(
-                        "%s of objects that were deleted or have left are still in %s. They go with their packs, or when tier.erase-within demands it"
+                        "%s in %s are needed no more (deleted, moved away or packed anew). They go with their packs, or when tier.erase-within demands it"
                                 .formatted(new DataSize(target.deadBytes()), target.target())));
             }
             if (target.shredded() > 0) {

@@ -189,7 +189,8 @@ public final class StateMetrics {
         sources.targets().list().forEach(target -> target.budget().forEach(limit -> budgets.put(
                 Tags.of(TARGET, target.record().name(), "limit", limit.limit()), limit.part())));
         gauge("target.dead.bytes",
-                "Bytes in a target of objects that were deleted or have left. They are paid for until they go.", dead);
+                "Bytes in a target that were deleted, moved away or packed anew. They are paid for until they go.",
+                dead);
         gauge("target.budget.used",
                 "Part of a target's limit of a day or month that is used; from 1 on, no move there begins.", budgets);
         gauge("backup.age.seconds",

@@ -113,7 +113,7 @@ public final class TierCensus {
      * @param moving that wait for their move, or are on their way
      * @param releasing that are there and wait for their local bytes to be deleted
      * @param shredded that are there only, and that nobody can read: the key of their account was destroyed
-     * @param deadBytes that are still there, of objects that were deleted or have left
+     * @param deadBytes that are still there, and were deleted, moved away or packed anew
      * @param backup when the newest copy of a bucket's metadata was made there
      */
     public record InTarget(long objects, long bytes, long bytesOnlyThere, long moving, long releasing, long shredded,

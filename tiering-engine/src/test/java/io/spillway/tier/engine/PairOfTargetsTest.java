@@ -170,6 +170,16 @@ class PairOfTargetsTest extends EngineScenario {
                 Files.write(pack, bytes);
             }
         }
+        for (int at = 0; at < BYTES.length - 100; at += 10_000) {
+            try (ObjectContent range = node.open("k")) {
+                range.select(new ByteRange(at, 100));
+                ByteBuffer few = ByteBuffer.allocate(100);
+                while (few.hasRemaining()) {
+                    assertThat(range.read(few)).isPositive();
+                }
+                assertThat(few.array()).isEqualTo(Arrays.copyOfRange(BYTES, at, at + 100));
+            }
+        }
         everythingReads();
         everythingReads();
     }

@@ -85,7 +85,12 @@ final class MetachunkReader implements AutoCloseable {
                 failed(e);
             }
         }
-        return readFar(offset, wanted, end, target);
+        try {
+            return readFar(offset, wanted, end, target);
+        } catch (ObjectStoreException.Shredded e) {
+            // That is for good, and a local copy that is only away is not.
+            throw failure.filter(ObjectStoreException.Unavailable.class::isInstance).orElse(e);
+        }
     }
 
     /**
@@ -178,7 +183,9 @@ final class MetachunkReader implements AutoCloseable {
         try (RemoteChunks.RemoteBytes bytes = opened.get()) {
             ByteBuffer rest = target.slice(target.position(), (int) range.length());
             while (rest.hasRemaining()) {
-                int _ = bytes.read(rest);
+                if (bytes.read(rest) < 0) {
+                    throw new ObjectStoreException.Damaged("the copy in target " + copy.target() + " ends early");
+                }
             }
             target.position(target.position() + rest.position());
             return true;

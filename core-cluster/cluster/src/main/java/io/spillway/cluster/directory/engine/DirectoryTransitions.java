@@ -47,6 +47,8 @@ final class DirectoryTransitions implements Transitions {
     private static final int STAYS = 64;
     /** Of plans in one command: half of the smallest entry of the log. */
     private static final int COMMAND_BYTES = 128 << 10;
+    /** The same for the versions of a copy that has moved; clients' writes wait behind one of them. */
+    private static final int MOVED_BYTES = 32 << 10;
     /** Of one plan without its key. */
     private static final int PLAN_BYTES = 160;
 
@@ -130,7 +132,7 @@ final class DirectoryTransitions implements Transitions {
         for (Generation version : copy.versions()) {
             some.add(new InPlace(version.key(), version.version()));
             bytes += PLAN_BYTES + version.key().utf8().length;
-            if (bytes > COMMAND_BYTES) {
+            if (bytes > MOVED_BYTES) {
                 if (!moveCopy(copy, some, Optional.empty())) {
                     return false;
                 }
