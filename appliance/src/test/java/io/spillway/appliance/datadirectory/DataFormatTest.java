@@ -37,9 +37,9 @@ class DataFormatTest {
                     .collect(Collectors.toCollection(TreeSet::new));
             assertThat(versions)
                     .as("when one of these changes, raise NodeIdentity.FORMAT too; it is now " + NodeIdentity.FORMAT)
-                    .containsExactly("container 20", "directory.db 10", "group.db 4");
+                    .containsExactly("container 21", "directory.db 10", "group.db 4");
         }
-        assertThat(NodeIdentity.FORMAT).isEqualTo(22);
+        assertThat(NodeIdentity.FORMAT).isEqualTo(23);
     }
 
     private static int version(Path file) {
