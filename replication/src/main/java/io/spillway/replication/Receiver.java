@@ -183,6 +183,10 @@ final class Receiver {
     /** Notes where metachunks are in a target, behind those that are known of the version. */
     Message.Answered take(Message.Places places) {
         return in(places.container(), () -> {
+            if (!places.metachunks().stream().allMatch(place -> place.location() instanceof Location.Remote)) {
+                // They would be taken for bytes on this site's volumes.
+                return new Message.Failed("only places in a target can be told");
+            }
             Arrival arrival = stream.arrival(places.container(), places.version());
             if (!arrival.begun()) {
                 Outcome.Applied _ = directory

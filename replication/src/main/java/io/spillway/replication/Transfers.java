@@ -18,6 +18,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.location.Location;
+import io.spillway.cluster.api.location.Location.RemoteCopy;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.ObjectContent;
 import io.spillway.cluster.api.object.ObjectContent.ByteRange;
@@ -26,6 +28,7 @@ import io.spillway.cluster.api.object.ObjectRef;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.object.RequestContext;
 import io.spillway.cluster.api.object.RequestContext.Principal;
+import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 import io.spillway.cluster.directory.Metachunk;
 import io.spillway.cluster.directory.Section;
 import io.spillway.cluster.directory.Section.Item;
@@ -128,6 +131,10 @@ final class Transfers implements AutoCloseable {
             List<Metachunk> page = behind(container, item, 0, staged);
             while (!page.isEmpty()) {
                 if (item.pointer().isPresent()) {
+                    if (!page.stream().allMatch(metachunk -> isIn(item.pointer().get().object(), metachunk))) {
+                        // It has left that remote object meanwhile, and the next section says where it is.
+                        return;
+                    }
                     if (!(link.say(new Message.Places(container, item.key(), item.version(),
                             page)) instanceof Message.Here(long here) && here == page.getLast().index() + 1)) {
                         throw new IOException("the other site has not taken where it is in its target");
@@ -147,6 +154,10 @@ final class Transfers implements AutoCloseable {
         } finally {
             ofItsSize.release();
         }
+    }
+
+    private static boolean isIn(RemoteObject object, Metachunk metachunk) {
+        return metachunk.location() instanceof Location.Remote(RemoteCopy copy) && copy.key().equals(object.key());
     }
 
     /** Metachunks from an index on. */

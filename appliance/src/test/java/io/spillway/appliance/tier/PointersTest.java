@@ -20,6 +20,8 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 
 import com.sun.net.httpserver.HttpExchange;
@@ -93,6 +95,8 @@ class PointersTest {
         private final TierOnDisk node;
         private final SitePair pair;
         private volatile boolean shut;
+        /** Once, before a message is answered that is as long as only a section with several pointers is. */
+        private final AtomicReference<Callable<?>> atASection = new AtomicReference<>();
 
         Site(Path at) throws Exception {
             node = TierOnDisk.open(at, identity, clock, 256 << 10);
@@ -114,7 +118,12 @@ class PointersTest {
                     return;
                 }
                 try {
-                    byte[] answer = visit.get().answer(exchange.getRequestBody().readAllBytes());
+                    byte[] asked = exchange.getRequestBody().readAllBytes();
+                    byte[] answer = visit.get().answer(asked);
+                    if (asked.length > 6000) {
+                        Optional.ofNullable(atASection.getAndSet(null))
+                                .ifPresent(work -> new FutureTask<>(work).run());
+                    }
                     exchange.sendResponseHeaders(200, answer.length);
                     exchange.getResponseBody().write(answer);
                 } catch (IOException _) {
@@ -546,6 +555,26 @@ class PointersTest {
         for (String key : expected.keySet()) {
             assertThat(b.isRemote(key)).as(key).isEqualTo(key.equals("small-0"));
         }
+    }
+
+    /** Its places at the first site are then on that site's volumes, and mean nothing at the other one. */
+    @Test
+    void anObjectThatIsRecalledWhileItsPlacesAreAskedForComesWithItsBytes() throws Exception {
+        archiveAtBoth();
+        b.shut = true;
+        for (int i = 0; i < 6; i++) {
+            put("late-" + i, 700_000);
+        }
+        ahead = ahead.plusDays(2);
+        a.move();
+        b.atASection.set(() -> {
+            var _ = a.node.routes().engine().recall(a.bucket(), new ObjectKey("late-0"), "test");
+            return a.node.routes().engine().settle("old", clock.instant(), Duration.ofSeconds(10));
+        });
+        b.shut = false;
+
+        await("it is recalled", () -> !a.isRemote("late-0"));
+        await("the other site has its bytes", () -> b.holds(expected) && !b.isRemote("late-0"));
     }
 
     /** Whatever the first site does, and however long the other one hears nothing: what that shows can be read there. */

@@ -331,6 +331,13 @@ final class MetachunkTable {
                 version).orElseThrow(() -> missing(file, 0));
     }
 
+    /** Whether an owner's first metachunk has the place in its pack that this one has. */
+    static boolean beginsWith(Database file, byte[] owner, Metachunk first) {
+        return first.location() instanceof Location.Remote(RemoteCopy copy) && rows(file, owner, 0).stream()
+                .anyMatch(row -> row.remote != null
+                        && row.remote.entry.equals(new PackEntry(copy.offset(), copy.stored())));
+    }
+
     /** What a version takes in its pack. */
     static PackTable.Share share(Database file, byte[] version) {
         return new PackTable.Share(1, file.one("SELECT coalesce(sum(stored),0) FROM metachunk WHERE owner=?",

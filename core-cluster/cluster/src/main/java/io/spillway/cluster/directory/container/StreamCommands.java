@@ -255,6 +255,9 @@ final class StreamCommands {
         if (WriteTable.refuseCommit(WriteTable.state(tx.file(), bytes.write())).isPresent()
                 || !extent.isWhole(version.head().size())
                 || extent.inFiles() != (version.pointer().isPresent() ? 0 : extent.count())
+                // Places that were told before it moved on are those of another remote object.
+                || version.pointer().filter(pointer -> !MetachunkTable.beginsWith(tx.file(), from, pointer.first()))
+                        .isPresent()
                 || !Arrays.equals(ObjectCommands.digest(MetachunkTable.blocks(tx.file(), from)),
                         Ids.digest(version.digest()))) {
             // The sweep finds their files.
