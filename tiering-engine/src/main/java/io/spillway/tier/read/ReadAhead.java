@@ -16,6 +16,7 @@ import io.spillway.cloud.api.CloudReader;
 import io.spillway.cloud.api.CloudReader.CloudContent;
 import io.spillway.cloud.api.CloudReader.ReadRange;
 import io.spillway.cloud.api.CloudRef;
+import io.spillway.cloud.api.pair.PairTag;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -93,8 +94,9 @@ final class ReadAhead {
     private void fetch(CloudReader reader, CloudRef pack, Run run, Window window) {
         try {
             if (run.packEnd < 0) {
-                // A pointer does not tell it, and a range past the end is an error.
-                run.packEnd = reader.recorded(pack).length();
+                // A range past the end is an error. Only a pair's pointer tells it, and to ask a pair would need both targets.
+                Optional<PairTag> pair = PairTag.of(pack.generation());
+                run.packEnd = pair.isPresent() ? pair.get().length() : reader.recorded(pack).length();
             }
             ByteBuffer bytes = ByteBuffer.allocate((int) Math.max(1, Math.min(window.to, run.packEnd) - window.from));
             CloudContent content = reader.open(pack, ReadRange.of(window.from, bytes.capacity()));

@@ -2,6 +2,7 @@ package io.spillway.tier.read;
 
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,6 +28,8 @@ import io.spillway.cloud.api.CloudStore.PutCondition;
 import io.spillway.cloud.api.StoredObject;
 import io.spillway.cloud.api.TargetIdentity;
 import io.spillway.cloud.api.UploadJournal.InMemoryUploadJournal;
+import io.spillway.cloud.api.pair.PairTag;
+import io.spillway.cloud.api.pair.PairedReader;
 import io.spillway.cluster.api.location.Location.RemoteCopy;
 import io.spillway.cluster.api.location.RemoteChunks.RemoteBytes;
 import io.spillway.cluster.api.object.ObjectContent.ByteRange;
@@ -63,6 +66,7 @@ class ReadAheadTest {
     private final Queue<Long> asked = new ConcurrentLinkedQueue<>();
     private final AtomicLong ticks = new AtomicLong();
     private TargetIdentity identity = new TargetIdentity("s3", "", "bucket", "");
+    private final TestKeys keys = new TestKeys();
     private CloudStore store;
     private StoredObject pack;
     private List<PackEntry> entries;
@@ -71,7 +75,6 @@ class ReadAheadTest {
     @BeforeEach
     void putPack() throws Exception {
         new Random(1).nextBytes(clear);
-        TestKeys keys = new TestKeys();
         EncryptionKey key = keys.of(TestNode.ACCOUNT).orElseThrow();
         CloudKey name = new PackName(TestNode.CLUSTER.toString(), Optional.of(key.newDataKey()), "2026/12/25", "intent",
                 PackName.SHARED).key();
@@ -127,6 +130,24 @@ class ReadAheadTest {
         read(IntStream.range(0, OBJECTS).toArray());
         assertThat(asked).hasSizeLessThan(OBJECTS / 15);
         assertThat(fetched()).isLessThan(clear.length * 12L / 10);
+    }
+
+    @Test
+    void readsInARowGoOnWhileOneTargetOfAPairIsAway() throws Exception {
+        Path other = Files.createDirectory(folder.resolve("other"));
+        try (CloudStore away = new FolderTarget().open(other)) {
+            Files.move(other, folder.resolve("not-mounted"));
+            var half = Optional.of(new PairTag.Half(pack.ref().generation(), pack.evidence()));
+            pack = new StoredObject(pack.key(), Optional.empty(),
+                    new PairTag(pack.length(), List.of(half, half)).toString(),
+                    pack.length(), pack.evidence(), pack.modified());
+            var both = new PairedReader(away, faults.apply(store));
+            chunks = new CloudRemoteChunks(_ -> Optional.of(new ReadableTarget(identity, both, keys)), ticks::get);
+
+            read(IntStream.range(0, OBJECTS).toArray());
+        }
+
+        assertThat(asked).hasSizeLessThan(OBJECTS / 15);
     }
 
     @Test
