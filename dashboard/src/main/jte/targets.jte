@@ -18,7 +18,7 @@
 <p class="alarm"><strong>Needs you.</strong> It ${row.target().state()}.</p>
 <p>It holds ${Words.size(row.holds().bytes())} in ${Words.count(row.holds().objects(), "object")}, of which ${Words.size(row.holds().bytesOnlyThere())} are nowhere else. ${Words.count(row.holds().waiting(), "move")} wait for it.</p>
 @endif
-@if(row.holds().deadBytes() > 0)<p>Besides, ${Words.size(row.holds().deadBytes())} there are needed no more, and paid for until they go.</p>@endif
+@if(row.holds().deadBytes() > 0)<p>It also holds ${Words.size(row.holds().deadBytes())} that nothing needs any more. You pay for that until it goes.</p>@endif
 <dl class="facts">
 <div><dt>Place</dt><dd>${row.target().where()}</dd></div>
 <div><dt>Class</dt><dd>${row.target().storageClass()}</dd></div>

@@ -47,7 +47,7 @@ final class DirectoryTransitions implements Transitions {
     private static final int STAYS = 64;
     /** Of plans in one command: half of the smallest entry of the log. */
     private static final int COMMAND_BYTES = 128 << 10;
-    /** The same for the versions of a copy that has moved; clients' writes wait behind one of them. */
+    /** Of one command about a copy that has moved: clients' writes wait behind one of them. */
     private static final int MOVED_BYTES = 32 << 10;
     /** Of one plan without its key. */
     private static final int PLAN_BYTES = 160;
