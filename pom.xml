@@ -77,6 +77,8 @@
     <surefire.jvm>-Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1</surefire.jvm>
     <!-- Where tests put their folders; mvnw names one in memory. -->
     <tests.folder>${java.io.tmpdir}</tests.folder>
+    <!-- Otherwise a node in the tests' own process unpacks the native libraries into a folder that goes with one test. -->
+    <tests.folders>-Djava.io.tmpdir=${tests.folder} -DZstdTempFolder=${tests.folder} -Dorg.sqlite.tmpdir=${tests.folder}</tests.folders>
     <!-- True where tests mostly wait: Ratis takes a second to close a log. Then four test classes run at once. -->
     <tests.wait>false</tests.wait>
     <!-- The long fault matrices: named by the profile "faults", left out of a plain run. -->
@@ -249,7 +251,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.5.4</version>
           <configuration>
-            <argLine>${surefire.jvm} ${jvm.quiet} -Djava.io.tmpdir=${tests.folder}</argLine>
+            <argLine>${surefire.jvm} ${jvm.quiet} ${tests.folders}</argLine>
             <excludedGroups>${excluded.test.groups}</excludedGroups>
             <trimStackTrace>false</trimStackTrace>
             <!-- A test that fails once is told as a flake: mend it, but it need not hold up everybody. -->
@@ -273,7 +275,7 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>3.5.4</version>
           <configuration>
-            <argLine>${surefire.jvm} ${jvm.quiet} -Djava.io.tmpdir=${tests.folder}</argLine>
+            <argLine>${surefire.jvm} ${jvm.quiet} ${tests.folders}</argLine>
             <excludedGroups>${excluded.test.groups}</excludedGroups>
             <trimStackTrace>false</trimStackTrace>
             <rerunFailingTestsCount>1</rerunFailingTestsCount>

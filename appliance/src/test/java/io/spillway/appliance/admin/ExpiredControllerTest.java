@@ -80,8 +80,6 @@ class ExpiredControllerTest {
         int _ = SpillwayCommand.run(new PrintWriter(out), new PrintWriter(System.err), "restore", "--from", "cold",
                 "--type", "directory", "--path", folder.resolve("target").toString(), "--data",
                 folder.resolve("again/data").toString(), "--yes", "--json");
-        // The restored node's own folder, which goes with this test.
-        System.clearProperty("ZstdTempFolder");
         return AdminClient.read(out.toString(), Map.class);
     }
 }

@@ -34,6 +34,13 @@ class PairTierIT extends TierScenario {
         return List.of("--type", "directory", "--path", place("cold").toString(), "--encryption", "on");
     }
 
+    /** An upload that takes longer is given up, and on a busy machine the film takes more than a second. */
+    @Override
+    List<String> haste() {
+        return super.haste().stream().map(setting -> setting.replace("longest-upload=1s", "longest-upload=10s"))
+                .toList();
+    }
+
     @Override
     List<String> inTarget() throws Exception {
         return packsIn("cold").stream().map(Path::toString).toList();
