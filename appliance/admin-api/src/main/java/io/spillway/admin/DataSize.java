@@ -9,6 +9,7 @@ import java.util.regex.Pattern;
 /** A number of bytes, written as people write it: {@code 64MiB}, {@code 5 GB}, {@code 512}. */
 public record DataSize(long bytes) {
     private static final Pattern WRITTEN = Pattern.compile("(\\d{1,18}) ?([A-Za-z]*)");
+    private static final Pattern BITS = Pattern.compile("[KMGT]i?b");
     private static final List<String> BINARY = List.of("B", "KiB", "MiB", "GiB", "TiB");
     private static final Map<String, Long> UNITS = Map.of("", 1L, "b", 1L, "kib", 1L << 10, "mib", 1L << 20, "gib",
             1L << 30, "tib", 1L << 40, "kb", 1_000L, "mb", 1_000_000L, "gb", 1_000_000_000L, "tb",
@@ -25,6 +26,10 @@ public record DataSize(long bytes) {
         if (!matcher.matches() || !UNITS.containsKey(matcher.group(2).toLowerCase(Locale.ROOT))) {
             throw new IllegalArgumentException(
                     "write a size with its unit, such as 64MiB (KiB MiB GiB TiB, KB MB GB TB)");
+        }
+        if (BITS.matcher(matcher.group(2)).matches()) {
+            throw new IllegalArgumentException(
+                    "a small b means bits to many; write bytes, such as 20MB (8 bits are a byte)");
         }
         long unit = UNITS.getOrDefault(matcher.group(2).toLowerCase(Locale.ROOT), 1L);
         try {

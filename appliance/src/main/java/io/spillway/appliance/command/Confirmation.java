@@ -4,6 +4,7 @@ import java.io.Console;
 import java.util.Optional;
 
 import io.spillway.admin.AdminClient.RefusedException;
+import io.spillway.appliance.text.Paragraph;
 import picocli.CommandLine.Option;
 
 /** Asks before a command does what cannot be undone by itself. */
@@ -27,6 +28,11 @@ final class Confirmation {
         }
     }
 
+    /** Whether nobody is asked. */
+    boolean isGiven() {
+        return yes;
+    }
+
     /** Asks twice: the second time for a word that nobody types by accident. */
     void requireWord(String consequences, String word) throws RefusedException {
         require(consequences);
@@ -39,7 +45,7 @@ final class Confirmation {
         Console console = Optional.ofNullable(System.console()).filter(Console::isTerminal).orElseThrow(
                 () -> new RefusedException(consequences
                         + "\nNothing was done: there is no terminal to ask on. Add --yes if you want that."));
-        String answer = console.readLine("%s%n%s", consequences, question);
+        String answer = console.readLine("%s%n%s", Paragraph.fitted(consequences), question);
         return answer == null ? "" : answer.strip();
     }
 }

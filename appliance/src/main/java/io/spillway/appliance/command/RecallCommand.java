@@ -20,6 +20,7 @@ import io.spillway.admin.RecallJobAnswer;
 import io.spillway.appliance.command.ExplainCommand.ObjectPath;
 import io.spillway.appliance.command.PolicyPlanCommand.InstantConverter;
 import io.spillway.appliance.text.Paragraph;
+import io.spillway.appliance.text.Plural;
 import io.spillway.policy.DurationText;
 import io.spillway.policy.price.Money;
 import picocli.CommandLine.Command;
@@ -182,7 +183,8 @@ final class RecallCommand implements Callable<Integer> {
 
     private RefusedException late(String what) {
         return new RefusedException(what + " not here after " + waiting.limit()
-                + ", and still comes. Objects in an archive class take hours; spillway status tells whether a target is away");
+                + "; the recall goes on. Objects in an archive class take hours. spillway status tells whether a target is away,"
+                + " and spillway lost names objects whose bytes are gone");
     }
 
     private static String text(RecallAnswer result) {
@@ -230,7 +232,7 @@ final class RecallCommand implements Callable<Integer> {
                         now -> "%,d of %,d objects are not here yet".formatted(now.left(), now.objects()), err)
                 : running;
         if (waiting.wanted() && !last.isOver()) {
-            throw late("%,d objects are".formatted(last.left()));
+            throw late(Plural.count(last.left(), "object", "is", "are"));
         }
         answer.print(out, AdminClient.write(last), () -> RecallsCommand.text(List.of(last)));
         return last.isOver() && last.left() > 0 ? ExitCode.PARTLY : ExitCode.DONE;
@@ -265,17 +267,19 @@ final class RecallCommand implements Callable<Integer> {
                 : "until " + Instant.parse(job.stays()).truncatedTo(ChronoUnit.SECONDS);
         StringBuilder text = new StringBuilder();
         for (RecallJobAnswer.Part part : job.targets()) {
-            text.append(Paragraph.of("%,d objects, %s, come from target %s%s. %s %s".formatted(part.objects(),
-                    new DataSize(part.bytes()), part.target(), restores(part, job.speed()), download(part),
-                    price(part))));
+            text.append(
+                    Paragraph.of("%s, %s, %s from target %s%s. %s %s".formatted(Plural.count(part.objects(), "object"),
+                            new DataSize(part.bytes()), part.objects() == 1 ? "comes" : "come", part.target(),
+                            restores(part, job.speed()), download(part),
+                            price(part))));
         }
         if (job.objects() > 0) {
             text.append(Paragraph.of("Rules will leave them here " + stay
                     + ". Their copies in the target will be deleted after tier.garbage-grace."));
         }
         if (job.staying() > 0) {
-            text.append(Paragraph.of("%,d objects are here already with a stay, and will stay %s."
-                    .formatted(job.staying(), stay)));
+            text.append(Paragraph.of("%s here already with a stay, and will stay %s."
+                    .formatted(Plural.count(job.staying(), "object", "is", "are"), stay)));
         }
         return text.toString();
     }
@@ -292,10 +296,10 @@ final class RecallCommand implements Callable<Integer> {
     private static String download(RecallJobAnswer.Part part) {
         RecallJobAnswer.Download download = part.download();
         Duration time = Duration.ofSeconds(download.seconds());
-        return "The download takes %s requests and about %s%s, by %s.".formatted(
+        return "The download takes %s and about %s%s, by %s.".formatted(
                 download.leastRequests() == download.mostRequests()
-                        ? "%,d".formatted(download.mostRequests())
-                        : "%,d to %,d".formatted(download.leastRequests(), download.mostRequests()),
+                        ? Plural.count(download.mostRequests(), "request")
+                        : "%,d to %,d requests".formatted(download.leastRequests(), download.mostRequests()),
                 DurationText.written(time.truncatedTo(time.toDays() > 0
                         ? ChronoUnit.HOURS
                         : time.toMinutes() > 0 ? ChronoUnit.MINUTES : ChronoUnit.SECONDS)),

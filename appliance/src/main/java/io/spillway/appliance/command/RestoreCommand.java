@@ -23,12 +23,14 @@ import io.spillway.appliance.configuration.NodeConfiguration;
 import io.spillway.appliance.encryption.RecoveredKeys.Missing;
 import io.spillway.appliance.encryption.RecoveryKey;
 import io.spillway.appliance.node.NodeRestore;
+import io.spillway.appliance.text.Plural;
 import io.spillway.appliance.text.Progress;
 import io.spillway.appliance.text.TextTable;
 import io.spillway.appliance.tier.LostTarget;
 import io.spillway.appliance.tier.TargetConnectors;
 import io.spillway.cluster.api.restore.Rebuilt;
 import io.spillway.cluster.api.restore.Rebuilt.Finding;
+import io.spillway.tier.restore.Restore.PlainBackups;
 import io.spillway.tier.restore.RestoreReport;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -67,6 +69,9 @@ final class RestoreCommand implements Callable<Integer> {
     @Option(names = "--without-recovery-key", description = "Restore from a plain target though nobody has the recovery key, and give up what is encrypted in others.")
     private boolean withoutRecoveryKey;
 
+    @Option(names = "--trust-plain-backups", description = "Use backups that are not encrypted though the target is, because encryption was off there when they were made.")
+    private boolean trustPlainBackups;
+
     @Option(names = "--rehearse", description = "Change nothing outside the data directory, which is emptied again but for the list of objects that would be lost.")
     private boolean rehearse;
 
@@ -104,7 +109,8 @@ final class RestoreCommand implements Callable<Integer> {
                 restored = new NodeRestore(configuration, (bucket, of) -> progress.say(
                         "fetching bucket %,d of %,d".formatted(bucket, of)), Clock.systemUTC()).run(from,
                                 new NodeRestore.KeptKeys(masterKey, recovery,
-                                        withoutRecoveryKey ? Missing.ACCEPTED : Missing.REFUSED),
+                                        withoutRecoveryKey ? Missing.ACCEPTED : Missing.REFUSED,
+                                        trustPlainBackups ? PlainBackups.TRUSTED : PlainBackups.REFUSED),
                                 rehearse ? NodeRestore.Purpose.REHEARSAL : NodeRestore.Purpose.NODE);
             }
             RestoreAnswer result = answer(restored, Duration.ofNanos(System.nanoTime() - begun).toSeconds() + 1);
@@ -174,8 +180,9 @@ final class RestoreCommand implements Callable<Integer> {
             List<String> problems = new ArrayList<>();
             if (rebuilt.totals().lost() > 0) {
                 problems.add(
-                        "the bytes of %d objects (%s), which were on the lost node only; they are listed, and reading"
-                                .formatted(rebuilt.totals().lost(), new DataSize(rebuilt.totals().lostBytes()))
+                        "the bytes of %s (%s), which were on the lost node only; they are listed, and reading"
+                                .formatted(Plural.count(rebuilt.totals().lost(), "object"),
+                                        new DataSize(rebuilt.totals().lostBytes()))
                                 + " one answers 503; their names are in "
                                 + restored.lostList().map(Object::toString).orElse("no file"));
             }
@@ -196,8 +203,9 @@ final class RestoreCommand implements Callable<Integer> {
                     .map(RestoreProblems::sentence).forEach(problems::add);
             if (!rebuilt.dropped().accessKeys().isEmpty()) {
                 problems.add(
-                        "%d access keys, which were sealed with the lost master key; make new ones with: spillway key"
-                                .formatted(rebuilt.dropped().accessKeys().size()) + " create --account NAME");
+                        "%s, sealed with the lost master key; make new ones with: spillway key"
+                                .formatted(Plural.count(rebuilt.dropped().accessKeys().size(), "access key"))
+                                + " create --account NAME");
             }
             targets(restored, problems);
             return problems;
@@ -207,8 +215,9 @@ final class RestoreCommand implements Callable<Integer> {
             Set<String> told = new HashSet<>();
             restored.missingTargets().forEach(target -> {
                 told.add(target.name());
-                problems.add("target " + target.name() + ", which holds bytes of " + target.versions()
-                        + " objects; add it again with its credentials: spillway target add " + target.name());
+                problems.add("target " + target.name() + ", which holds bytes of "
+                        + Plural.count(target.versions(), "object")
+                        + "; add it again with its credentials: spillway target add " + target.name());
             });
             restored.report().rebuilt().dropped().targets().keySet().stream()
                     .filter(name -> !told.contains(name) && !name.equals(restored.from()))

@@ -14,6 +14,7 @@ import io.spillway.admin.DataSize;
 import io.spillway.admin.TargetAuditAnswer;
 import io.spillway.admin.TargetAuditAnswer.Stray;
 import io.spillway.appliance.text.Paragraph;
+import io.spillway.appliance.text.Plural;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -75,8 +76,9 @@ final class TargetAuditCommand implements Callable<Integer> {
             return Paragraph.of("target %s is not audited yet: %s".formatted(audit.target(), audit.problem()));
         }
         StringBuilder text = new StringBuilder(Paragraph.of(
-                "%,d objects with %s are needed in target %s; a pack is one. Read whole: %,d. Read in part: %,d. Asked for their digest: %,d. The others were found in a listing."
-                        .formatted(audit.objects(), new DataSize(audit.bytes()), audit.target(), audit.whole(),
+                "Target %s has %s with %s in use; a pack is one. Read whole: %,d. Read in part: %,d. Asked for their digest: %,d. The others were found in a listing."
+                        .formatted(audit.target(), Plural.count(audit.objects(), "object"), new DataSize(audit.bytes()),
+                                audit.whole(),
                                 audit.samples(), audit.digests())));
         audit.troubles().forEach(trouble -> text.append(Paragraph.of(
                 "%s: %,d, with bytes of %,d of your objects; the first is %s".formatted(
@@ -87,13 +89,13 @@ final class TargetAuditCommand implements Callable<Integer> {
         }
         if (audit.movedAnew() > 0) {
             text.append(Paragraph
-                    .of("%,d objects of yours were not in order there; their bytes were still here and move again"
-                            .formatted(audit.movedAnew())));
+                    .of(Plural.count(audit.movedAnew(), "object", "was", "were")
+                            + " not in order there; the bytes were still here and move again"));
         }
         if (audit.repaired() > 0) {
             text.append(
-                    Paragraph.of("%,d objects were missing or altered in one target of their pair; they were written"
-                            .formatted(audit.repaired()) + " anew from the other"));
+                    Paragraph.of(Plural.count(audit.repaired(), "object", "was", "were")
+                            + " missing or altered in one target of a pair, and written anew from the other"));
         }
         stray(text, audit.unowned(), "once written by Spillway, and needed by nothing here");
         stray(text, audit.foreign(), "put there by somebody else");

@@ -21,6 +21,7 @@ import io.spillway.admin.TargetGarbage;
 import io.spillway.appliance.credentials.CredentialsException;
 import io.spillway.appliance.credentials.CredentialsFile;
 import io.spillway.appliance.text.Paragraph;
+import io.spillway.appliance.text.Plural;
 import io.spillway.appliance.text.TextTable;
 import io.spillway.appliance.tier.TargetRequest;
 import io.spillway.cluster.api.account.Secret;
@@ -267,6 +268,9 @@ final class TargetCommand {
                 client.delete(path);
             } else if (to.isPresent()) {
                 confirmation.require(plan(now));
+                if (confirmation.isGiven()) {
+                    answer.preface(out, new PrintWriter(System.err, true, StandardCharsets.UTF_8), plan(now));
+                }
             } else if (pause && now.state().equals("none")) {
                 throw new RefusedException("target " + name + " is not being emptied; begin with --to TARGET");
             }
@@ -289,8 +293,9 @@ final class TargetCommand {
     }
 
     private static String plan(EvacuationAnswer now) {
-        return "%,d objects in %,d remote ones, %s, move from target %s to target %s: as many reads and uploads.%s This costs %s.%s%s%s"
-                .formatted(now.objects(), now.requests(), new DataSize(now.bytes()), now.target(), now.to(),
+        return "This moves %s in %s, %s, from target %s to target %s: as many reads and uploads.%s This costs %s.%s%s%s"
+                .formatted(Plural.count(now.objects(), "object"), Plural.count(now.requests(), "remote one"),
+                        new DataSize(now.bytes()), now.target(), now.to(),
                         now.archive() == null ? "" : restores(now.archive()),
                         now.cost() == null ? "what your provider takes for them; no prices are known" : now.cost(),
                         now.archive() == null || now.archive().early() == null
@@ -318,15 +323,15 @@ final class TargetCommand {
     }
 
     private static String text(EvacuationAnswer now) {
-        String left = "%,d objects, %s, are in target %s".formatted(now.objects(), new DataSize(now.bytes()),
-                now.target());
+        String left = "target %s holds %s, %s".formatted(now.target(), Plural.count(now.objects(), "object"),
+                new DataSize(now.bytes()));
         return Paragraph.of(switch (now.state()) {
-            case "none" -> left + ", and stay there";
+            case "none" -> left + ", and is not being emptied";
             case "done" ->
                 "nothing is read from target " + now.target() + " any more. Its copies go after the last proofs"
                         + " and tier.garbage-grace; then remove it with: spillway target remove " + now.target();
             case "paused" -> left + "; the move to target " + now.to() + " is paused";
-            default -> left + " still; they move to target " + now.to();
+            default -> left + ", and is being emptied into target " + now.to();
         } + "." + rules(now))
                 + now.waits().stream().map(why -> Paragraph.of("it waits: ", why)).collect(Collectors.joining());
     }
@@ -351,7 +356,7 @@ final class TargetCommand {
 
     @Command(description = {
             "Removes a target that nothing needs any more: no rule, no object, no move and nothing that is still to be deleted.",
-            "Otherwise it says what does, how much of it, and what to do. Backups in the target stay there."}, footer = {
+            "Otherwise it says what does, how much of it, and what to do. Backups stay in the target, but the copies of encryption keys go, so that nobody can read the encrypted ones."}, footer = {
                     "%nExamples:", "  spillway target remove archive", "  spillway target remove burnt --lost"})
     int remove(@Parameters(paramLabel = "NAME", description = NAME) String name,
             @Option(names = "--lost", description = "The target is gone for good: do not wait until deleted objects have left it.") boolean lost,
@@ -366,7 +371,9 @@ final class TargetCommand {
                                 .formatted(left.objects(), new DataSize(left.bytes()), name));
             }
             client.delete(path + (lost ? "?lost=true" : ""));
-            out.printf("target %s is removed; its bucket or folder is as it was%n", name);
+            out.print(Paragraph.of("target " + name + " is removed. " + (lost
+                    ? "If it is still there, delete its folder \"keys\": the recovery key of now opens those keys, also after \"account shred\"."
+                    : "Its backups are still there; delete them if you wish.")));
             out.flush();
         }
         return ExitCode.DONE;

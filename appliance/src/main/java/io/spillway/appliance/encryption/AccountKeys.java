@@ -397,6 +397,10 @@ public final class AccountKeys {
         if (recovered.key().isPresent()) {
             PublicHalf current = recovered.key().get().publicHalf();
             keep(recovered.key().get(), Optional.of(clock.instant()));
+            for (String id : recovered.destroyed()) {
+                PrivateFile.write(folder.resolve(id + DESTROYED), "");
+                destroyed.add(id);
+            }
             for (Map.Entry<EncryptionKey, String> each : recovered.owners().entrySet()) {
                 keep(each.getValue(), each.getKey(), current);
             }

@@ -18,12 +18,27 @@ import io.spillway.cluster.api.name.ClusterId;
 
 /**
  * A key as a target holds it, under a name that tells its id and whom it is wrapped for. It is signed, so that nobody who
- * may only write to the bucket can have a restored node take over a key of his own.
+ * may only write to the bucket can have a restored node take over a key of his own, destroy one, or stop encrypting.
  *
+ * @param target the name of the one that it was written to; a copy out of a plain target must not pass in an encrypted one
  * @param there whether new bytes in this target are encrypted; its keys may be for others
- * @param wrapped for the recovery key, in hex
+ * @param wrapped for the recovery key, in hex; empty if this tells that the key was destroyed
  */
-record KeyCopy(String id, PublicHalf recovery, Encryption there, String wrapped) {
+record KeyCopy(String id, PublicHalf recovery, String target, Encryption there, String wrapped) {
+    /** Many times what a copy has: anything longer is none, and is not read into memory. */
+    static final int MOST_BYTES = 16 << 10;
+    private static final String DESTROYED = "destroyed-";
+
+    boolean isDestroyed() {
+        return wrapped.isEmpty();
+    }
+
+    /** The id of the key that a name in the folder is about. */
+    static String id(CloudKey name) {
+        String file = name.value().substring(name.value().lastIndexOf('/') + 1).replaceFirst("^" + DESTROYED, "");
+        return file.substring(0, Math.max(0, file.indexOf('-')));
+    }
+
     /** Where a target has the copies of a cluster. */
     static String folder(ClusterId cluster) {
         return cluster + "/keys/";
@@ -35,11 +50,12 @@ record KeyCopy(String id, PublicHalf recovery, Encryption there, String wrapped)
     }
 
     CloudKey name(ClusterId cluster) {
-        return new CloudKey(folder(cluster, id) + recovery.mark());
+        return new CloudKey(folder(cluster, isDestroyed() ? DESTROYED + id : id) + recovery.mark());
     }
 
     byte[] encode(byte[] signing) {
-        return "encryption=%s%nrecovery=%s%nkey=%s%nsigned=%s%n".formatted(there, recovery, wrapped, signature(signing))
+        return "target=%s%nencryption=%s%nrecovery=%s%nkey=%s%nsigned=%s%n"
+                .formatted(target, there, recovery, wrapped, signature(signing))
                 .getBytes(StandardCharsets.US_ASCII);
     }
 
@@ -53,9 +69,8 @@ record KeyCopy(String id, PublicHalf recovery, Encryption there, String wrapped)
         try {
             Properties lines = new Properties();
             lines.load(new StringReader(text));
-            String file = name.value().substring(name.value().lastIndexOf('/') + 1);
-            KeyCopy copy = new KeyCopy(file.substring(0, Math.max(0, file.indexOf('-'))),
-                    new PublicHalf(lines.getProperty("recovery", "")),
+            KeyCopy copy = new KeyCopy(id(name), new PublicHalf(lines.getProperty("recovery", "")),
+                    lines.getProperty("target", ""),
                     "on".equals(lines.getProperty("encryption")) ? Encryption.ON : Encryption.OFF,
                     lines.getProperty("key", ""));
             return Optional.of(copy).filter(read -> signing.isEmpty() || MessageDigest.isEqual(
@@ -71,7 +86,7 @@ record KeyCopy(String id, PublicHalf recovery, Encryption there, String wrapped)
             Mac mac = Mac.getInstance("HmacSHA256");
             mac.init(new SecretKeySpec(signing, "HmacSHA256"));
             return HexFormat.of().formatHex(mac.doFinal(
-                    String.join("\n", id, there.toString(), wrapped).getBytes(StandardCharsets.US_ASCII)));
+                    String.join("\n", id, target, there.toString(), wrapped).getBytes(StandardCharsets.US_ASCII)));
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("every JDK has HmacSHA256", e);
         }

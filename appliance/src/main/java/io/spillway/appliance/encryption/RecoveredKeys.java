@@ -9,6 +9,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 import io.spillway.appliance.credentials.CredentialsException;
 import io.spillway.appliance.encryption.TargetKeys.Encryption;
@@ -26,9 +28,11 @@ import io.spillway.tier.encryption.EncryptionKeys;
  * The keys of a lost node, opened with its recovery key out of what a target holds.
  *
  * @param owners whose each key is
+ * @param destroyed the ids of keys whose accounts were shredded
  * @param there whether anything in this target is encrypted; its keys may be for others
  */
-public record RecoveredKeys(Optional<RecoveryKey> key, Map<EncryptionKey, String> owners, Encryption there)
+public record RecoveredKeys(Optional<RecoveryKey> key, Map<EncryptionKey, String> owners, Set<String> destroyed,
+        Encryption there)
         implements
             EncryptionKeys {
     private static final int PAGE = 1000;
@@ -43,10 +47,12 @@ public record RecoveredKeys(Optional<RecoveryKey> key, Map<EncryptionKey, String
     /**
      * Opens all that can be. A copy that cannot was left by a change that broke off, or is not the node's.
      *
+     * @param name of the target, as the operator has typed it
      * @param given empty if the operator has named none
      * @throws CredentialsException if there are keys and none is given, or this one opens nothing
      */
-    public static RecoveredKeys in(CloudReader target, ClusterId cluster, Optional<RecoveryKey> given, Missing missing)
+    public static RecoveredKeys in(CloudReader target, String name, ClusterId cluster, Optional<RecoveryKey> given,
+            Missing missing)
             throws CredentialsException, CloudException {
         Map<EncryptionKey, String> owners = new LinkedHashMap<>();
         List<KeyCopy> copies = copies(target, cluster, given.map(RecoveryKey::signing));
@@ -61,14 +67,28 @@ public record RecoveredKeys(Optional<RecoveryKey> key, Map<EncryptionKey, String
             throw new CredentialsException("the lost node has encrypted objects in other targets; name a file with the"
                     + " recovery key: --recovery-key FILE. If nobody has it, give those objects up: --without-recovery-key");
         }
-        given.ifPresent(key -> copies.forEach(copy -> open(copy, key, owners)));
-        if (given.isPresent() && owners.isEmpty() && !target.list(KeyCopy.folder(cluster), ListCursor.START, 1).items()
+        if (given.isPresent() && !copies.isEmpty() && copies.stream().noneMatch(copy -> copy.target().equals(name))) {
+            throw new CredentialsException(
+                    ("the keys there were written for a target named \"%s\", not \"%s\". If the lost"
+                            + " node called this place so, restore by that name. Otherwise somebody has replaced its keys; restore"
+                            + " from another target").formatted(copies.getFirst().target(), name));
+        }
+        Set<String> destroyed = copies.stream().filter(KeyCopy::isDestroyed).map(KeyCopy::id)
+                .collect(Collectors.toUnmodifiableSet());
+        given.ifPresent(key -> copies.stream().filter(copy -> !destroyed.contains(copy.id()))
+                .forEach(copy -> open(copy, key, owners)));
+        if (given.isPresent() && copies.isEmpty() && !target.list(KeyCopy.folder(cluster), ListCursor.START, 1).items()
                 .isEmpty()) {
             throw new CredentialsException(
                     "the recovery key opens no key in this target; the right one was shown when the"
                             + " first encrypted target was added, or by the last \"spillway recovery renew\"");
         }
-        return new RecoveredKeys(owners.isEmpty() ? Optional.empty() : given, owners, there);
+        return new RecoveredKeys(copies.isEmpty() ? Optional.empty() : given, owners, destroyed, there);
+    }
+
+    /** Whether the lost node itself says that it did not encrypt there. */
+    public boolean isKnownToBePlain() {
+        return key.isPresent() && there == Encryption.OFF;
     }
 
     private static List<KeyCopy> copies(CloudReader target, ClusterId cluster, Optional<byte[]> signing)
@@ -78,7 +98,7 @@ public record RecoveredKeys(Optional<RecoveryKey> key, Map<EncryptionKey, String
         while (at.isPresent()) {
             Listing page = target.list(KeyCopy.folder(cluster), at.get(), PAGE);
             for (Listing.Item item : page.items()) {
-                if (item instanceof Listing.Stored stored) {
+                if (item instanceof Listing.Stored stored && stored.length() <= KeyCopy.MOST_BYTES) {
                     KeyCopy.decode(stored.key(), read(target, stored), signing).ifPresent(copies::add);
                 }
             }

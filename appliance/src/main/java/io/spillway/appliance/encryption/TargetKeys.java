@@ -9,6 +9,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 
 import io.spillway.cloud.api.Checksum;
 import io.spillway.cloud.api.ChecksumCalculation;
@@ -43,6 +44,7 @@ public final class TargetKeys implements EncryptionKeys {
     private final CloudStore store;
     private final OwnershipProof ownership;
     private final ClusterId cluster;
+    private final String target;
     private final Encryption encryption;
     /** The copies that stand there as they should, since all were last looked at: one for each account. */
     private final Set<AccountKeys.Kept> brought = ConcurrentHashMap.newKeySet();
@@ -60,7 +62,8 @@ public final class TargetKeys implements EncryptionKeys {
 
     /** @param ownership proven before anything is changed there: another node may have taken the target over */
     public TargetKeys(AccountKeys keys, CloudStore store, OwnershipProof ownership, ClusterId cluster,
-            Encryption encryption) {
+            String target, Encryption encryption) {
+        this.target = target;
         this.keys = keys;
         this.store = store;
         this.ownership = ownership;
@@ -132,13 +135,18 @@ public final class TargetKeys implements EncryptionKeys {
         for (AccountKeys.Kept kept : keys.all()) {
             bring(kept);
         }
+        Set<String> destroyed = keys.destroyed();
+        for (String id : destroyed) {
+            tellDestroyed(id, recovery.get());
+        }
         for (ExactRef copy : copies(KeyCopy.folder(cluster))) {
-            String name = copy.key().value().substring(KeyCopy.folder(cluster).length());
+            String name = copy.key().value();
+            String id = KeyCopy.id(copy.key());
             // A key that is not here may have been lost with its file; its copies are all that is left of it.
             boolean former = recovery.get().confirmed().isPresent()
-                    && keys.find(name.substring(0, Math.max(0, name.indexOf('-')))).isPresent()
+                    && (keys.find(id).isPresent() || destroyed.contains(id))
                     && !name.endsWith(recovery.get().publicHalf().mark());
-            if (former || keys.destroyed().stream().anyMatch(name::startsWith)) {
+            if (former || destroyed.contains(id) && name.startsWith(KeyCopy.folder(cluster, id))) {
                 remove(copy);
             }
         }
@@ -149,17 +157,26 @@ public final class TargetKeys implements EncryptionKeys {
         AccountKeys.Recovery recovery = keys.recovery()
                 .filter(now -> now.publicHalf().equals(kept.recovery()))
                 .orElseThrow(() -> new IOException("the recovery key was renewed meanwhile; this is tried again"));
-        KeyCopy copy = new KeyCopy(kept.key().id(), kept.recovery(), encryption, kept.wrapped());
-        CloudSource bytes = new BytesSource(copy.encode(HexFormat.of().parseHex(recovery.signing().reveal())));
-        CloudKey name = copy.name(cluster);
-        if (copies(name.value()).stream().findFirst().filter(newest -> holds(newest, bytes)).isEmpty()) {
-            StoredObject _ = store.put(name, bytes, PutCondition.ALWAYS, new InMemoryUploadJournal());
-        }
+        KeyCopy copy = new KeyCopy(kept.key().id(), kept.recovery(), target, encryption, kept.wrapped());
+        put(copy, recovery);
         if (keys.find(copy.id()).isEmpty()) {
             remove(copy.id());
             throw new IOException("the encryption key was destroyed while its copy was brought");
         }
         brought.add(kept);
+    }
+
+    /** A node that is restored from here then removes the key from targets that were away when it was destroyed. */
+    private void tellDestroyed(String id, AccountKeys.Recovery recovery) throws CloudException, IOException {
+        put(new KeyCopy(id, recovery.publicHalf(), target, encryption, ""), recovery);
+    }
+
+    private void put(KeyCopy copy, AccountKeys.Recovery recovery) throws CloudException, IOException {
+        CloudSource bytes = new BytesSource(copy.encode(HexFormat.of().parseHex(recovery.signing().reveal())));
+        CloudKey name = copy.name(cluster);
+        if (copies(name.value()).stream().findFirst().filter(newest -> holds(newest, bytes)).isEmpty()) {
+            StoredObject _ = store.put(name, bytes, PutCondition.ALWAYS, new InMemoryUploadJournal());
+        }
     }
 
     private boolean holds(ExactRef version, CloudSource copy) {
@@ -174,9 +191,34 @@ public final class TargetKeys implements EncryptionKeys {
         }
     }
 
-    /** Removes every copy of a key that was destroyed. */
-    public void remove(String id) throws CloudException {
+    /** Removes every copy of a key that was destroyed, and leaves a note that it was. */
+    public void remove(String id) throws CloudException, IOException {
         ownership.prove();
+        removeCopies(id);
+        Optional<AccountKeys.Recovery> recovery = keys.recovery();
+        if (recovery.isPresent()) {
+            tellDestroyed(id, recovery.get());
+        }
+    }
+
+    /**
+     * Takes the keys out of a target that is being removed, where no later shredding would reach them. The copies of a key
+     * that is not here stay: they may be all that is left of it.
+     */
+    public void withdraw() throws CloudException {
+        if (keys.recovery().isEmpty()) {
+            return;
+        }
+        Set<String> ids = copies(KeyCopy.folder(cluster)).stream().map(copy -> KeyCopy.id(copy.key()))
+                .filter(id -> keys.find(id).isPresent() || isDestroyed(id)).collect(Collectors.toSet());
+        for (String id : ids) {
+            ownership.prove();
+            brought.clear();
+            removeCopies(id);
+        }
+    }
+
+    private void removeCopies(String id) throws CloudException {
         for (ExactRef copy : copies(KeyCopy.folder(cluster, id))) {
             for (Removal removal : store.delete(List.of(copy))) {
                 if (removal instanceof Removal.Failed(ExactRef _, CloudException reason)) {

@@ -49,6 +49,7 @@ import io.spillway.cluster.directory.rebuild.DirectoryRebuilder;
 import io.spillway.cluster.directory.rebuild.DirectoryRebuilder.Secrets;
 import io.spillway.cluster.registry.SealedTargets;
 import io.spillway.tier.restore.Restore;
+import io.spillway.tier.restore.Restore.PlainBackups;
 import io.spillway.tier.restore.RestoreException;
 import io.spillway.tier.restore.RestoreReport;
 
@@ -99,9 +100,10 @@ public final class NodeRestore {
      * @param masterKey a copy of the file
      * @param recoveryKey without which encrypted backups and objects cannot be read
      * @param missing whether the restore may go on without it
+     * @param plain what becomes of plain backups in a target that should have none
      */
     public record KeptKeys(Optional<Path> masterKey, Optional<RecoveryKey> recoveryKey,
-            RecoveredKeys.Missing missing) {}
+            RecoveredKeys.Missing missing, PlainBackups plain) {}
 
     /** Restores from a target. */
     public Restored run(LostTarget from, KeptKeys kept, Purpose purpose)
@@ -118,7 +120,11 @@ public final class NodeRestore {
             Secrets secrets = masterKey.isPresent()
                     ? take(masterKey.get(), data.resolve(NodeFolders.MASTER_KEY))
                     : new Secrets.Dropped();
-            Restored restored = restore(data, identity, from, keys, volumes, secrets, purpose);
+            PlainBackups plain = kept.recoveryKey().isEmpty() || keys.isKnownToBePlain()
+                    ? PlainBackups.TRUSTED
+                    : kept.plain();
+            Restore restore = new Restore(from.target(), from.ownership(), data.resolve(SCRATCH), plain, progress);
+            Restored restored = restore(restore, data, identity, from, keys, volumes, secrets, purpose);
             switch (purpose) {
                 case NODE -> {
                     // Last, since what is written on disks elsewhere outlives a restore that is refused.
@@ -136,7 +142,7 @@ public final class NodeRestore {
         }
     }
 
-    private Restored restore(Path data, NodeIdentity identity, LostTarget from, RecoveredKeys keys,
+    private Restored restore(Restore restore, Path data, NodeIdentity identity, LostTarget from, RecoveredKeys keys,
             List<VolumeIdentity> volumes, Secrets secrets, Purpose purpose)
             throws IOException, CloudException, RestoreException, StartException {
         Set<VolumeId> atHand = new HashSet<>();
@@ -145,7 +151,6 @@ public final class NodeRestore {
         DirectoryRebuilder rebuilder = DirectoryRebuilder.begin(
                 new DirectoryRebuilder.Settings(data.resolve(NodeFolders.DIRECTORY), atHand, graces, secrets), clock);
         try (LostObjectList lost = new LostObjectList(data.resolve(LostObjectList.NAME))) {
-            Restore restore = new Restore(from.target(), from.ownership(), data.resolve(SCRATCH), progress);
             RestoreReport report = switch (purpose) {
                 case NODE -> restore.run(rebuilder, lost);
                 case REHEARSAL -> restore.rehearse(rebuilder, lost);

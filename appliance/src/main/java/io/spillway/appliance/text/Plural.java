@@ -8,4 +8,9 @@ public final class Plural {
     public static String count(long number, String thing) {
         return "%,d %s%s".formatted(number, thing, number == 1 ? "" : "s");
     }
+
+    /** With the verb that fits: {@code 1 object is}, {@code 3 objects are}. */
+    public static String count(long number, String thing, String ofOne, String ofSeveral) {
+        return count(number, thing) + " " + (number == 1 ? ofOne : ofSeveral);
+    }
 }

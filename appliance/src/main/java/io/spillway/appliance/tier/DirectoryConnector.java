@@ -1,6 +1,7 @@
 package io.spillway.appliance.tier;
 
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
@@ -72,8 +73,11 @@ final class DirectoryConnector implements TargetConnector {
             target(settings);
             return settings;
         } catch (IOException e) {
-            throw new TierException("the folder " + path + " cannot be used as a target: " + e
-                    + "; see that it is a folder and may be written", e);
+            throw new TierException("the folder " + path + " cannot be used as a target: "
+                    + (e instanceof FileSystemException
+                            ? e + "; see that it is a folder and may be written"
+                            : e.getMessage()),
+                    e);
         } catch (IllegalArgumentException e) {
             throw new TierException("--prefix " + request.prefix() + ": " + e.getMessage(), e);
         }

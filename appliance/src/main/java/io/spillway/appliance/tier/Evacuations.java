@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
+import io.spillway.appliance.text.Plural;
 import io.spillway.appliance.tier.ObjectHistory.Cost;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.object.ObjectStoreException;
@@ -68,6 +69,7 @@ public record Evacuations(TargetAdministration targets, RegisteredPolicies polic
         Amount left = Amount.NOTHING;
         Amount archived = Amount.NOTHING;
         long inBoth = 0;
+        long shredded = 0;
         List<ContainerEntry> page = candidates.containers(Optional.empty(), PAGE);
         while (!page.isEmpty()) {
             for (ContainerEntry container : page) {
@@ -81,6 +83,7 @@ public record Evacuations(TargetAdministration targets, RegisteredPolicies polic
                     }
                 }
             }
+            shredded += evacuation.isPresent() ? shredded(page, target) : 0;
             Optional<ContainerName> last = Optional.of(page.getLast().name());
             page = candidates.containers(last, PAGE);
         }
@@ -91,16 +94,32 @@ public record Evacuations(TargetAdministration targets, RegisteredPolicies polic
                     + " the two alone");
         }
         Amount all = left;
+        long unreadable = shredded;
         Optional<Archived> restores = archived(target, archived);
         return new Look(target, evacuation, left, restores, other.flatMap(name -> cost(target, name, all)),
                 targets.encrypts(target) && other.filter(name -> !targets.encrypts(name)).isPresent(),
                 policies.movingTo(target), evacuation.filter(wanted -> !wanted.paused() && all.objects() > 0)
-                        .map(wanted -> waits(target, wanted.to(), restores)).orElse(List.of()));
+                        .map(wanted -> waits(target, wanted.to(), restores, unreadable)).orElse(List.of()));
+    }
+
+    private long shredded(List<ContainerEntry> containers, String target) throws ObjectStoreException {
+        long count = 0;
+        for (ContainerEntry container : targets.hasShredded() ? containers : List.<ContainerEntry>of()) {
+            count += objects.byTarget(container.ref(), targets::isShredded).entrySet().stream()
+                    .filter(there -> TargetRecords.members(there.getKey()).contains(target))
+                    .mapToLong(there -> there.getValue().objects()).sum();
+        }
+        return count;
     }
 
     /** Asks no target, since one may hang. */
-    private List<String> waits(String from, String to, Optional<Archived> archived) {
+    private List<String> waits(String from, String to, Optional<Archived> archived, long shredded) {
         List<String> waits = new ArrayList<>();
+        if (shredded > 0) {
+            waits.add(
+                    "nobody can read " + Plural.count(shredded, "object") + " of shredded accounts any more. They stay"
+                            + " there until they are deleted");
+        }
         Set<String> subjects = Set.of("target " + from, "target " + to, "room in target " + to,
                 "restores in target " + from, "objects missing in target " + from, "objects altered in target " + from,
                 "objects archived in target " + from);

@@ -80,7 +80,7 @@ public final class LostTarget implements AutoCloseable {
     public RecoveredKeys unlock(Optional<RecoveryKey> recovery, RecoveredKeys.Missing missing)
             throws CredentialsException, TierException {
         try {
-            RecoveredKeys opened = RecoveredKeys.in(store, cluster(), recovery, missing);
+            RecoveredKeys opened = RecoveredKeys.in(store, request.name(), cluster(), recovery, missing);
             Encryption encryption = request.encryption(opened.there());
             settings.put(TargetRequest.ENCRYPTION, encryption.toString());
             settings.put(TargetRequest.LAYOUT, TargetRequest.text(layout(encryption)));

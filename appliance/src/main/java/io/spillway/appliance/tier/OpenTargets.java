@@ -317,19 +317,22 @@ public final class OpenTargets implements Targets, AutoCloseable {
                 if (known != null) {
                     retired.add(known.store());
                 }
-                MeteredCloudStore store = new MeteredCloudStore(connectors.of(record.get())
-                        .open(record.get().settings(), () -> record.get().credentials()));
+                CloudStore plain = connectors.of(record.get()).open(record.get().settings(),
+                        () -> record.get().credentials());
+                // Counts are since the start, whatever was changed meanwhile.
+                MeteredCloudStore store = known == null ? new MeteredCloudStore(plain) : known.store().over(plain);
+                boolean compresses = !"off".equals(record.get().settings().get(TargetRequest.COMPRESSION));
+                Compression compression = known != null && known.compression().isOn() == compresses
+                        ? known.compression()
+                        : compresses ? Compression.on() : Compression.off();
                 TargetPace pace = TargetPace.of(record.get().settings());
                 PacedCloudStore paced = new PacedCloudStore(store, () -> pace.at(clock.instant()),
                         (bytes, calls) -> budget.use(name, pace.zone(), bytes, calls));
                 TargetRecord found = record.get();
                 known = new Opened(found, store, paced,
-                        new TargetKeys(keys, paced, () -> confirm(found, paced), cluster,
+                        new TargetKeys(keys, paced, () -> confirm(found, paced), cluster, found.name(),
                                 TargetRequest.encryption(found.settings())),
-                        pace,
-                        "off".equals(found.settings().get(TargetRequest.COMPRESSION))
-                                ? Compression.off()
-                                : Compression.on());
+                        pace, compression);
                 open.put(name, known);
             }
             return Optional.of(known);

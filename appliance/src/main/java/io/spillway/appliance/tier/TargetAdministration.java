@@ -14,6 +14,7 @@ import java.util.function.Supplier;
 import io.spillway.appliance.credentials.RootCredentials;
 import io.spillway.appliance.encryption.AccountKeys;
 import io.spillway.appliance.encryption.RecoveryKey;
+import io.spillway.appliance.encryption.TargetKeys;
 import io.spillway.appliance.encryption.TargetKeys.Encryption;
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cloud.api.CloudStore;
@@ -30,6 +31,7 @@ import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.TargetRecords;
 import io.spillway.cluster.api.registry.TargetRecords.TargetRecord;
+import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 import io.spillway.policy.language.Suggestion;
 import io.spillway.tier.target.Target;
 import io.spillway.tier.target.Target.Layout;
@@ -353,12 +355,36 @@ public final class TargetAdministration {
     }
 
     /**
-     * Removes a target that nothing needs.
+     * Removes a target that nothing needs, and the copies of encryption keys in it.
      *
      * @throws TierException if there is no such target, or something needs it; the message says what, and what to do
      */
     public synchronized void remove(String name) throws TierException, ObjectStoreException {
-        remove(name, use::of, () -> {});
+        require(name);
+        String place = records.find(name).orElseThrow().fingerprint();
+        // The keys there are another site's, or still needed under the place's other name.
+        boolean shared = open.findReadOnly(name).isPresent()
+                || records.list().stream().filter(other -> other.fingerprint().equals(place)).count() > 1;
+        Optional<TargetKeys> copies = open.keys(name).filter(_ -> !shared);
+        TargetRecord record = remove(name, use::of, () -> {});
+        try {
+            if (copies.isPresent()) {
+                copies.get().withdraw();
+            }
+        } catch (CloudException e) {
+            records.put(record);
+            throw new TierException("target " + name + " stays, because the copies of encryption keys cannot be removed"
+                    + " from it: " + e.getMessage() + ". Try again, or add --lost to leave them there", e);
+        }
+    }
+
+    boolean hasShredded() {
+        return !keys.destroyed().isEmpty();
+    }
+
+    /** Whether nobody can read a remote object any more. */
+    boolean isShredded(RemoteObject object) {
+        return keys.isShredded(object.key());
     }
 
     /** What waits in a target for its removal. */
@@ -373,7 +399,7 @@ public final class TargetAdministration {
      * @throws TierException as of {@link #remove(String)}
      */
     public synchronized void removeLost(String name) throws TierException, ObjectStoreException {
-        remove(name, use::pointing, () -> use.giveUp(name, open));
+        TargetRecord _ = remove(name, use::pointing, () -> use.giveUp(name, open));
     }
 
     private interface Uses {
@@ -384,7 +410,7 @@ public final class TargetAdministration {
         void run() throws ObjectStoreException;
     }
 
-    private void remove(String name, Uses uses, GivingUp rest) throws TierException, ObjectStoreException {
+    private TargetRecord remove(String name, Uses uses, GivingUp rest) throws TierException, ObjectStoreException {
         require(name);
         requireNoneEmptiedInto(name);
         requireNone(name, uses);
@@ -396,6 +422,7 @@ public final class TargetAdministration {
             // A run may have planned a move there meanwhile; from now on none can.
             requireNone(name, uses);
             rest.run();
+            return record;
         } catch (TierException | ObjectStoreException | RuntimeException e) {
             records.put(record);
             throw e;

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
+import io.spillway.appliance.text.Plural;
 import io.spillway.cloud.api.CloudKey;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.ContainerName;
@@ -68,15 +69,18 @@ public record TargetUse(RegisteredPolicies policies, Candidates candidates, Remo
             page = candidates.containers(last, PAGE);
         }
         if (objects > 0) {
-            uses.add(objects + " objects are stored there (move them with: spillway target evacuate " + target
+            uses.add(Plural.count(objects, "object", "is", "are")
+                    + " stored there (move them with: spillway target evacuate " + target
                     + " --to OTHER, bring them back with: spillway recall, or delete them)");
         }
         if (paired > 0) {
-            uses.add(paired + " objects have one of their two copies there (move those with: spillway target evacuate "
+            uses.add(Plural.count(paired, "object", "has", "have")
+                    + " one of two copies there (move those with: spillway target evacuate "
                     + target + " --to OTHER, or let their rule name other targets)");
         }
         if (moves > 0) {
-            uses.add(moves + " objects are on their way there, or left it and wait for the last proof (wait for them)");
+            uses.add(Plural.count(moves, "object", "is", "are")
+                    + " on the way there, or away from it with the last proof still to come (wait for that)");
         }
         return uses;
     }

@@ -1,15 +1,20 @@
 package io.spillway.appliance.admin;
 
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 import io.spillway.admin.AdminClient;
 import io.spillway.admin.AdminClient.RefusedException;
@@ -18,12 +23,14 @@ import io.spillway.admin.PlanAnswer;
 import io.spillway.admin.StatusAnswer;
 import io.spillway.admin.TargetAnswer;
 import io.spillway.admin.TargetGarbage;
+import io.spillway.appliance.command.SpillwayCommand;
 import io.spillway.appliance.configuration.AdminConfiguration;
 import io.spillway.appliance.configuration.HostPort;
 import io.spillway.appliance.credentials.AccessKeyGenerator;
 import io.spillway.appliance.credentials.AdminKeys;
 import io.spillway.appliance.node.TierOnDisk;
 import io.spillway.cluster.api.account.Secret;
+import io.spillway.cluster.api.name.AccountName;
 import io.spillway.policy.check.CheckResult;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -190,6 +197,74 @@ class EvacuationRoutesTest {
         client.delete("/v1/targets/deep?lost=true");
         assertThat(AdminClient.read(client.get("/v1/targets", Map.of()), TargetAnswer[].class))
                 .extracting(TargetAnswer::name).containsExactly("cold");
+    }
+
+    private void encrypt(String target) throws Exception {
+        client.post("/v1/targets", Map.of("name", target, "type", "directory", "settings",
+                Map.of("path", folder.resolve(target).toString(), "encryption", "on")));
+    }
+
+    private List<Path> keysIn(String target) throws Exception {
+        try (Stream<Path> files = Files.walk(folder.resolve(target))) {
+            return files.filter(file -> file.getParent().endsWith("keys")).toList();
+        }
+    }
+
+    @Test
+    void theKeysLeaveATargetThatIsRemoved() throws Exception {
+        encrypt("deep");
+        assertThat(tier.routes().engine().backUp("deep", _ -> {}).orElseThrow().complete()).isTrue();
+        assertThat(keysIn("deep")).isNotEmpty();
+        Files.move(folder.resolve("deep"), folder.resolve("away"));
+        assertThatExceptionOfType(RefusedException.class).isThrownBy(() -> client.delete("/v1/targets/deep"))
+                .withMessageContaining("--lost");
+        Files.move(folder.resolve("away"), folder.resolve("deep"));
+
+        client.delete("/v1/targets/deep");
+
+        assertThat(keysIn("deep")).isEmpty();
+    }
+
+    @Test
+    void anEvacuationSaysThatShreddedObjectsStay() throws Exception {
+        encrypt("cold");
+        tier.createBucket("raw");
+        tier.put("raw", "film.mov", new byte[5000]);
+        tier.routes().policies().register(((CheckResult.Accepted) tier.routes().policies().check(POLICY)).policy(),
+                POLICY);
+        Instant later = Instant.now().plus(Duration.ofDays(31));
+        client.post("/v1/policies/archive/runs", Map.of("at", later.toString()));
+        until(now -> now.objects() == 1);
+        assertThat(tier.routes().engine().settle("archive", later, Duration.ofSeconds(30))).isTrue();
+        var _ = tier.routes().encryption().shred(new AccountName("default"));
+
+        client.post("/v1/evacuations", Map.of("target", "cold", "to", "deep"));
+
+        assertThat(look(Map.of()).waits()).anyMatch(why -> why.contains("1 object of shredded accounts"));
+        assertThat(List.of(AdminClient.read(client.get("/v1/targets", Map.of()), TargetAnswer[].class)))
+                .as("the counts go on, though the target was opened anew")
+                .anyMatch(target -> target.originalBytes() == 5000
+                        && target.bytesStored() > 0);
+    }
+
+    @Test
+    void aPlainBackupInAnEncryptedTargetIsUsedOnlyIfTheOperatorTrustsIt() throws Exception {
+        tier.createBucket("raw");
+        assertThat(tier.routes().engine().backUp("cold", _ -> {}).orElseThrow().complete()).isTrue();
+        encrypt("cold");
+        Path key = Files.writeString(folder.resolve("key"), tier.routes().encryption().renewRecovery().made().text());
+        List<String> words = new ArrayList<>(List.of("restore", "--rehearse", "--from", "cold", "--type", "directory",
+                "--path", folder.resolve("cold").toString(), "--recovery-key", key.toString(), "--data",
+                folder.resolve("again").toString()));
+        StringWriter said = new StringWriter();
+
+        assertThat(SpillwayCommand.run(new PrintWriter(said), new PrintWriter(said), words.toArray(String[]::new)))
+                .isNotIn(0, 4);
+        assertThat(said.toString()).contains("is not encrypted", "--trust-plain-backups").doesNotContain("would bring");
+
+        words.add("--trust-plain-backups");
+        int _ = SpillwayCommand.run(new PrintWriter(said), new PrintWriter(said), words.toArray(String[]::new));
+        assertThat(said.toString()).contains("would bring", "raw");
     }
 
     @Test

@@ -326,7 +326,7 @@ class TierRoutesTest {
 
         assertThatExceptionOfType(RefusedException.class).isThrownBy(() -> client.delete("/v1/targets/cold"))
                 .withMessageContaining("policy archive has a rule that moves objects there")
-                .withMessageContaining("1 objects are stored there").withMessageContaining("spillway recall");
+                .withMessageContaining("1 object is stored there").withMessageContaining("spillway recall");
         recall(Map.of("bucket", "raw-1", "key", "film.mov"));
         awaitLocal();
         assertThatExceptionOfType(RefusedException.class).isThrownBy(() -> client.delete("/v1/targets/cold"))

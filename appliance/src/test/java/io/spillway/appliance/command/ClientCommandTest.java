@@ -304,7 +304,7 @@ class ClientCommandTest {
         assertThat(CommandRun.of("policy", "remove", "films", "--yes", "--data", data).out())
                 .contains("it LOSES 1 bucket: films", "policy films has ended");
         assertThat(CommandRun.of("recall", "films", "--prefix", "", "--wait", "--data", data).out())
-                .contains("1 objects, ", "come from target films-cold", "done");
+                .contains("1 object, ", "comes from target films-cold", "done");
     }
 
     @Test

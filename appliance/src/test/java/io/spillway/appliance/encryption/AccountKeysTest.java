@@ -61,7 +61,7 @@ class AccountKeysTest {
     }
 
     private TargetKeys targetKeys(Encryption encryption) {
-        return new TargetKeys(keys, store, OURS, CLUSTER, encryption);
+        return new TargetKeys(keys, store, OURS, CLUSTER, "cold", encryption);
     }
 
     private TargetKeys targetKeys() {
@@ -69,7 +69,7 @@ class AccountKeysTest {
     }
 
     private RecoveredKeys recover(RecoveryKey key) throws Exception {
-        return RecoveredKeys.in(store, CLUSTER, Optional.of(key), Missing.REFUSED);
+        return RecoveredKeys.in(store, "cold", CLUSTER, Optional.of(key), Missing.REFUSED);
     }
 
     private List<String> filesWith(String text) throws IOException {
@@ -118,7 +118,7 @@ class AccountKeysTest {
         targetKeys().of(ALICE);
 
         assertThatExceptionOfType(CredentialsException.class)
-                .isThrownBy(() -> RecoveredKeys.in(store, CLUSTER, Optional.empty(), Missing.ACCEPTED))
+                .isThrownBy(() -> RecoveredKeys.in(store, "cold", CLUSTER, Optional.empty(), Missing.ACCEPTED))
                 .withMessageContaining("--recovery-key");
         assertThatExceptionOfType(CredentialsException.class)
                 .isThrownBy(() -> recover(RecoveryKey.create(new SecureRandom())))
@@ -155,6 +155,7 @@ class AccountKeysTest {
         Path other = Files.createDirectory(folder.resolve("other"));
         EncryptionKey alice = new TargetKeys(keys,
                 new DirectoryCloudStore(new DirectoryTarget(other, DirectoryCloudStore.mark(other), "")), OURS, CLUSTER,
+                "other",
                 Encryption.ON).of(ALICE).orElseThrow();
 
         assertThat(targetKeys(Encryption.OFF).ofNamespace()).isEmpty();
@@ -162,9 +163,9 @@ class AccountKeysTest {
         assertThat(recover(recovery).find(alice.id())).isPresent();
         assertThat(recover(recovery).there()).isEqualTo(Encryption.OFF);
         assertThatExceptionOfType(CredentialsException.class)
-                .isThrownBy(() -> RecoveredKeys.in(store, CLUSTER, Optional.empty(), Missing.REFUSED))
+                .isThrownBy(() -> RecoveredKeys.in(store, "cold", CLUSTER, Optional.empty(), Missing.REFUSED))
                 .withMessageContaining("--without-recovery-key");
-        assertThat(RecoveredKeys.in(store, CLUSTER, Optional.empty(), Missing.ACCEPTED).owners()).isEmpty();
+        assertThat(RecoveredKeys.in(store, "cold", CLUSTER, Optional.empty(), Missing.ACCEPTED).owners()).isEmpty();
     }
 
     @Test
@@ -210,7 +211,7 @@ class AccountKeysTest {
         byte[] wrapped = recovery.publicHalf().wrap(
                 ("alice\n" + HexFormat.of().formatHex(planted.secret())).getBytes(StandardCharsets.US_ASCII),
                 planted.id(), new SecureRandom());
-        KeyCopy copy = new KeyCopy(planted.id(), recovery.publicHalf(), Encryption.ON,
+        KeyCopy copy = new KeyCopy(planted.id(), recovery.publicHalf(), "cold", Encryption.ON,
                 HexFormat.of().formatHex(wrapped));
         var _ = store.put(copy.name(CLUSTER), new BytesSource(copy.encode(new byte[32])), PutCondition.ALWAYS,
                 new InMemoryUploadJournal());
@@ -222,12 +223,50 @@ class AccountKeysTest {
     }
 
     @Test
+    void theCopiesOfAPlainTargetDoNotPassInAnEncryptedOne() throws Exception {
+        RecoveryKey recovery = keys.begin().orElseThrow();
+        targetKeys().of(ALICE);
+        assertThat(recover(recovery).isKnownToBePlain()).isFalse();
+
+        removeCopies();
+        assertThat(recover(recovery).isKnownToBePlain()).as("without any").isFalse();
+        new TargetKeys(keys, store, OURS, CLUSTER, "plain", Encryption.OFF).bringAll();
+
+        assertThatExceptionOfType(CredentialsException.class).isThrownBy(() -> recover(recovery))
+                .withMessageContaining("written for a target named \"plain\"");
+    }
+
+    @Test
+    void aNodeThatIsRestoredKnowsWhatWasDestroyedAndTellsATargetThatWasAway(@TempDir Path again) throws Exception {
+        RecoveryKey recovery = keys.begin().orElseThrow();
+        Path other = Files.createDirectory(folder.resolve("other"));
+        var away = new DirectoryCloudStore(new DirectoryTarget(other, DirectoryCloudStore.mark(other), ""));
+        String alice = new TargetKeys(keys, away, OURS, CLUSTER, "away", Encryption.ON).of(ALICE).orElseThrow().id();
+        String bob = targetKeys().of(BOB).orElseThrow().id();
+        keys.destroy(ALICE);
+        targetKeys().remove(alice);
+        KeyCopy forged = new KeyCopy(bob, recovery.publicHalf(), "cold", Encryption.ON, "");
+        var _ = store.put(forged.name(CLUSTER), new BytesSource(forged.encode(new byte[32])), PutCondition.ALWAYS,
+                new InMemoryUploadJournal());
+
+        MasterKey master = MasterKey.load(again.resolve("master.key"), true, new SecureRandom());
+        AccountKeys.open(again, master, new SecureRandom(), Clock.systemUTC()).take(recover(recovery));
+        AccountKeys restored = AccountKeys.open(again, master, new SecureRandom(), Clock.systemUTC());
+        new TargetKeys(restored, away, OURS, CLUSTER, "away", Encryption.ON).bringAll();
+
+        assertThat(restored.destroyed()).containsExactly(alice);
+        assertThat(RecoveredKeys.in(away, "away", CLUSTER, Optional.of(recovery), Missing.REFUSED).owners().values())
+                .containsExactly("bob");
+        assertThat(filesWith("key=")).noneMatch(file -> file.contains("/keys/" + alice));
+    }
+
+    @Test
     void aNodeThatWasReplacedChangesNoKeys() throws Exception {
         RecoveryKey recovery = keys.begin().orElseThrow();
         targetKeys().of(ALICE);
         TargetKeys fenced = new TargetKeys(keys, store, () -> {
             throw new CloudException.Refused("using it", "another node has taken it over");
-        }, CLUSTER, Encryption.ON);
+        }, CLUSTER, "cold", Encryption.ON);
         keys.renew();
 
         assertThatExceptionOfType(CloudException.Refused.class).isThrownBy(() -> fenced.of(ALICE));

@@ -145,7 +145,7 @@ class MissingTargetTest {
         Files.move(folder.resolve("burnt"), folder.resolve("ashes"));
         assertThatExceptionOfType(TierException.class).isThrownBy(() -> targets.removeLost("burnt"))
                 .withMessageContaining("policy both has a rule that moves objects there")
-                .withMessageContaining("1 objects have one of their two copies there");
+                .withMessageContaining("1 object has one of two copies there");
 
         register("  - { name: old, when: 'object.age > days(1)', then: { tier: [fresh, safe] } }\n");
         targets.empty("burnt", Optional.of(new Evacuation("fresh", false)));

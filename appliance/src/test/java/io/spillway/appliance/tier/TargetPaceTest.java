@@ -50,7 +50,8 @@ class TargetPaceTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', value = {"bandwidth | 20 | is no bandwidth", "bandwidth | fast/s | write a size",
-            "bandwidth | 100KiB/s | too little", "bandwidth | 5MiB/s mun-fri | are no days",
+            "bandwidth | 20Mb/s | means bits", "bandwidth | 100KiB/s | too little",
+            "bandwidth | 5MiB/s mun-fri | are no days",
             "bandwidth | 5MiB/s 25:00-26:00 | is no bandwidth", "bandwidth | 5MiB/s, 6MiB/s | hold at all times",
             "calls | 0 | is no number of calls", "calls | -3 | is no number of calls",
             "budget | 500GiB | is no budget", "budget | 5GiB/week | is no budget",

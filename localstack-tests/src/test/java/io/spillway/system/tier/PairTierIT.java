@@ -90,7 +90,7 @@ class PairTierIT extends TierScenario {
         assertThat(spillway("explain", BUCKET + "/film.mov").out()).contains("tier to cold+near", "released",
                 "target cold", "target near").doesNotContainPattern("[0-9a-f]{32}\\+[0-9a-f]{32}");
         assertThat(spillway("target", "remove", "near").err()).contains("policy archive",
-                "21 objects have one of their two copies there");
+                "21 objects have one of two copies there");
         assertThat(spillway("target", "evacuate", "near", "--to", "cold").err())
                 .contains("21 objects have a copy in each of the two", "Name a third target");
         assertThat(spillway("target", "pace", "cold+near", "--bandwidth", "5MiB/s").err())
@@ -117,7 +117,7 @@ class PairTierIT extends TierScenario {
         Files.delete(place("near").resolve(packs.getFirst()));
         CommandProcess audit = spillway("target", "audit", "near");
         done(audit);
-        assertThat(audit.out()).contains("1 objects were missing or altered in one target of their pair");
+        assertThat(audit.out()).contains("1 object was missing or altered in one target of a pair");
         assertThat(packsIn("near")).containsAll(packs);
         assertThat(spillway("status").out()).contains("objects repaired in target near");
         away("cold");

@@ -244,7 +244,7 @@ abstract class TierContract extends TierScenario {
         CommandProcess restore = restore();
 
         assertThat(restore.code()).as(restore.err() + restore.out()).isEqualTo(4);
-        assertThat(restore.out()).contains(BUCKET, "the bytes of 2 objects", "access keys");
+        assertThat(restore.out()).contains(BUCKET, "the bytes of 2 objects", "access key");
         assertThat(Files.readString(data.resolve("lost-objects.jsonl"))).contains("notes.md", "tiny.md")
                 .doesNotContain("film.mov", "small/");
         assertThat(restore().err()).as("a node is never replaced").contains("there is a node in");
@@ -440,7 +440,8 @@ abstract class TierContract extends TierScenario {
         assertThat(get("film.mov")).isEqualTo(random(1000, 63));
         try (S3Client again = clientOf(folder.resolve("lawyers"))) {
             assertThatExceptionOfType(S3Exception.class)
-                    .isThrownBy(() -> again.getObjectAsBytes(request -> request.bucket(PAPERS).key("paper-1")));
+                    .isThrownBy(() -> again.getObjectAsBytes(request -> request.bucket(PAPERS).key("paper-1")))
+                    .satisfies(e -> assertThat(e.statusCode()).isEqualTo(403));
         }
     }
 }

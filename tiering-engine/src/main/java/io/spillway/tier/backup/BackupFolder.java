@@ -66,6 +66,11 @@ record BackupFolder(Target target, String folder, Failpoints failpoints) {
         target.ownership().prove();
         SortedMap<BackupName, ExactRef> copies = copies();
         BackupName name = copies.isEmpty() ? wanted : wanted.newerThan(copies.firstKey());
+        if (name.term() > BackupName.LAST_TERM) {
+            throw new IOException(
+                    "no backup can be newer than \"" + copies.firstEntry().getValue().key() + "\" in target "
+                            + target.name() + ", which Spillway has not made; remove it");
+        }
         CloudKey key = BackupKeys.key(folder, name);
         CloudSource source = encryption.isPresent() ? EncryptedSource.whole(key, clear, encryption.get()) : clear;
         var upload = new InMemoryUploadJournal();

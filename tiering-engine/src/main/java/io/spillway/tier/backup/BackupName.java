@@ -20,7 +20,9 @@ import io.spillway.cloud.api.CloudKey;
  * @param millis when it was made, by the directory's time, so that it compares with when garbage is due
  */
 public record BackupName(long sequence, long term, long millis) implements Comparable<BackupName> {
-    private static final Pattern NAME = Pattern.compile("([0-9]{19})-([0-9]{1,18})-([0-9]{1,18})\\.sqlite");
+    /** Of 18 digits. */
+    static final long LAST_TERM = 999_999_999_999_999_999L;
+    private static final Pattern NAME = Pattern.compile("([0-8][0-9]{18})-([0-9]{1,18})-([0-9]{1,18})\\.sqlite");
     private static final Comparator<BackupName> ORDER = Comparator.comparingLong(BackupName::term)
             .thenComparingLong(BackupName::sequence).thenComparingLong(BackupName::millis);
 

@@ -6,6 +6,7 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cluster.api.change.ContainerRef;
@@ -34,6 +35,7 @@ public final class PackRewrites {
     private static final Tariff FOLDER = Tariff.disks(1, "");
 
     private final MoveOut moves;
+    private final Supplier<Instant> deadUntil;
     private final ArchiveRestores restores;
     private final Function<String, Optional<MovePrice>> prices;
     private final Duration grace;
@@ -45,9 +47,11 @@ public final class PackRewrites {
      * @param prices by target
      * @param grace for which a pack stays after its rewrite
      */
-    public PackRewrites(MoveOut moves, ArchiveRestores restores, Function<String, Optional<MovePrice>> prices,
+    public PackRewrites(MoveOut moves, Supplier<Instant> deadUntil, ArchiveRestores restores,
+            Function<String, Optional<MovePrice>> prices,
             Duration grace, AlarmBook alarms) {
         this.moves = moves;
+        this.deadUntil = deadUntil;
         this.restores = restores;
         this.prices = prices;
         this.grace = grace;
@@ -56,7 +60,7 @@ public final class PackRewrites {
 
     /** When bytes that die now are due. */
     Instant deadUntil() {
-        return moves.deadUntil();
+        return deadUntil.get();
     }
 
     /** Whether a pack is mostly dead, and a rewrite now is cheaper than to wait. Never in an archive class, or at unknown prices. */

@@ -176,15 +176,16 @@ public final class DecryptingReader {
      * Decrypts a file that was fetched whole, in its place; a plain one stays as it is.
      *
      * @param name of the object that it is a copy of
+     * @return whether it was encrypted
      * @throws MissingKeyException if its key is not here
      */
-    public static void decrypt(Path file, CloudKey name, EncryptionKeys keys) throws CloudException, IOException {
+    public static boolean decrypt(Path file, CloudKey name, EncryptionKeys keys) throws CloudException, IOException {
         Path clear = file.resolveSibling(file.getFileName() + ".clear");
         try (InputStream in = Files.newInputStream(file)) {
             byte[] front = in.readNBytes(EncryptedObject.HEADER_BYTES);
             Optional<Header> header = Header.decode(front);
             if (header.isEmpty()) {
-                return;
+                return false;
             }
             DataKey wrapped = header.get().key();
             EncryptedObject object = new EncryptedObject(name,
@@ -208,6 +209,7 @@ public final class DecryptingReader {
                 }
             }
             Files.move(clear, file, StandardCopyOption.REPLACE_EXISTING);
+            return true;
         } finally {
             Files.deleteIfExists(clear);
         }

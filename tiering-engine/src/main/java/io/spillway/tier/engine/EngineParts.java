@@ -16,6 +16,8 @@ import io.spillway.tier.evacuate.PairedCopies;
 import io.spillway.tier.evacuate.RestoresAhead;
 import io.spillway.tier.journal.IntentJournal;
 import io.spillway.tier.move.Attempts;
+import io.spillway.tier.move.CopyMover;
+import io.spillway.tier.move.MoveContext;
 import io.spillway.tier.move.MoveOut;
 import io.spillway.tier.move.Packer;
 import io.spillway.tier.pace.ClientsFirst;
@@ -58,11 +60,10 @@ record EngineParts(AlarmBook alarms, TargetCircuitBreaker breaker, IntentJournal
                 ports.store().objects(), ports.store().chunks(), clock, node.scratch().resolve("moves"));
         var gate = new PolicyGate(ports.policies(), directory.candidates(), ports.targets(), clock);
         var restores = new ArchiveRestores(ports.targets(), alarms, clock, directory.texts());
-        var moves = new MoveOut(new MoveOut.Parts(journal, packer,
-                new Attempts(node.cluster(), node.turn()::epoch, clock, tools.random()), gate, restores,
-                clients, settings.move()),
-                ports.targets(), breaker,
-                alarms, new MoveOut.Tools(directory.time(), failpoints));
+        var context = new MoveContext(journal, packer,
+                new Attempts(node.cluster(), node.turn()::epoch, clock, tools.random()), gate, clients,
+                settings.move(), failpoints, directory.time());
+        var moves = new MoveOut(context, ports.targets(), breaker, alarms, restores);
         var recalls = new Recaller(journal, ports.store().chunks(), directory.metachunks(),
                 new Recaller.Source(directory.candidates(), ports.store().objects(), restores, moves),
                 new Recaller.Tools(node.turn()::epoch, alarms, clock, failpoints));
@@ -84,14 +85,16 @@ record EngineParts(AlarmBook alarms, TargetCircuitBreaker breaker, IntentJournal
         var watch = new TargetWatch(ports.targets(), breaker, alarms, new TargetWatch.Directory(directory.candidates(),
                 directory.transitions(), directory.metachunks()), clock, System::nanoTime);
         var collector = new RemoteCollector(directory.garbage(), backups,
-                new PackRewrites(moves, restores, ports.policies()::price, settings.collect().grace(), alarms),
+                new PackRewrites(moves, context::deadUntil, restores, ports.policies()::price,
+                        settings.collect().grace(), alarms),
                 ports.targets(), breaker,
                 target -> watch.silentSince(target).isPresent(), settings.collect(),
                 new RemoteCollector.Tools(directory.time(), failpoints, alarms));
         var rows = new Evacuator.Directory(directory.candidates(), directory.objects(), directory.transitions(),
                 directory.time());
         var evacuator = new Evacuator(rows, journal, ports.store().chunks(), ports.targets(), breaker);
-        var copies = new PairedCopies(rows, directory.garbage(), ports.targets(), moves.copies(), backups);
+        var copies = new PairedCopies(rows, directory.garbage(), ports.targets(),
+                new CopyMover(context, restores, breaker), backups);
         var ahead = new RestoresAhead(rows, directory.metachunks(), ports.targets(), restores);
         var auditor = new Auditor(new AuditPorts(directory.objects(), directory.candidates(), directory.transitions(),
                 directory.garbage(), directory.metachunks(), ports.store().objects(), ports.store().chunks(), journal,

@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
 public final class CopyMover {
     private static final Logger LOG = LoggerFactory.getLogger(CopyMover.class);
 
-    private final MoveContext around;
+    private final MoveContext context;
     private final ArchiveRestores restores;
     private final TargetCircuitBreaker breaker;
 
@@ -51,8 +51,8 @@ public final class CopyMover {
      */
     public record Way(Target from, Target leaves, Target gains, Target to) {}
 
-    CopyMover(MoveContext around, ArchiveRestores restores, TargetCircuitBreaker breaker) {
-        this.around = around;
+    public CopyMover(MoveContext context, ArchiveRestores restores, TargetCircuitBreaker breaker) {
+        this.context = context;
         this.restores = restores;
         this.breaker = breaker;
     }
@@ -78,7 +78,7 @@ public final class CopyMover {
         }
         try {
             if (used || !fits(container, pack.object(), way)) {
-                return !around.journal().plan(container.ref(), versions, cause, new Movement.Tier(way.to().name(),
+                return !context.journal().plan(container.ref(), versions, cause, new Movement.Tier(way.to().name(),
                         way.to().fingerprint(), way.to().storageClass(), Duration.ZERO, Optional.of(way.from().name())))
                         .isEmpty();
             }
@@ -112,12 +112,12 @@ public final class CopyMover {
             for (PackLayout.Entry entry : RemoteContent.layout(from, from.exact(pack), pack.length()).entries()) {
                 // Each piece of a large object is an entry.
                 if (entry.identity().metachunk() == 0) {
-                    around.packer().alive(container.ref(), entry.identity(), pack).ifPresent(versions::add);
+                    context.packer().alive(container.ref(), entry.identity(), pack).ifPresent(versions::add);
                 }
             }
             return versions;
         } catch (MalformedPackException | CloudException.Corrupt _) {
-            return around.packer().living(container.ref(), pack).stream().map(Repacker.Living::version).toList();
+            return context.packer().living(container.ref(), pack).stream().map(Repacker.Living::version).toList();
         }
     }
 
@@ -137,16 +137,16 @@ public final class CopyMover {
         CloudKey key = new CloudKey(old.key());
         Target gains = way.gains();
         gains.ownership().prove();
-        Attempt attempt = around.attempts().copy(gains, key);
-        long expected = around.journal().expect(container.ref(), gains, attempt,
-                around.now().plus(around.settings().longestUpload()));
+        Attempt attempt = context.attempts().copy(gains, key);
+        long expected = context.journal().expect(container.ref(), gains, attempt,
+                context.now().plus(context.settings().longestUpload()));
         CloudSource bytes = way.from().stored(old);
-        StoredObject copy = PackSender.put(around, gains, bytes, key);
-        Evidence _ = Proofs.compare(copy, gains.remote(copy, old.length(), old.crc32c()), () -> bytes, around.now());
+        StoredObject copy = PackSender.put(context, gains, bytes, key);
+        Evidence _ = Proofs.compare(copy, gains.remote(copy, old.length(), old.crc32c()), () -> bytes, context.now());
         StoredObject both = way.to().store().stat(CloudRef.newest(key));
         RemoteObject remote = way.to().remote(both, old.length(), old.crc32c());
-        Evidence evidence = Proofs.compare(both, remote, () -> bytes, around.now());
-        return around.journal().moveCopy(new MovedCopy(container.ref(), pack.id(), expected, attempt, old, remote,
+        Evidence evidence = Proofs.compare(both, remote, () -> bytes, context.now());
+        return context.journal().moveCopy(new MovedCopy(container.ref(), pack.id(), expected, attempt, old, remote,
                 left(old, way.leaves()), way.to().storageClass(), evidence, versions));
     }
 

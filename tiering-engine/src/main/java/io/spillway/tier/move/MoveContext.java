@@ -10,7 +10,7 @@ import io.spillway.tier.pace.ClientsFirst;
 import io.spillway.tier.pack.PackContent;
 
 /** What every drive needs. */
-record MoveContext(IntentJournal journal, Packer packer, Attempts attempts, CommitGate gate,
+public record MoveContext(IntentJournal journal, Packer packer, Attempts attempts, CommitGate gate,
         ClientsFirst clients, MoveSettings settings, Failpoints failpoints, InstantSource time) {
     /** Whole milliseconds, which is what rows keep; a state must be equal to itself after it was stored. */
     Instant now() {
@@ -23,7 +23,7 @@ record MoveContext(IntentJournal journal, Packer packer, Attempts attempts, Comm
     }
 
     /** When the living bytes leave a pack of which some bytes have died now. */
-    Instant deadUntil() {
+    public Instant deadUntil() {
         return now().plus(settings.packs().dead());
     }
 }

@@ -1,8 +1,6 @@
 package io.spillway.tier.move;
 
 import java.io.IOException;
-import java.time.Instant;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -30,11 +28,8 @@ import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 import io.spillway.cluster.api.transition.Transitions.Advance;
 import io.spillway.tier.alarm.AlarmBook;
 import io.spillway.tier.archive.ArchiveRestores;
-import io.spillway.tier.fault.Failpoints;
 import io.spillway.tier.fault.Step;
-import io.spillway.tier.journal.IntentJournal;
 import io.spillway.tier.move.Neighbours.Fetched;
-import io.spillway.tier.pace.ClientsFirst;
 import io.spillway.tier.pack.Pack;
 import io.spillway.tier.pack.PackContentException;
 import io.spillway.tier.target.Target;
@@ -48,7 +43,7 @@ import io.spillway.tier.target.Targets.Evacuation;
  * into). Many threads may drive at once, each another intent.
  */
 public final class MoveOut {
-    /** The directory takes their commits one by one. */
+    /** Packs in memory at once. More would only wait, since the directory takes their commits one by one. */
     private static final int MOST_PACKS = 4;
     private static final long MIB = 1 << 20;
 
@@ -62,7 +57,7 @@ public final class MoveOut {
     private final TargetCircuitBreaker breaker;
     private final AlarmBook alarms;
     private final ArchiveRestores restores;
-    private final MoveContext around;
+    private final MoveContext context;
     /**
      * A pack is put together in memory, outside the heap, and a rewrite holds the former one in it. So much memory
      * suits a machine that has this heap. Each MiB of a pack takes a permit.
@@ -73,28 +68,18 @@ public final class MoveOut {
     /** Of targets where larger packs have failed: as many as there are targets. */
     private final Map<String, Long> smaller = new ConcurrentHashMap<>();
 
-    /**
-     * What a move has to do with, apart from targets.
-     *
-     * @param restores of bytes that come from a pair of targets, of which only an archive class has them still
-     */
-    public record Parts(IntentJournal journal, Packer packer, Attempts attempts, CommitGate gate,
-            ArchiveRestores restores, ClientsFirst clients, MoveSettings settings) {}
-
-    public MoveOut(Parts parts, Targets targets, TargetCircuitBreaker breaker, AlarmBook alarms, Tools tools) {
+    /** @param restores of bytes that come from a pair of targets, of which only an archive class has them still */
+    public MoveOut(MoveContext context, Targets targets, TargetCircuitBreaker breaker, AlarmBook alarms,
+            ArchiveRestores restores) {
+        this.context = context;
         this.targets = targets;
         this.breaker = breaker;
         this.alarms = alarms;
-        this.restores = parts.restores();
-        this.around = new MoveContext(parts.journal(), parts.packer(), parts.attempts(), parts.gate(),
-                parts.clients(), parts.settings(), tools.failpoints(), tools.time());
+        this.restores = restores;
         long heap = Runtime.getRuntime().maxMemory();
         this.largest = heap / 12;
         this.room = new PackRoom(Math.clamp(heap / 8 / MIB, 1, Integer.MAX_VALUE), MOST_PACKS, System::nanoTime);
     }
-
-    /** Injected so that tests own them. */
-    public record Tools(InstantSource time, Failpoints failpoints) {}
 
     /** A pass over the open work begins: nothing more goes to a target that was taken over from us. */
     public void passBegins() {
@@ -137,7 +122,7 @@ public final class MoveOut {
                         .orElse("target " + movement.target() + " has no room for it"));
             }
             Optional<RemoteCopy> source = planned && movement.from().isPresent()
-                    ? around.packer().source(intent)
+                    ? context.packer().source(intent)
                     : Optional.empty();
             if (source.isPresent() && restores.isNeeded(source.get()) && !restores.prepare(source.get())) {
                 return RESTORING;
@@ -146,11 +131,6 @@ public final class MoveOut {
         } catch (ObjectStoreException e) {
             return new Progress.Waiting(String.valueOf(e.getMessage()));
         }
-    }
-
-    /** Takes single copies of pairs to other targets, with the same journal and the same care. */
-    public CopyMover copies() {
-        return new CopyMover(around, restores, breaker);
     }
 
     /** Whether an object was to move only because its target was to be emptied there, and that is over. */
@@ -170,7 +150,7 @@ public final class MoveOut {
     }
 
     private PackLimits usual(String target) {
-        PackLimits any = around.settings().packs();
+        PackLimits any = context.settings().packs();
         return targets.find(target).flatMap(Target::packs)
                 .map(own -> new PackLimits(Math.min(own.bytes(), largest), own.objects(), any.dead()))
                 .orElseGet(() -> new PackLimits(Math.min(any.bytes(), largest), any.objects(), any.dead()));
@@ -196,7 +176,7 @@ public final class MoveOut {
             return each(load);
         }
         Target target = found.get();
-        List<Intent> rest;
+        PackMover.Moved moved;
         PackRoom.Place place = room.take(target.name(), mebibytes(target.name()));
         try {
             Optional<Fetched> fetched = fetched(movement, load);
@@ -209,12 +189,13 @@ public final class MoveOut {
                 return RESTORING;
             }
             markers.prove(target);
-            rest = new PackMover(around, target, ready, fetched.get().bytes()).drive();
-            place.ended(true);
-            if (rest.size() < ready.size()) {
+            moved = new PackMover(context, target, ready, fetched.get().bytes()).drive();
+            // A pack that was not sent says nothing about the target.
+            if (moved.sent()) {
+                place.ended(true);
                 breaker.worked(target);
+                largerPacks(target.name());
             }
-            largerPacks(target.name());
         } catch (CloudException e) {
             if (e instanceof CloudException.OutcomeUnknown || e instanceof CloudException.Corrupt) {
                 // On a slow or bad line a smaller pack may arrive; at last each object goes alone.
@@ -229,7 +210,12 @@ public final class MoveOut {
         } finally {
             place.close();
         }
-        return rest.isEmpty() ? new Progress.Arrived(load.getFirst()) : each(rest);
+        if (!moved.rest().isEmpty()) {
+            return each(moved.rest());
+        }
+        return moved.sent()
+                ? new Progress.Arrived(load.getFirst())
+                : new Progress.Waiting("its bytes cannot be read now");
     }
 
     /** What a pack to or from a target takes of the room. */
@@ -253,7 +239,7 @@ public final class MoveOut {
 
     private Optional<Fetched> fetched(Target source, List<Intent> load, int least) throws ObjectStoreException {
         try {
-            Fetched fetched = new Neighbours(source, around.packer(), restores).fetch(load, least);
+            Fetched fetched = new Neighbours(source, context.packer(), restores).fetch(load, least);
             breaker.answered(source);
             return Optional.of(fetched);
         } catch (CloudException e) {
@@ -269,10 +255,10 @@ public final class MoveOut {
     public Progress withNeighbours(String from, List<Intent> load, Function<Map<IntentId, byte[]>, Progress> work) {
         // What goes to the same target waits for itself.
         try (var _ = room.take("from " + from, mebibytes(from))) {
-            Optional<ContainerEntry> container = around.packer().container(load.getFirst());
+            Optional<ContainerEntry> container = context.packer().container(load.getFirst());
             Map<String, List<Intent>> holders = new HashMap<>();
             for (Intent intent : load) {
-                around.packer().remote(intent).ifPresent(
+                context.packer().remote(intent).ifPresent(
                         copy -> holders.computeIfAbsent(copy.target(), _ -> new ArrayList<>()).add(intent));
             }
             Map<IntentId, byte[]> bytes = new HashMap<>();
@@ -284,7 +270,7 @@ public final class MoveOut {
             }
             for (Intent intent : load) {
                 bytes.computeIfPresent(intent.id(), (_, found) -> Pack
-                        .holds(around.packer().identity(container.orElseThrow(), intent.generation()), found)
+                        .holds(context.packer().identity(container.orElseThrow(), intent.generation()), found)
                                 ? found
                                 : null);
             }
@@ -292,11 +278,6 @@ public final class MoveOut {
         } catch (ObjectStoreException e) {
             return new Progress.Waiting(String.valueOf(e.getMessage()));
         }
-    }
-
-    /** When the living bytes leave a pack of which some bytes have died now. */
-    public Instant deadUntil() {
-        return around.deadUntil();
     }
 
     /**
@@ -307,7 +288,7 @@ public final class MoveOut {
     public boolean repack(Target target, ContainerRef container, RemoteObject pack)
             throws ObjectStoreException, CloudException, IOException {
         try (var _ = room.take("in " + target.name(), mebibytes(target.name()))) {
-            Repacker.Repacked repacked = new Repacker(around, target).repack(container, pack);
+            Repacker.Repacked repacked = new Repacker(context, target).repack(container, pack);
             repacked.damaged().stream().limit(MOST_NAMED).forEach(version -> alarms.raise(
                     new AlarmBook.Version(container, version),
                     "its bytes in target " + target.name()
@@ -333,7 +314,7 @@ public final class MoveOut {
     private Progress through(Target target, Intent intent) throws ObjectStoreException {
         try {
             markers.prove(target);
-            Progress progress = new Mover(around, target, intent).drive();
+            Progress progress = new Mover(context, target, intent).drive();
             if (progress instanceof Progress.Arrived(var stored) && stored.state() instanceof Committed) {
                 breaker.worked(target);
                 largerPacks(target.name());
@@ -380,11 +361,11 @@ public final class MoveOut {
 
     /** The row may have moved on since it was read, so it is read again first. */
     private Progress abandon(Intent intent, String reason) throws ObjectStoreException {
-        Intent stored = around.journal().reread(intent);
+        Intent stored = context.journal().reread(intent);
         if (!(stored.state() instanceof Abandonable state)) {
             return new Progress.Arrived(stored);
         }
-        return switch (around.journal().advance(Step.ABANDON, stored, state.abandon(reason))) {
+        return switch (context.journal().advance(Step.ABANDON, stored, state.abandon(reason))) {
             case Advance.Advanced _ -> new Progress.Dropped(reason);
             case Advance.Superseded(String other) -> new Progress.Dropped(other);
             case Advance.Conflict(Intent other) -> new Progress.Arrived(other);

@@ -54,7 +54,7 @@ final class Mover {
     /** The version that S3 gives to what replaces and is replaced, on a bucket whose versioning is suspended. */
     private static final String UNVERSIONED = "null";
 
-    private final MoveContext around;
+    private final MoveContext context;
     private final Target target;
     private Intent intent;
     private @Nullable Sent sent;
@@ -74,8 +74,8 @@ final class Mover {
         }
     }
 
-    Mover(MoveContext around, Target target, Intent intent) {
-        this.around = around;
+    Mover(MoveContext context, Target target, Intent intent) {
+        this.context = context;
         this.target = target;
         this.intent = intent;
     }
@@ -112,20 +112,20 @@ final class Mover {
     /** An attempt under a name that tells the key of the account whose bytes they are. */
     private Attempt next(Abandonable state, Target.Layout layout, int number)
             throws ObjectStoreException, CloudException, IOException, Left {
-        Optional<ContainerEntry> container = around.packer().container(intent);
+        Optional<ContainerEntry> container = context.packer().container(intent);
         if (container.isEmpty()) {
             throw drop(state, "the version is gone");
         }
-        Target.Layout possible = layout == Target.Layout.NATIVE && around.packer().hidesCurrent(intent, target)
+        Target.Layout possible = layout == Target.Layout.NATIVE && context.packer().hidesCurrent(intent, target)
                 ? Target.Layout.PACKS
                 : layout;
-        return around.attempts().next(intent, container.get(), target, possible, number);
+        return context.attempts().next(intent, container.get(), target, possible, number);
     }
 
     private void attemptAgain(Attempted failed, String why)
             throws ObjectStoreException, CloudException, IOException, Left {
         int number = failed.attempt().number() + 1;
-        if (number > around.settings().maxAttempts()) {
+        if (number > context.settings().maxAttempts()) {
             throw drop(failed, "gave up after " + failed.attempt().number() + " uploads: " + why);
         }
         // What could not stand there under its own name travels as a pack to the end.
@@ -158,7 +158,7 @@ final class Mover {
     private void upload(Uploading uploading) throws ObjectStoreException, CloudException, IOException, Left {
         PackLayout layout = layout(uploading);
         CloudKey key = target.cloudKey(uploading.attempt().remoteKey());
-        var upload = new JournalledUpload(around.journal(), intent, key);
+        var upload = new JournalledUpload(context.journal(), intent, key);
         Sent made;
         StoredObject stored;
         try {
@@ -171,10 +171,10 @@ final class Mover {
                 throw drop(uploading, "what would be sent, " + bytes.length() + " bytes, is more than target "
                         + target.name() + " takes in one object");
             }
-            around.failpoints().before(Step.PUT);
+            context.failpoints().before(Step.PUT);
             stored = target.store().put(key, bytes,
                     NativeName.is(key) ? PutCondition.ALWAYS : condition(target), upload);
-            around.failpoints().after(Step.PUT);
+            context.failpoints().after(Step.PUT);
         } catch (JournalledUpload.UploadOvertakenException e) {
             target.store().cancel(e.upload());
             throw new Left(new Progress.Dropped(String.valueOf(e.getMessage())));
@@ -216,15 +216,15 @@ final class Mover {
         try {
             Sent made = known(uploading, layout);
             CloudSource bytes = made.source();
-            around.failpoints().before(Step.PROOF);
+            context.failpoints().before(Step.PROOF);
             StoredObject found = standing(uploading);
             if (!isKept(found)) {
                 // What an earlier attempt left before the bucket kept versions again.
                 attemptAgain(uploading, "the bucket kept no version of it");
                 return;
             }
-            Proofs.compare(found, target.remote(found, bytes.length(), bytes.crc32c()), () -> bytes, around.now());
-            around.failpoints().after(Step.PROOF);
+            Proofs.compare(found, target.remote(found, bytes.length(), bytes.crc32c()), () -> bytes, context.now());
+            context.failpoints().after(Step.PROOF);
             cancelUploads(uploading, key);
             removeTwins(uploading, found);
             uploaded(found, made);
@@ -247,9 +247,9 @@ final class Mover {
             // Another attempt, or somebody else, may be bringing a version to an object's own name.
             if (upload.key().equals(key)
                     && (!NativeName.is(key) || uploading.uploadId().equals(Optional.of(upload.id())))) {
-                around.failpoints().before(Step.REMOVE);
+                context.failpoints().before(Step.REMOVE);
                 target.store().cancel(upload);
-                around.failpoints().after(Step.REMOVE);
+                context.failpoints().after(Step.REMOVE);
             }
         }
     }
@@ -295,10 +295,10 @@ final class Mover {
     private void verify(Uploaded uploaded) throws ObjectStoreException, CloudException, IOException, Left {
         try {
             PackLayout layout = layout(uploaded);
-            around.failpoints().before(Step.PROOF);
+            context.failpoints().before(Step.PROOF);
             Evidence evidence = Proofs.prove(target, uploaded.remote(), () -> known(uploaded, layout).source(),
-                    around.now());
-            around.failpoints().after(Step.PROOF);
+                    context.now());
+            context.failpoints().after(Step.PROOF);
             advance(Step.VERIFIED, uploaded.verified(evidence));
         } catch (CloudException.NotFound | CloudException.PreconditionFailed | CloudException.Corrupt e) {
             attemptAgain(uploaded, String.valueOf(e.getMessage()));
@@ -306,21 +306,21 @@ final class Mover {
     }
 
     private void commit(Verified verified) throws ObjectStoreException, CloudException, IOException, Left {
-        if (isNative(verified) && around.packer().hidesCurrent(intent, target)) {
+        if (isNative(verified) && context.packer().hidesCurrent(intent, target)) {
             // A new version has overtaken it. What stands there now goes, and the new one is seen again.
             attempt(verified.nextAttempt(next(verified, Target.Layout.PACKS, verified.attempt().number() + 1)));
             return;
         }
-        String objection = around.gate().objections(List.of(intent)).get(intent);
+        String objection = context.gate().objections(List.of(intent)).get(intent);
         if (objection != null) {
             throw drop(verified, objection);
         }
         Duration keep = ((Movement.Tier) intent.movement()).keepLocal();
-        advance(Step.COMMIT, verified.commit(around.now().plus(keep).plus(around.settings().releaseGrace())));
+        advance(Step.COMMIT, verified.commit(context.now().plus(keep).plus(context.settings().releaseGrace())));
     }
 
     private void advance(Step step, TransitionState next) throws ObjectStoreException, Left {
-        intent = switch (around.journal().advance(step, intent, next)) {
+        intent = switch (context.journal().advance(step, intent, next)) {
             case Advance.Advanced(Intent advanced) -> advanced;
             case Advance.Superseded(String reason) -> throw new Left(new Progress.Dropped(reason));
             case Advance.Conflict(Intent stored) -> throw new Left(new Progress.Arrived(stored));
@@ -353,7 +353,7 @@ final class Mover {
     private Sent of(Attempt attempt, CloudSource clear, PackLayout layout) throws CloudException, IOException {
         return clear instanceof Pack pack
                 ? new Sent(attempt, pack, pack.layout(), target.asStored(target.cloudKey(attempt.remoteKey()), pack))
-                : new Sent(attempt, clear, layout, ((NativeObject) clear).with(around.packer().label(intent,
+                : new Sent(attempt, clear, layout, ((NativeObject) clear).with(context.packer().label(intent,
                         layout.entries().getFirst().identity(), attempt.mark(intent.id()))));
     }
 
@@ -374,11 +374,11 @@ final class Mover {
         try {
             PackContent content = content(layout);
             Optional<CompressedVersion> smaller = target.compression().isOn() && !NativeName.is(key)
-                    ? around.packer().compress(layout, content)
+                    ? context.packer().compress(layout, content)
                     : Optional.empty();
             if (smaller.isPresent()) {
                 keep(smaller.get().bytes());
-                return Target.clear(key, smaller.get().layout(), around.gently(smaller.get().bytes()));
+                return Target.clear(key, smaller.get().layout(), context.gently(smaller.get().bytes()));
             }
             if (Target.isEncrypted(key)) {
                 return Pack.unread(layout, content);
@@ -401,13 +401,13 @@ final class Mover {
     }
 
     private PackContent content(PackLayout layout) throws IOException {
-        PackContent content = around.gently(around.packer().content(intent, layout.entries().getFirst().identity()));
+        PackContent content = context.gently(context.packer().content(intent, layout.entries().getFirst().identity()));
         Optional<Spool> fetched = ((Movement.Tier) intent.movement()).from().isPresent()
-                ? around.packer().fetch(intent, content)
+                ? context.packer().fetch(intent, content)
                 : Optional.empty();
         if (fetched.isPresent()) {
             keep(fetched.get());
-            return around.gently(fetched.get());
+            return context.gently(fetched.get());
         }
         return content;
     }
@@ -440,7 +440,7 @@ final class Mover {
     }
 
     private PackLayout layout(Abandonable state) throws ObjectStoreException, Left {
-        Optional<PackLayout> layout = around.packer().layout(intent);
+        Optional<PackLayout> layout = context.packer().layout(intent);
         if (layout.isEmpty()) {
             throw drop(state, "the version is gone");
         }

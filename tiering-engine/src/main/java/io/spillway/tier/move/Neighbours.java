@@ -85,14 +85,14 @@ record Neighbours(Target source, Packer packer, ArchiveRestores restores) {
             return;
         }
         CloudKey key = source.cloudKey(first.key());
-        long end = DecryptingReader.place(key, entry(row.getLast().copy())).end();
+        long end = DecryptingReader.place(key, PackEntry.of(row.getLast().copy())).end();
         ByteBuffer bytes = ByteBuffer.allocate(Math.toIntExact(end - first.offset()));
         CloudRef ref = new CloudRef(key, Generation.Exact.of(first.version(), first.etag().orElse("")));
         try (CloudContent content = source.store().open(ref, ReadRange.of(first.offset(), bytes.capacity()))) {
             if (content.fill(bytes)) {
                 DecryptingReader.Entries entries = source.reader().entries(key);
                 for (Place place : row) {
-                    PackEntry entry = entry(place.copy());
+                    PackEntry entry = PackEntry.of(place.copy());
                     entries.of(entry, bytes.slice((int) (entry.offset() - first.offset()),
                             (int) DecryptingReader.place(key, entry).length()))
                             .flatMap(stored -> whole(place.copy(), stored))
@@ -106,10 +106,6 @@ record Neighbours(Target source, Packer packer, ArchiveRestores restores) {
                 | CloudException.Refused _) {
             // Each is read alone, and then the store says what is wrong.
         }
-    }
-
-    private static PackEntry entry(RemoteCopy copy) {
-        return new PackEntry(copy.offset(), copy.stored());
     }
 
     /** Empty if it is damaged. */

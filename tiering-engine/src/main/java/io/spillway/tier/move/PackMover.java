@@ -44,41 +44,48 @@ final class PackMover {
     /** So many are looked up in the directory at once. */
     private static final int TOGETHER = 64;
 
-    private final MoveContext around;
+    private final MoveContext context;
     private final List<Intent> load;
     private final Map<IntentId, byte[]> fetched;
     private final Target target;
     private final List<Intent> intents = new ArrayList<>();
 
     /** Bytes that are fetched already need not be read from the store. */
-    PackMover(MoveContext around, Target target, List<Intent> load, Map<IntentId, byte[]> fetched) {
-        this.around = around;
+    PackMover(MoveContext context, Target target, List<Intent> load, Map<IntentId, byte[]> fetched) {
+        this.context = context;
         this.load = load;
         this.fetched = fetched;
         this.target = target;
     }
 
-    /** Moves what can go together. Answers the rest, each of which needs a look of its own. */
-    List<Intent> drive() throws ObjectStoreException, CloudException, IOException {
-        Optional<Candidates.ContainerEntry> container = around.packer().container(load.getFirst());
+    /**
+     * What came of a load.
+     *
+     * @param sent whether a pack has arrived in the target
+     * @param rest each of which needs a look of its own
+     */
+    record Moved(boolean sent, List<Intent> rest) {}
+
+    /** Moves what can go together. */
+    Moved drive() throws ObjectStoreException, CloudException, IOException {
+        Optional<Candidates.ContainerEntry> container = context.packer().container(load.getFirst());
         if (container.isEmpty()) {
-            return load;
+            return new Moved(false, load);
         }
-        try (PackSender sender = new PackSender(around, target)) {
+        try (PackSender sender = new PackSender(context, target)) {
             List<Intent> rest = fill(sender, container.get());
-            if (intents.size() < 2) {
-                rest.addAll(intents);
-            } else {
-                rest.addAll(commit(sender.send(container.get().ref(), intents.getFirst().id(), Optional.empty())));
-            }
-            return rest;
+            boolean worthAPack = intents.size() > 1;
+            rest.addAll(worthAPack
+                    ? commit(sender.send(container.get().ref(), intents.getFirst().id(), Optional.empty()))
+                    : intents);
+            return new Moved(worthAPack, rest);
         }
     }
 
     /** Has whatever can go together in the pack. Answers what has to go alone. */
     private List<Intent> fill(PackSender sender, Candidates.ContainerEntry container) throws InterruptedIOException {
         List<Intent> rest = new ArrayList<>();
-        int parallel = around.clients().areThere() ? BESIDE_CLIENTS : READERS;
+        int parallel = context.clients().areThere() ? BESIDE_CLIENTS : READERS;
         try (ExecutorService readers = Executors.newFixedThreadPool(parallel,
                 Thread.ofPlatform().daemon().name("tiering-read-", 0).factory())) {
             Queue<Reading> readings = new ArrayDeque<>();
@@ -86,13 +93,13 @@ final class PackMover {
                 if (from < load.size() && readings.size() < parallel) {
                     List<Intent> some = load.subList(from, Math.min(from + TOGETHER, load.size()));
                     List<PackIdentity> identities = some.stream()
-                            .map(intent -> around.packer().identity(container, intent.generation())).toList();
+                            .map(intent -> context.packer().identity(container, intent.generation())).toList();
                     readings.add(new Reading(some, identities, readers.submit(() -> read(some, identities))));
                     from += some.size();
                 } else {
                     long begun = System.nanoTime();
                     rest.addAll(take(readings.remove(), sender));
-                    around.clients().restAfter(begun);
+                    context.clients().restAfter(begun);
                 }
             }
         } catch (ExecutionException e) {
@@ -140,7 +147,7 @@ final class PackMover {
     private List<Read> read(List<Intent> some, List<PackIdentity> identities) {
         List<Optional<byte[]>> here;
         try {
-            here = fetched.isEmpty() ? around.packer().read(some) : List.of();
+            here = fetched.isEmpty() ? context.packer().read(some) : List.of();
         } catch (ObjectStoreException _) {
             here = List.of();
         }
@@ -160,11 +167,11 @@ final class PackMover {
         try {
             byte[] bytes = fetched.get(intent.id());
             if (bytes == null || !Pack.holds(identity, bytes)) {
-                try (InputStream in = around.packer().content(intent, identity).open(0)) {
+                try (InputStream in = context.packer().content(intent, identity).open(0)) {
                     bytes = in.readNBytes(Math.toIntExact(identity.length()));
                 }
             }
-            return Pack.holds(identity, bytes) && around.packer().isOne(intent)
+            return Pack.holds(identity, bytes) && context.packer().isOne(intent)
                     ? new Read.Whole(bytes)
                     : new Read.Alone();
         } catch (PackContentException e) {
@@ -177,7 +184,7 @@ final class PackMover {
 
     /** Answers those that were not committed. */
     private List<Intent> commit(PackSender.Sent pack) throws ObjectStoreException {
-        Map<Intent, String> objections = around.gate().objections(intents);
+        Map<Intent, String> objections = context.gate().objections(intents);
         List<Intent> agreed = new ArrayList<>();
         List<PackEntry> places = new ArrayList<>();
         for (int i = 0; i < intents.size(); i++) {
@@ -187,7 +194,7 @@ final class PackMover {
                 agreed.add(intent);
                 places.add(pack.places().get(i));
             } else {
-                Advance _ = around.journal().advance(Step.ABANDON, intent,
+                Advance _ = context.journal().advance(Step.ABANDON, intent,
                         ((Planned) intent.state()).abandon(objection));
             }
         }
@@ -195,9 +202,9 @@ final class PackMover {
             return agreed;
         }
         Movement.Tier movement = (Movement.Tier) agreed.getFirst().movement();
-        Instant releaseDue = around.now().plus(around.settings().releaseGrace()).plus(movement.keepLocal());
-        Set<IntentId> committed = around.journal().commit(new SharedPack(pack.expected(), pack.remote(),
-                pack.evidence(), releaseDue, intents.size(), around.deadUntil(), agreed, places));
+        Instant releaseDue = context.now().plus(context.settings().releaseGrace()).plus(movement.keepLocal());
+        Set<IntentId> committed = context.journal().commit(new SharedPack(pack.expected(), pack.remote(),
+                pack.evidence(), releaseDue, intents.size(), context.deadUntil(), agreed, places));
         // With none at all the pack came too late, and the next walk meets them again.
         return committed.isEmpty()
                 ? List.of()

@@ -28,10 +28,12 @@ import io.spillway.tier.target.Target;
 
 /** Puts a pack of small objects together in memory, brings it to a target and has it proven. */
 final class PackSender implements AutoCloseable {
+    /** After so many objects that zstd did not make smaller, the bucket probably holds pictures or archives. */
     private static final int IN_VAIN = 16;
+    /** Then it is tried on one in so many, to notice when that changes. */
     private static final int TRIED = 8;
 
-    private final MoveContext around;
+    private final MoveContext context;
     private final Target target;
     private final List<PackIdentity> identities = new ArrayList<>();
     private final OffHeapBytes objects = new OffHeapBytes();
@@ -39,8 +41,8 @@ final class PackSender implements AutoCloseable {
     /** Objects one after the other that others would not make smaller. */
     private int inVain;
 
-    PackSender(MoveContext around, Target target) {
-        this.around = around;
+    PackSender(MoveContext context, Target target) {
+        this.context = context;
         this.target = target;
         this.compressor = target.compression().isOn() ? Optional.of(new BlockCompressor()) : Optional.empty();
     }
@@ -78,32 +80,32 @@ final class PackSender implements AutoCloseable {
      */
     Sent send(ContainerRef container, IntentId named, Optional<String> formerKey)
             throws ObjectStoreException, CloudException, IOException {
-        Attempt attempt = around.attempts().shared(named, identities.getFirst().account(), target, formerKey);
+        Attempt attempt = context.attempts().shared(named, identities.getFirst().account(), target, formerKey);
         CloudKey key = target.cloudKey(attempt.remoteKey());
-        Pack pack = Target.clear(key, PackLayout.of(identities), around.gently(objects));
-        long expected = around.journal().expect(container, target, attempt,
-                around.now().plus(around.settings().longestUpload()));
+        Pack pack = Target.clear(key, PackLayout.of(identities), context.gently(objects));
+        long expected = context.journal().expect(container, target, attempt,
+                context.now().plus(context.settings().longestUpload()));
         CloudSource source = target.asStored(key, pack);
-        StoredObject stored = put(around, target, source, key);
+        StoredObject stored = put(context, target, source, key);
         RemoteObject remote = target.remote(stored, source.length(), source.crc32c());
         // What the target answers to a put is what it has stored; it is asked again before local bytes go.
-        Evidence evidence = Proofs.compare(stored, remote, () -> source, around.now());
+        Evidence evidence = Proofs.compare(stored, remote, () -> source, context.now());
         target.compression().note(pack.layout());
         return new Sent(expected, remote, evidence, Packer.entries(key, pack.layout()));
     }
 
     /** Brings what was made already. It may stand there though no answer came. */
-    static StoredObject put(MoveContext around, Target target, CloudSource source, CloudKey key)
+    static StoredObject put(MoveContext context, Target target, CloudSource source, CloudKey key)
             throws CloudException, IOException {
         StoredObject stored;
-        around.failpoints().before(Step.PUT);
+        context.failpoints().before(Step.PUT);
         try {
             stored = target.store().put(key, source, Mover.condition(target),
                     new InMemoryUploadJournal());
         } catch (CloudException.OutcomeUnknown | CloudException.PreconditionFailed e) {
             stored = found(target, key, e);
         }
-        around.failpoints().after(Step.PUT);
+        context.failpoints().after(Step.PUT);
         return stored;
     }
 

@@ -34,11 +34,11 @@ import io.spillway.tier.target.Target;
  * once, whole. If it is damaged, each object is read alone, as its readers do.
  */
 final class Repacker {
-    private final MoveContext around;
+    private final MoveContext context;
     private final Target target;
 
-    Repacker(MoveContext around, Target target) {
-        this.around = around;
+    Repacker(MoveContext context, Target target) {
+        this.context = context;
         this.target = target;
     }
 
@@ -68,7 +68,7 @@ final class Repacker {
         List<Generation> damaged = new ArrayList<>();
         Iterator<Living> living = living(container, old).iterator();
         while (living.hasNext()) {
-            try (PackSender sender = new PackSender(around, target)) {
+            try (PackSender sender = new PackSender(context, target)) {
                 List<Generation> versions = fill(sender, living, damaged);
                 all &= versions.isEmpty() || commit(container, old, sender, versions);
             }
@@ -106,13 +106,13 @@ final class Repacker {
             PackReader reader = PackReader.open(new Whole(read(old)));
             List<Living> living = new ArrayList<>();
             for (PackLayout.Entry entry : reader.entries()) {
-                around.packer().alive(container, entry.identity(), old).ifPresent(
+                context.packer().alive(container, entry.identity(), old).ifPresent(
                         version -> living.add(new Living(entry.identity(), version, () -> copy(reader, entry))));
             }
             return living;
         } catch (CloudException.Corrupt | MalformedPackException e) {
             // One damaged block is enough for that. The directory knows too where each object lies.
-            return around.packer().living(container, old);
+            return context.packer().living(container, old);
         }
     }
 
@@ -127,10 +127,10 @@ final class Repacker {
         // A pack is named after an object that was in it from the beginning.
         PackName name = PackName.of(target.cloudKey(old.key())).orElseThrow();
         PackSender.Sent sent = sender.send(container, new IntentId(name.intent()), name.keyId());
-        return around.journal()
+        return context.journal()
                 .repack(new Rewritten(container, target.storageClass(), sent.expected(), old, sent.remote(),
                         sent.evidence(),
-                        around.deadUntil(), versions, sent.places())) == versions.size();
+                        context.deadUntil(), versions, sent.places())) == versions.size();
     }
 
     private byte[] read(RemoteObject old) throws CloudException {

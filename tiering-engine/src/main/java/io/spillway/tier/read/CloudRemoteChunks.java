@@ -95,15 +95,11 @@ public final class CloudRemoteChunks implements RemoteChunks {
         }
         try {
             Optional<ByteBuffer> fetched = ahead.read(target.reader(), ref,
-                    DecryptingReader.place(ref.key(), entry(copy)));
-            return fetched.isEmpty() ? fetched : reader.entries(ref.key()).of(entry(copy), fetched.get());
+                    DecryptingReader.place(ref.key(), PackEntry.of(copy)));
+            return fetched.isEmpty() ? fetched : reader.entries(ref.key()).of(PackEntry.of(copy), fetched.get());
         } catch (CloudException e) {
             throw translated(copy, e);
         }
-    }
-
-    private static PackEntry entry(RemoteCopy copy) {
-        return new PackEntry(copy.offset(), copy.stored());
     }
 
     /** Opens a range of the bytes that a metachunk takes in its pack. */
@@ -297,7 +293,8 @@ public final class CloudRemoteChunks implements RemoteChunks {
 
         private CloudContent open() throws ObjectStoreException {
             try {
-                CloudContent opened = reader.open(ref, entry(copy), new ReadRange.Part(position, end - position));
+                CloudContent opened = reader.open(ref, PackEntry.of(copy),
+                        new ReadRange.Part(position, end - position));
                 content = opened;
                 return opened;
             } catch (CloudException e) {

@@ -67,7 +67,8 @@ final class ReadAhead {
         synchronized (runs) {
             long now = ticks.getAsLong();
             runs.values().removeIf(old -> now - old.last > FRESH);
-            run = runs.compute(pack, (_, known) -> known != null && !known.isFarBehind(range) ? known : new Run(range));
+            run = runs.compute(pack,
+                    (_, known) -> known != null && !known.endsLongBefore(range) ? known : new Run(range));
             Window before = run.window;
             window = run.add(range, now);
             isNew = run.window != before;
@@ -139,7 +140,7 @@ final class ReadAhead {
             return OUT_OF_ORDER * Math.max(range.length() + BETWEEN, bytes / Math.max(1, reads));
         }
 
-        boolean isFarBehind(ReadRange.Part range) {
+        boolean endsLongBefore(ReadRange.Part range) {
             return range.offset() - end > reach(range);
         }
 

@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -45,10 +46,19 @@ public final class Restore {
     private final Target target;
     private final TargetOwnership ownership;
     private final Path scratch;
+    private final PlainBackups plain;
     private final Progress progress;
     private final List<UnusableCopy> unusable = new ArrayList<>();
     private final List<ContainerRef> notBrought = new ArrayList<>();
     private Instant newest = Instant.EPOCH;
+
+    /**
+     * What becomes of a backup that is not encrypted. Whoever may write to the target can make one, and with it give his
+     * own account the objects of another.
+     */
+    public enum PlainBackups {
+        TRUSTED, REFUSED
+    }
 
     /** Told before each container's copy is fetched. */
     @FunctionalInterface
@@ -64,7 +74,8 @@ public final class Restore {
      * @param ownership of the same target
      * @param scratch a directory of our own, beside the one that is made
      */
-    public Restore(Target target, TargetOwnership ownership, Path scratch, Progress progress) {
+    public Restore(Target target, TargetOwnership ownership, Path scratch, PlainBackups plain, Progress progress) {
+        this.plain = plain;
         this.progress = progress;
         this.target = target;
         this.ownership = ownership;
@@ -161,7 +172,7 @@ public final class Restore {
     }
 
     /** The newest copy that can be used. */
-    private Optional<Copy> first(List<Copy> copies, Taker taker) throws CloudException, IOException {
+    private Optional<Copy> first(List<Copy> copies, Taker taker) throws RestoreException, CloudException, IOException {
         for (Copy copy : copies) {
             Path file = scratch.resolve("copy.sqlite");
             Files.deleteIfExists(file);
@@ -183,7 +194,7 @@ public final class Restore {
     }
 
     /** A connection that breaks makes a copy look damaged; one that stays damaged is. */
-    private RemoteObject fetchPatiently(Copy copy, Path file) throws CloudException, IOException {
+    private RemoteObject fetchPatiently(Copy copy, Path file) throws RestoreException, CloudException, IOException {
         for (int tried = 1;; tried++) {
             try {
                 return fetch(copy, file);
@@ -196,7 +207,7 @@ public final class Restore {
     }
 
     /** Fetches a copy and compares it with what the target vouches for. */
-    private RemoteObject fetch(Copy copy, Path file) throws CloudException, IOException {
+    private RemoteObject fetch(Copy copy, Path file) throws RestoreException, CloudException, IOException {
         StoredObject stored = target.store().stat(copy.ref().ref());
         try (CloudContent content = target.store().open(copy.ref().ref(), ReadRange.WHOLE);
                 OutputStream out = Files.newOutputStream(file)) {
@@ -208,7 +219,13 @@ public final class Restore {
         FileSource source = FileSource.of(file);
         RemoteObject remote = target.remote(stored, source.length(), source.crc32c());
         Proofs.compare(stored, remote, () -> source, Instant.EPOCH);
-        DecryptingReader.decrypt(file, copy.ref().key(), target.keys());
+        if (!DecryptingReader.decrypt(file, copy.ref().key(), target.keys()) && plain == PlainBackups.REFUSED) {
+            throw new RestoreException("nothing was restored: the backup \"" + copy.ref().key() + "\" is not encrypted,"
+                    + " so anybody who may write to target " + target.name()
+                    + " can have made it. If encryption was off"
+                    + " there at " + copy.name().made().truncatedTo(ChronoUnit.SECONDS)
+                    + ", add --trust-plain-backups. Otherwise remove that object, and run the restore again");
+        }
         return remote;
     }
 

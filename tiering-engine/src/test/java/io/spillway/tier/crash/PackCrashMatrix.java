@@ -39,6 +39,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 public abstract class PackCrashMatrix extends CrashMatrix {
     private static final Duration MONTH = Duration.ofDays(31);
 
+    /** More objects than one command names beside clients. */
+    private static final int IN_TWO_PARTS = 70;
+
     protected PackCrashMatrix(TestTarget target) {
         super(target);
     }
@@ -56,6 +59,21 @@ public abstract class PackCrashMatrix extends CrashMatrix {
             void tell(TestNode node) throws Exception {
                 move(node);
                 release(node);
+            }
+        },
+        /** Beside clients a pack is committed and released in parts, and the process ends behind the first one. */
+        IN_PARTS(Step.COMMIT, Step.RELEASE) {
+            @Override
+            void begin(TestNode node, Ledger ledger) throws Exception {
+                for (int i = 0; i < IN_TWO_PARTS; i++) {
+                    put(node, ledger, "tiny-" + i, 100 + i, 100 + i);
+                }
+            }
+
+            @Override
+            void tell(TestNode node) throws Exception {
+                node.haveClients();
+                MOVE.tell(node);
             }
         },
         /** The target has lost a pack before the release, so its objects move anew. */
@@ -199,6 +217,10 @@ public abstract class PackCrashMatrix extends CrashMatrix {
             var ledger = new Ledger(folder.resolve("ledger"));
             node.inForce(Policies.archive(2));
             everythingReads(node, ledger);
+            if (chapter == Chapter.IN_PARTS && step == Step.COMMIT && side == Side.AFTER) {
+                assertThat(copy(node, "small-0")).as("of the first part").isPresent();
+                assertThat(copy(node, "tiny-9")).as("of the second part").isEmpty();
+            }
             node.delete("small-3");
             ledger.deleted("small-3");
             put(node, ledger, "small-4", 9, 20_000);

@@ -164,6 +164,25 @@ class PacksTest extends EngineScenario {
     }
 
     @Test
+    void packsThatCannotBeReadDoNotHideThatTheTargetFails() throws Exception {
+        node.delete("k");
+        for (int i = 0; i < 26; i++) {
+            put("chunk-" + i, bytes(i, 20_100));
+        }
+        put("small-0", bytes(100, 2_000));
+        put("small-1", bytes(101, 2_000));
+        Path chunks = folder.resolve("volume/chunks");
+        Files.move(chunks, folder.resolve("away"));
+        Files.createFile(chunks);
+        faults.onPut((_, _, _, _, _) -> {
+            throw new CloudException.Unavailable("it is down", Duration.ZERO);
+        });
+        run(monthAhead(), RunRequest.Reach.EVERYTHING);
+
+        node.workUntil(() -> node.engine().alarms().stream().anyMatch(alarm -> alarm.toString().contains("paused")));
+    }
+
+    @Test
     void whatIsOverwrittenOrDeletedDuringTheUploadIsLeftOut() throws Exception {
         putSmall();
         node.delete("k");

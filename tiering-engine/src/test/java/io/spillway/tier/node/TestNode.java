@@ -115,6 +115,7 @@ public final class TestNode implements AutoCloseable {
     private final Set<ContainerRef> large = ConcurrentHashMap.newKeySet();
     private final AtomicInteger reads = new AtomicInteger();
     private volatile boolean frozen;
+    private volatile boolean clients;
     private volatile PoolUse room = new PoolUse(1 << 30, 1 << 30);
 
     /** What a test may change of a node. */
@@ -257,7 +258,7 @@ public final class TestNode implements AutoCloseable {
         var directory = cluster.directory();
         var ports = new TieringPorts(TestPorts.directory(cluster, damaged, large, reads),
                 new TieringPorts.Store(cluster.store(), cluster.localChunks(),
-                        new LocalPool(() -> room, Duration.ofHours(1)), () -> false),
+                        new LocalPool(() -> room, Duration.ofHours(1)), () -> clients),
                 new All(List.of(target, other, Target.pair(target, other, pair), third,
                         Target.pair(other, third, otherPair)), emptied, alone),
                 new OnePolicy(), SiteCopies.NONE,
@@ -374,6 +375,11 @@ public final class TestNode implements AutoCloseable {
     /** The same into another target. */
     public void emptyInto(String target) throws IOException {
         Files.writeString(emptied, target);
+    }
+
+    /** From now on the engine takes the store to be in use, and works in short steps. */
+    public void haveClients() {
+        clients = true;
     }
 
     public void emptyNoMore() throws IOException {

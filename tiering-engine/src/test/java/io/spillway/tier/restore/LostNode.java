@@ -74,8 +74,9 @@ final class LostNode {
                         new DirectoryRebuilder.Secrets.Dropped()),
                 clock);
         var target = new Target(name, "COLD", cloud, () -> cloud.inspect(), new TestKeys(), Compression.off());
-        return new Restore(target, TargetOwnership.of(cloud), folder.resolve("scratch"), (_, _) -> {}).run(rebuild,
-                lost::add);
+        return new Restore(target, TargetOwnership.of(cloud), folder.resolve("scratch"), Restore.PlainBackups.TRUSTED,
+                (_, _) -> {}).run(rebuild,
+                        lost::add);
     }
 
     /** What the last restore could not bring the bytes of. */

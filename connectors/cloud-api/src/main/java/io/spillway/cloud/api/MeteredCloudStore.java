@@ -36,6 +36,13 @@ public final class MeteredCloudStore extends ForwardingCloudStore {
         }
     }
 
+    /** Counts on where this one has come to, for the same target opened anew. */
+    public MeteredCloudStore over(CloudStore store) {
+        MeteredCloudStore next = new MeteredCloudStore(store);
+        next.meters.putAll(meters);
+        return next;
+    }
+
     /** The counts of now; calls that are under way count as made. */
     public CloudUsage usage() {
         Map<CloudOperation, CloudUsage.Calls> calls = new EnumMap<>(CloudOperation.class);

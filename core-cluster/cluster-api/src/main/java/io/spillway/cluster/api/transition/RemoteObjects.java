@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.ObjectKey;
@@ -23,11 +24,18 @@ public interface RemoteObjects {
 
     /** What targets hold of the container, by the target's name; what only waits there for its removal is not counted. */
     default Map<String, Amount> byTarget(ContainerRef container) throws ObjectStoreException {
+        return byTarget(container, _ -> true);
+    }
+
+    /** The same of some remote objects. */
+    default Map<String, Amount> byTarget(ContainerRef container, Predicate<RemoteObject> counted)
+            throws ObjectStoreException {
         Map<String, Amount> amounts = new HashMap<>();
         List<Held> page = page(container, 0, PAGE);
         while (!page.isEmpty()) {
-            page.stream().filter(held -> held.versions() > 0).forEach(held -> amounts.merge(held.object().target(),
-                    new Amount(held.versions(), 1, held.object().length()), Amount::plus));
+            page.stream().filter(held -> held.versions() > 0 && counted.test(held.object()))
+                    .forEach(held -> amounts.merge(held.object().target(),
+                            new Amount(held.versions(), 1, held.object().length()), Amount::plus));
             page = page(container, page.getLast().id(), PAGE);
         }
         return amounts;

@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
+import io.spillway.cluster.api.location.Location;
 import io.spillway.cluster.api.location.Location.ChunkReplica;
 import io.spillway.cluster.api.name.NodeId;
 
@@ -193,7 +194,11 @@ public sealed interface TransitionState {
      * @param offset of its first byte
      * @param length that it takes there; another one than its own if it is compressed
      */
-    record PackEntry(long offset, long length) {}
+    record PackEntry(long offset, long length) {
+        public static PackEntry of(Location.RemoteCopy copy) {
+            return new PackEntry(copy.offset(), copy.stored());
+        }
+    }
 
     /**
      * Who drives an attempt. A commit by an owner whose epoch is older than the one stored is refused.
