@@ -125,6 +125,8 @@ public class TargetController {
         } else {
             targets.remove(name);
         }
+        // Its alarms go with that look.
+        engine.lookAtTargetsSoon();
         policies.lookAtEmptied(engine.alarmBook());
     }
 

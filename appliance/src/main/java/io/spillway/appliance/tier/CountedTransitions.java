@@ -13,6 +13,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
 import io.spillway.appliance.datadirectory.PrivateFile;
 import io.spillway.cluster.api.change.ContainerRef;
@@ -36,7 +38,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Counts what the tier did since the appliance started, and what it did today. A small file keeps the counts of the day, so
- * that a restart does not begin them anew; after a kill the last seconds may be missing.
+ * that a restart does not begin them anew; after a kill the last ten seconds may be missing.
  */
 public final class CountedTransitions implements Transitions, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(CountedTransitions.class);
@@ -52,7 +54,8 @@ public final class CountedTransitions implements Transitions, AutoCloseable {
     /** Taken from the counts since the start, it leaves those of today. */
     private final Map<String, Moves> before = new TreeMap<>();
     private LocalDate day;
-    private long kept = System.nanoTime();
+    /** Whether there are counts that the file lacks; then it is written soon. */
+    private boolean unkept;
 
     /** Goes on with the day that the file tells of, if that is today. */
     public CountedTransitions(Transitions transitions, Path file, Clock clock) {
@@ -83,7 +86,7 @@ public final class CountedTransitions implements Transitions, AutoCloseable {
     }
 
     private void keep() {
-        kept = System.nanoTime();
+        unkept = false;
         StringBuilder text = new StringBuilder(day + "\n");
         today().forEach((target, moves) -> text.append("%d %d %d %d %d %s%n".formatted(moves.moved, moves.bytes,
                 moves.released, moves.recalled, moves.givenUp, target)));
@@ -168,7 +171,15 @@ public final class CountedTransitions implements Transitions, AutoCloseable {
     private synchronized void add(String target, Moves moves) {
         turnDay();
         sinceStart.merge(target, moves, Moves::plus);
-        if (System.nanoTime() - kept > KEPT_EVERY.toNanos()) {
+        if (!unkept) {
+            unkept = true;
+            CompletableFuture.delayedExecutor(KEPT_EVERY.toMillis(), TimeUnit.MILLISECONDS)
+                    .execute(this::keepWhatIsNew);
+        }
+    }
+
+    private synchronized void keepWhatIsNew() {
+        if (unkept) {
             keep();
         }
     }

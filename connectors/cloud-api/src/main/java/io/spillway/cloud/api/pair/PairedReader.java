@@ -27,11 +27,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads objects that stand in two targets. A read asks the one that has answered faster, and goes on with the other where it
- * was when the first one fails. {@code stat} asks both targets.
+ * was when the first one fails or is silent for five seconds. {@code stat} asks both targets.
  */
 public final class PairedReader implements CloudReader {
     /** The only upload id that a pair has: under its key, the members know theirs. */
     static final String UPLOAD = "both";
+
+    /** A target that works answers sooner, also from far away. To err costs one more request. */
+    private static final Duration SILENT = Duration.ofSeconds(5);
 
     private final List<Member> members;
     private final Damage damage;
@@ -50,11 +53,13 @@ public final class PairedReader implements CloudReader {
         private static final long BRIEF = Duration.ofMinutes(10).toNanos();
 
         private final LongSupplier time;
+        private final ReadTimeout timeout;
         private final AtomicLong nanos = new AtomicLong();
         private final AtomicLong awayUntil;
         private final AtomicReference<Optional<Long>> awaySince = new AtomicReference<>(Optional.empty());
 
-        Distance(LongSupplier time) {
+        Distance(LongSupplier time, Duration silent) {
+            this.timeout = new ReadTimeout(silent);
             this.time = time;
             this.awayUntil = new AtomicLong(time.getAsLong());
         }
@@ -64,7 +69,7 @@ public final class PairedReader implements CloudReader {
         }
 
         private boolean isAway() {
-            return time.getAsLong() - awayUntil.get() < 0;
+            return timeout.hangs() || time.getAsLong() - awayUntil.get() < 0;
         }
 
         boolean isBrieflyAway() {
@@ -82,10 +87,14 @@ public final class PairedReader implements CloudReader {
             nanos.updateAndGet(known -> known - (known >> 7));
         }
 
+        void stayAway() {
+            awayUntil.set(time.getAsLong() + AWAY);
+        }
+
         void failed(CloudException why) {
             if (!isDefinite(why)) {
                 long now = time.getAsLong();
-                awayUntil.set(now + AWAY);
+                stayAway();
                 if (why instanceof CloudException.Unavailable) {
                     awaySince.updateAndGet(since -> since.or(() -> Optional.of(now)));
                 }
@@ -97,11 +106,12 @@ public final class PairedReader implements CloudReader {
     private record Member(int index, CloudReader reader, Distance distance) {}
 
     public PairedReader(CloudReader first, CloudReader second) {
-        this(first, second, System::nanoTime);
+        this(first, second, System::nanoTime, SILENT);
     }
 
-    PairedReader(CloudReader first, CloudReader second, LongSupplier time) {
-        this(List.of(new Member(0, first, new Distance(time)), new Member(1, second, new Distance(time))),
+    PairedReader(CloudReader first, CloudReader second, LongSupplier time, Duration silent) {
+        this(List.of(new Member(0, first, new Distance(time, silent)),
+                new Member(1, second, new Distance(time, silent))),
                 (_, _) -> {});
     }
 
@@ -155,6 +165,8 @@ public final class PairedReader implements CloudReader {
         private @Nullable CloudException brief;
         private @Nullable Way taken;
         private int changes;
+        /** Once a member was silent, the read waits as long as it takes: both may only be slow. */
+        private boolean patient;
 
         Ways(CloudKey key, PairTag tag) {
             this.key = key;
@@ -177,9 +189,12 @@ public final class PairedReader implements CloudReader {
                 }
                 try {
                     long begun = System.nanoTime();
-                    CloudContent content = member.reader().open(way.asPut()
+                    ReadTimeout.Call<CloudContent> open = () -> member.reader().open(way.asPut()
                             ? new CloudRef(key, half.get().generation())
                             : copy(member.reader()::recorded, key, tag.length(), half.get()).ref().ref(), range);
+                    CloudContent content = !patient && hasOther(member)
+                            ? member.distance().timeout.open(open, () -> silent(way))
+                            : open.make();
                     member.distance().answered(System.nanoTime() - begun);
                     taken = way;
                     return content;
@@ -195,6 +210,18 @@ public final class PairedReader implements CloudReader {
                 }
             }
             throw failure == null ? notFound(key) : failure;
+        }
+
+        private boolean hasOther(Member member) {
+            return left.stream().map(Way::member).anyMatch(other -> other.index() != member.index()
+                    && tag.halves().get(other.index()).isPresent() && !other.distance().timeout.hangs());
+        }
+
+        /** It is asked again if the other one fails. */
+        private void silent(Way way) {
+            patient = true;
+            left.add(way);
+            way.member().distance().stayAway();
         }
 
         private void failed(Member member, CloudException why) {

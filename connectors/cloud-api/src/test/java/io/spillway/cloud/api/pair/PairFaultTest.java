@@ -8,6 +8,8 @@ import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 import io.spillway.cloud.api.CloudArchive.Readable;
@@ -38,6 +40,7 @@ import io.spillway.cloud.api.fault.FaultRule;
 import io.spillway.cloud.api.fault.FaultyCloudStore;
 import io.spillway.cloud.api.memory.InMemoryCloudStore;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -110,6 +113,86 @@ final class PairFaultTest {
             assertThat(read(pair, stored, ReadRange.WHOLE)).isEqualTo(source.bytes(0, 10_000));
         }
         assertThat(away.calls(CloudOperation.OPEN)).isEqualTo(1);
+    }
+
+    /** Its bodies stand still behind so many bytes, or before they begin with -1, until the end of the hang is completed. */
+    private CloudStore hanging(int behind, CompletableFuture<Void> end, AtomicInteger opened) {
+        return new ForwardingCloudStore(first) {
+            @Override
+            public CloudContent open(CloudRef ref, ReadRange range) throws CloudException {
+                opened.incrementAndGet();
+                if (behind < 0) {
+                    end.join();
+                }
+                CloudContent content = super.open(ref, range);
+                return new CloudContent() {
+                    private int left = behind;
+
+                    @Override
+                    public long length() {
+                        return content.length();
+                    }
+
+                    @Override
+                    public int read(ByteBuffer target) throws CloudException {
+                        if (left <= 0) {
+                            end.join();
+                            return content.read(target);
+                        }
+                        int read = content.read(target.slice(target.position(), Math.min(left, target.remaining())));
+                        target.position(target.position() + read);
+                        left -= read;
+                        return read;
+                    }
+
+                    @Override
+                    public void close() {
+                        content.close();
+                    }
+                };
+            }
+        };
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {-1, 0, 4_321})
+    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void aTargetThatHangsIsGivenUpAndNotAskedWhileItDoes(int behind) throws Exception {
+        StoredObject stored = put(new PairedCloudStore(first, second), source);
+        var end = new CompletableFuture<Void>();
+        var opened = new AtomicInteger();
+        var time = new AtomicLong();
+        var pair = new PairedReader(hanging(behind, end, opened), second, time::get, Duration.ofMillis(300));
+        try {
+            for (int i = 0; i < 5; i++) {
+                try (CloudContent content = pair.open(stored.ref().ref(), ReadRange.WHOLE)) {
+                    assertThat(ContractTarget.rest(content, 10_000)).isEqualTo(source.bytes(0, 10_000));
+                }
+                time.addAndGet(Duration.ofHours(1).toNanos());
+            }
+            assertThat(opened).hasValue(1);
+        } finally {
+            end.complete(null);
+        }
+    }
+
+    @Test
+    void aSlowTargetIsWaitedForIfTheOtherOneFails() throws Exception {
+        StoredObject stored = put(new PairedCloudStore(first, second), source);
+        var end = new CompletableFuture<Void>();
+        CloudStore away = new ForwardingCloudStore(second) {
+            @Override
+            public CloudContent open(CloudRef ref, ReadRange range) throws CloudException {
+                end.complete(null);
+                throw new CloudException.Unavailable("it is away", SOON);
+            }
+        };
+        var pair = new PairedReader(hanging(-1, end, new AtomicInteger()), away, System::nanoTime,
+                Duration.ofMillis(50));
+
+        try (CloudContent content = pair.open(stored.ref().ref(), ReadRange.WHOLE)) {
+            assertThat(ContractTarget.rest(content, 10_000)).isEqualTo(source.bytes(0, 10_000));
+        }
     }
 
     @Test
@@ -412,7 +495,7 @@ final class PairFaultTest {
             }
         };
         var time = new AtomicLong(7);
-        var pair = new PairedReader(away, unread, time::get);
+        var pair = new PairedReader(away, unread, time::get, Duration.ofMinutes(1));
         assertThatThrownBy(() -> pair.open(stored.ref().ref(), ReadRange.WHOLE))
                 .isInstanceOf(CloudException.Unavailable.class);
         time.addAndGet(Duration.ofMinutes(11).toNanos());
