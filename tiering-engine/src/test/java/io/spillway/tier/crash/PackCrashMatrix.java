@@ -126,6 +126,8 @@ public abstract class PackCrashMatrix extends CrashMatrix {
 
             @Override
             void tell(TestNode node) throws Exception {
+                // At unknown prices no pack in a cloud is rewritten early.
+                node.knowPrices();
                 collectAfter(node, TestNode.GARBAGE_GRACE);
             }
         },

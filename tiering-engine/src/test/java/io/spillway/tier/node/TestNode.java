@@ -56,7 +56,10 @@ import io.spillway.cluster.chunk.VolumeOwner;
 import io.spillway.cluster.chunk.VolumeOwner.VolumeIdentity;
 import io.spillway.cluster.placement.StoragePolicies;
 import io.spillway.policy.Policy.PolicyVersion;
+import io.spillway.policy.bill.MovePrice;
+import io.spillway.policy.bill.RemoteLayout;
 import io.spillway.policy.fact.PoolUse;
+import io.spillway.policy.price.Tariff;
 import io.spillway.tier.archive.ArchiveRestores;
 import io.spillway.tier.audit.AuditSettings;
 import io.spillway.tier.collect.CollectSettings;
@@ -116,6 +119,7 @@ public final class TestNode implements AutoCloseable {
     private final AtomicInteger reads = new AtomicInteger();
     private volatile boolean frozen;
     private volatile boolean clients;
+    private volatile Optional<MovePrice> price = Optional.empty();
     private volatile PoolUse room = new PoolUse(1 << 30, 1 << 30);
 
     /** What a test may change of a node. */
@@ -196,6 +200,11 @@ public final class TestNode implements AutoCloseable {
         @Override
         public boolean isFrozen(String name) {
             return frozen;
+        }
+
+        @Override
+        public Optional<MovePrice> price(String target) {
+            return price;
         }
     }
 
@@ -380,6 +389,11 @@ public final class TestNode implements AutoCloseable {
     /** From now on the engine takes the store to be in use, and works in short steps. */
     public void haveClients() {
         clients = true;
+    }
+
+    /** From now on room in the targets costs something, and requests do not. */
+    public void knowPrices() {
+        price = Optional.of(new MovePrice(Tariff.disks(1, "USD"), RemoteLayout.single(64 << 20, 16 << 20)));
     }
 
     public void emptyNoMore() throws IOException {

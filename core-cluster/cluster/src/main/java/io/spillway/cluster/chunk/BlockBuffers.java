@@ -12,6 +12,9 @@ import java.util.concurrent.TimeUnit;
  * so buffers are made once and kept.
  */
 public final class BlockBuffers {
+    /** Each buffer begins at a multiple of this, as reads past the page cache demand. */
+    static final int PAGE = 4096;
+
     private final Semaphore permits;
     private final Duration patience;
     private final ConcurrentLinkedDeque<ByteBuffer> free = new ConcurrentLinkedDeque<>();
@@ -45,7 +48,10 @@ public final class BlockBuffers {
 
     private ByteBuffer keptOrNew() {
         ByteBuffer buffer = free.pollFirst();
-        return buffer == null ? ByteBuffer.allocateDirect(BlockChecksums.BLOCK_BYTES) : buffer.clear();
+        return buffer == null
+                ? ByteBuffer.allocateDirect(BlockChecksums.BLOCK_BYTES + PAGE).alignedSlice(PAGE).slice(0,
+                        BlockChecksums.BLOCK_BYTES)
+                : buffer.clear();
     }
 
     public void give(ByteBuffer buffer) {

@@ -41,6 +41,11 @@ public interface ChunkVolume extends AutoCloseable {
      */
     ChunkReader open(ChunkId chunk, ChunkDigest expected) throws ChunkException;
 
+    /** The same for bytes that are read once and then leave: they need not push what clients read out of the page cache. */
+    default ChunkReader openOnce(ChunkId chunk, ChunkDigest expected) throws ChunkException {
+        return open(chunk, expected);
+    }
+
     /**
      * What a chunk says of itself; for rebuilding, verifying and sweeping.
      *

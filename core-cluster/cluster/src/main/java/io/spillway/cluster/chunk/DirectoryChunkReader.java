@@ -4,8 +4,11 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.OpenOption;
+import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Optional;
+import java.util.Set;
 import java.util.zip.CRC32C;
 
 import io.spillway.cluster.api.location.Location.ChunkId;
@@ -20,25 +23,55 @@ final class DirectoryChunkReader implements ChunkReader {
     /** Stays in the processor's nearest caches between the copy out of the system's cache and the checksum. */
     private static final int CHECKED_AT_ONCE = 64 << 10;
 
+    private static final Set<OpenOption> PLAIN = Set.of(StandardOpenOption.READ);
+    private static final Set<OpenOption> DIRECT = direct();
+
     private final DirectoryChunkVolume volume;
     private final ChunkId chunk;
     private final ChunkDigest expected;
     private final FileChannel file;
+    private final PageCache cache;
     /** The block last read for a caller whose buffer could not take it whole. */
     private @Nullable ByteBuffer held;
     private int heldBlock = -1;
     private @Nullable SentFile sent;
 
-    DirectoryChunkReader(DirectoryChunkVolume volume, ChunkId chunk, ChunkDigest expected) throws ChunkException {
+    /** Whether reads go through the system's cache. Past it they are of whole pages, into buffers that begin at one. */
+    enum PageCache {
+        USED, PASSED;
+
+        /** Tries with a file whether its file system can read past the cache. */
+        static PageCache passedIfPossible(Path file) {
+            try (FileChannel channel = FileChannel.open(file, DIRECT)) {
+                return channel.read(ByteBuffer.allocate(BlockBuffers.PAGE), 0) > 0 ? PASSED : USED;
+            } catch (IOException | UnsupportedOperationException _) {
+                return USED;
+            }
+        }
+    }
+
+    DirectoryChunkReader(DirectoryChunkVolume volume, ChunkId chunk, ChunkDigest expected, PageCache cache)
+            throws ChunkException {
+        this.cache = cache;
         this.volume = volume;
         this.chunk = chunk;
         this.expected = expected;
         try {
-            file = FileChannel.open(volume.folders().sealed(chunk), StandardOpenOption.READ);
+            file = FileChannel.open(volume.folders().sealed(chunk), cache == PageCache.USED ? PLAIN : DIRECT);
         } catch (NoSuchFileException _) {
             throw new ChunkException.NoSuchChunk(volume.id(), chunk);
         } catch (IOException e) {
             throw volume.gate().failed("opening chunk " + chunk, e);
+        }
+    }
+
+    /** O_DIRECT. It is asked for by name because the JDK does not promise to keep it. */
+    private static Set<OpenOption> direct() {
+        try {
+            return Set.of(StandardOpenOption.READ,
+                    (OpenOption) Class.forName("com.sun.nio.file.ExtendedOpenOption").getField("DIRECT").get(null));
+        } catch (ReflectiveOperationException _) {
+            return PLAIN;
         }
     }
 
@@ -49,7 +82,8 @@ final class DirectoryChunkReader implements ChunkReader {
                     + " into " + target.remaining());
         }
         int block = (int) (offset / BLOCK);
-        if (offset % BLOCK == 0 && target.isDirect() && target.remaining() >= lengthOf(block)) {
+        if (cache == PageCache.USED && offset % BLOCK == 0 && target.isDirect()
+                && target.remaining() >= lengthOf(block)) {
             return readStraight(block, wanted, target);
         }
         return readThroughBlock(block, (int) (offset % BLOCK), wanted, target);
@@ -63,7 +97,7 @@ final class DirectoryChunkReader implements ChunkReader {
         }
         int block = (int) (offset / BLOCK);
         int from = (int) (offset % BLOCK);
-        Optional<SentFile> open = openToSend();
+        Optional<SentFile> open = cache == PageCache.USED ? openToSend() : Optional.empty();
         if (open.isEmpty() || !checkInPlace(block)) {
             return Optional.empty();
         }
@@ -133,12 +167,32 @@ final class DirectoryChunkReader implements ChunkReader {
         }
         if (heldBlock != block) {
             heldBlock = -1;
-            held.clear().limit(lengthOf(block));
-            fill(held, (long) block * BLOCK);
+            switch (cache) {
+                case USED -> fill(held.clear().limit(lengthOf(block)), (long) block * BLOCK);
+                case PASSED -> fillPages(held, block);
+            }
             check(block, held.flip());
             heldBlock = block;
         }
         return held;
+    }
+
+    private void fillPages(ByteBuffer bytes, int block) throws ChunkException {
+        int length = lengthOf(block);
+        long offset = (long) block * BLOCK;
+        bytes.clear().limit(Math.ceilDiv(length, BlockBuffers.PAGE) * BlockBuffers.PAGE);
+        try {
+            while (bytes.position() < length) {
+                // Only the end of the file stops a read in the middle of a page.
+                if (bytes.position() % BlockBuffers.PAGE != 0 || file.read(bytes, offset + bytes.position()) < 0) {
+                    throw new ChunkException.CorruptChunk(volume.id(), chunk,
+                            "it ends before byte " + (offset + length));
+                }
+            }
+            bytes.position(length);
+        } catch (IOException e) {
+            throw volume.gate().failed("reading chunk " + chunk, e);
+        }
     }
 
     private void fill(ByteBuffer bytes, long offset) throws ChunkException {

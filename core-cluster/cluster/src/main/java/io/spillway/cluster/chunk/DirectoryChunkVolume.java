@@ -19,6 +19,7 @@ import io.spillway.cluster.api.name.VolumeId;
 import io.spillway.cluster.chunk.ChunkDescription.ChunkDigest;
 import io.spillway.cluster.chunk.ChunkVolume.StoredChunk;
 import io.spillway.cluster.chunk.ChunkVolume.VolumeStatus;
+import io.spillway.cluster.chunk.DirectoryChunkReader.PageCache;
 import io.spillway.cluster.chunk.VolumeOwner.VolumeIdentity;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,6 +46,7 @@ public final class DirectoryChunkVolume implements ChunkVolume {
     /** One party for the volume and one for each writer, so that closing waits for those who still write. */
     private final Phaser writers = new Phaser(1);
     private final boolean syncKeepsName;
+    private final PageCache once;
 
     private DirectoryChunkVolume(Path root, VolumeIdentity identity, VolumeSettings settings, Disk disk)
             throws IOException {
@@ -56,6 +58,7 @@ public final class DirectoryChunkVolume implements ChunkVolume {
         gate = new VolumeGate(id, root);
         folders = new VolumeFolders(root, disk);
         syncKeepsName = disk.syncKeepsName(root);
+        once = PageCache.passedIfPossible(root.resolve(VolumeIdentityFile.NAME));
     }
 
     /** Whether a volume has been made at this folder, whosever it is. */
@@ -146,7 +149,12 @@ public final class DirectoryChunkVolume implements ChunkVolume {
 
     @Override
     public ChunkReader open(ChunkId chunk, ChunkDigest expected) throws ChunkException {
-        return new DirectoryChunkReader(this, chunk, expected);
+        return new DirectoryChunkReader(this, chunk, expected, PageCache.USED);
+    }
+
+    @Override
+    public ChunkReader openOnce(ChunkId chunk, ChunkDigest expected) throws ChunkException {
+        return new DirectoryChunkReader(this, chunk, expected, once);
     }
 
     @Override

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 
 import io.spillway.cluster.api.location.InlineBytes;
+import io.spillway.cluster.api.location.Location.ChunkId;
 import io.spillway.cluster.api.location.Location.ChunkReplica;
 import io.spillway.cluster.api.location.Location.RemoteCopy;
 import io.spillway.cluster.api.location.RemoteChunks;
@@ -29,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class MetachunkReader implements AutoCloseable {
     private final LocalNode node;
+    private final Opening opening;
     private final ChunkDigest digest;
     /** None if they are damaged. */
     private final Optional<InlineBytes> inline;
@@ -42,7 +44,17 @@ final class MetachunkReader implements AutoCloseable {
     private @Nullable RemoteBlocks far;
     private Optional<ObjectStoreException> failure = Optional.empty();
 
+    /** How a copy on a volume is opened. */
+    interface Opening {
+        ChunkReader of(ChunkVolume volume, ChunkId chunk, ChunkDigest expected) throws ChunkException;
+    }
+
     MetachunkReader(LocalNode node, Metachunk metachunk) {
+        this(node, metachunk, ChunkVolume::open);
+    }
+
+    MetachunkReader(LocalNode node, Metachunk metachunk, Opening opening) {
+        this.opening = opening;
         this.node = node;
         digest = new ChunkDigest(Math.toIntExact(metachunk.length()),
                 BlockChecksums.fromBytes(metachunk.blocks().bytes()));
@@ -130,7 +142,7 @@ final class MetachunkReader implements AutoCloseable {
             replica = next;
             ChunkVolume volume = node.conscience().volume(next.volume())
                     .orElseThrow(() -> absent(next.volume()));
-            open = volume.open(next.chunk(), digest);
+            open = opening.of(volume, next.chunk(), digest);
             local = open;
         }
         return open;

@@ -22,6 +22,7 @@ import io.spillway.cluster.api.transition.Intent.Generation;
 import io.spillway.cluster.api.transition.LocalChunks;
 import io.spillway.cluster.chunk.ChunkDescription.ChunkOwner;
 import io.spillway.cluster.chunk.ChunkDescription.ChunkPosition;
+import io.spillway.cluster.chunk.ChunkVolume;
 import io.spillway.cluster.directory.ContainerCommand;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
 import io.spillway.cluster.directory.Directory;
@@ -81,7 +82,7 @@ public final class RecalledChunks implements LocalChunks {
 
     private Optional<byte[]> read(Metachunk metachunk) {
         ByteBuffer bytes = ByteBuffer.allocate(Math.toIntExact(metachunk.length()));
-        try (MetachunkReader reader = new MetachunkReader(node.reading(NOWHERE), metachunk)) {
+        try (MetachunkReader reader = new MetachunkReader(node.reading(NOWHERE), metachunk, ChunkVolume::openOnce)) {
             while (bytes.hasRemaining()) {
                 int _ = reader.read(bytes.position(), bytes.remaining(), bytes.limit(), bytes);
             }

@@ -43,6 +43,29 @@ interface ChunkVolumeContract {
     }
 
     @ParameterizedTest
+    @ValueSource(ints = {1, 4095, 4096, 20_000, BLOCK, BLOCK + 1, 3 * BLOCK + 17})
+    default void aChunkThatIsReadOnceIsTheSameAndItsDamageIsFound(int length) throws Exception {
+        byte[] bytes = TestChunks.bytes(length, length);
+        ChunkId id = TestChunks.id(new Random(length));
+        TestChunks.store(volume(), id, bytes);
+        assertThat(readOnce(id, bytes)).isEqualTo(bytes);
+
+        damage(id, length - 1);
+
+        assertThatThrownBy(() -> readOnce(id, bytes)).isInstanceOf(ChunkException.CorruptChunk.class);
+    }
+
+    default byte[] readOnce(ChunkId id, byte[] stored) throws ChunkException {
+        ByteBuffer all = ByteBuffer.allocate(stored.length);
+        try (ChunkReader reader = volume().openOnce(id, TestChunks.digest(stored))) {
+            while (all.hasRemaining()) {
+                int _ = reader.read(all.position(), all.remaining(), all);
+            }
+        }
+        return all.array();
+    }
+
+    @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4})
     default void anyRangeReadsBack(long seed) throws Exception {
         Random random = new Random(seed);

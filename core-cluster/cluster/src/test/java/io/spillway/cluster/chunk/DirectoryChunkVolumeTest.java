@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.UUID;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -72,6 +74,16 @@ class DirectoryChunkVolumeTest implements FileVolumeContract {
             one.put(0, (byte) (one.get(0) ^ 1));
             file.write(one.flip(), offset);
         }
+    }
+
+    /** Not a failure of the disk, which a read past the page cache from the middle of a page would look like. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 4096, 4500})
+    void aChunkThatWasCutIsDamagedWhenItIsReadOnce(int left) throws Exception {
+        TestChunks.store(volume, id, BYTES);
+        Files.write(volume.fileOf(id), Arrays.copyOf(BYTES, left));
+
+        assertThatThrownBy(() -> readOnce(id, BYTES)).isInstanceOf(ChunkException.CorruptChunk.class);
     }
 
     @Test
