@@ -63,6 +63,12 @@ abstract class TierContract extends TierScenario {
         return "small/%02d".formatted(number);
     }
 
+    private void suffix(String key, byte[] body, int length) {
+        assertThat(client.getObjectAsBytes(request -> request.bucket(BUCKET).key(key).range("bytes=-" + length))
+                .asByteArray()).as("the last %d of %s", length, key)
+                .isEqualTo(Arrays.copyOfRange(body, body.length - length, body.length));
+    }
+
     @Test
     void readersNoticeNothing() throws Exception {
         byte[] film = random(3 * MIB + 12_345, 1);
@@ -102,6 +108,8 @@ abstract class TierContract extends TierScenario {
         assertThat(get("parts.bin")).isEqualTo(parts);
         range("film.mov", film, MIB - 7, MIB + 7);
         range("film.mov", film, 0, 0);
+        suffix("film.mov", film, 12_346);
+        suffix("parts.bin", parts, 3 * MIB + 1);
         range("film.mov", film, film.length - 5, film.length - 1);
         range("parts.bin", parts, 5 * MIB - 100, 6 * MIB);
         assertThat(spillway("explain", BUCKET + "/film.mov").out().replaceAll("\\s+", " ")).contains("target cold",

@@ -162,6 +162,28 @@ class TroubledTargetIT extends TierScenario {
 
     @Test
     @Tag("faults")
+    void aKeyIsChangedWithoutAFailureWhileBothWork() throws Exception {
+        launch = launch.with("tier.longest-upload=1m");
+        killAndServe();
+        addTarget();
+        fill(50, 100_000);
+        fill(1, 40 * MIB);
+        beginToMove();
+
+        List<Object> words = new ArrayList<>(List.of("target", "add", "cold"));
+        words.addAll(place(NEW_KEY));
+        done(spillway(words.toArray()));
+        everythingReads();
+        done(spillway("policy", "run", "archive", "--at", inAMonth(), "--wait"));
+        gate.refuse(OLD_KEY);
+
+        Poll.awaitThat("all local bytes are let go", PATIENCE, () -> quietly(this::localChunks) == 0);
+        everythingReads();
+        assertThat(spillway("status").out()).doesNotContain("paused");
+    }
+
+    @Test
+    @Tag("faults")
     void aTargetIsNotRemovedWhileObjectsMoveThere() throws Exception {
         addTarget();
         fill(200, 100_000);
@@ -171,7 +193,7 @@ class TroubledTargetIT extends TierScenario {
         CommandProcess refused = spillway("target", "remove", "cold");
         assertThat(refused.code()).isEqualTo(1);
         assertThat(refused.err()).contains("target cold is still needed")
-                .containsPattern("\\d+ objects are on their way");
+                .containsPattern("\\d+ objects are on the way");
 
         gate.answer();
         Poll.awaitThat("the target can be removed", PATIENCE,

@@ -195,6 +195,47 @@ class EngineFaultsTest extends EngineScenario {
         assertThat(node.read("k")).isEqualTo(BYTES);
     }
 
+    private void copy(String from, String to) throws ObjectStoreException {
+        node.cluster().store().copy(node.context(), new CopyRequest(TestNode.ref(from), TestNode.BUCKET,
+                new ObjectKey(to), Optional.empty(), Set.of(), Optional.empty(), WriteCondition.ALWAYS));
+    }
+
+    @Test
+    void aCopyThatIsMadeDuringTheUploadOutlivesTheLocalBytesOfItsSource() throws Exception {
+        duringUpload(() -> copy("k", "held/copy"));
+        tier();
+        assertThat(node.settle(monthAhead())).isTrue();
+        assertThat(location()).isInstanceOf(Location.Remote.class);
+        node.delete("k");
+        collectPastTheGrace();
+        assertThat(node.read("held/copy")).isEqualTo(BYTES);
+    }
+
+    @Test
+    void anObjectThatACopyReplacesDuringItsUploadIsNotSwitched() throws Exception {
+        node.put("held/other", OTHER);
+        duringUpload(() -> copy("held/other", "k"));
+        tier();
+        assertThat(location()).isInstanceOf(Location.Local.class);
+        assertThat(node.read("k")).isEqualTo(OTHER);
+    }
+
+    /** Reads do not wait for what only keeps objects from arriving. */
+    @Test
+    void clientsReadFromATargetThatIsPausedBecauseItRefusesWrites() throws Exception {
+        tier();
+        assertThat(node.settle(monthAhead())).isTrue();
+        assertThat(location()).isInstanceOf(Location.Remote.class);
+        node.put("later", OTHER);
+        faults.onPut((_, _, _, _, _) -> {
+            throw new CloudException.Refused("writing", "its quota is used up");
+        });
+        run(monthAhead(), RunRequest.Reach.EVERYTHING);
+        node.workUntil(() -> node.engine().alarms().stream().anyMatch(alarm -> alarm.message().contains("paused")));
+
+        assertThat(node.read("k")).isEqualTo(BYTES);
+    }
+
     /** Its bytes are where they were, and what stands beside them is new. */
     @Test
     void newAttributesDuringTheUploadStayAndTheObjectIsReadRight() throws Exception {
