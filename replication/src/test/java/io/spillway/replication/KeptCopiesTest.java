@@ -24,6 +24,8 @@ import io.spillway.cluster.api.object.ObjectWriter.CopyRequest;
 import io.spillway.cluster.api.object.ObjectWriter.WriteCondition;
 import io.spillway.cluster.api.object.Tags;
 import io.spillway.cluster.api.registry.PolicyRunRecord.RunReport;
+import io.spillway.cluster.api.transition.Candidates;
+import io.spillway.cluster.api.transition.Expiry;
 import io.spillway.cluster.api.transition.Intent.Generation;
 import io.spillway.cluster.api.transition.SiteCopies;
 import io.spillway.cluster.directory.SealedSite.Role;
@@ -107,6 +109,36 @@ class KeptCopiesTest extends TwoSites {
         a.put(BUCKET, "small", bytes(10, 1));
         a.put(BUCKET, "large", bytes(2_500_000, 2));
         a.pairWith(b, "*");
+    }
+
+    @Test
+    void aMassDeleteIsBrakedBeforeItReachesTheOtherSiteAndUndoneThereToo() throws Exception {
+        a.create(BUCKET);
+        for (int i = 0; i < 40; i++) {
+            a.put(BUCKET, "photo-" + i, bytes(20_000, i));
+        }
+        a.pairWith(b, "*");
+        awaitEqual(a, b, BUCKET);
+        DirectoryEngine directory = a.node().directory();
+        ContainerRef bucket = directory.candidates().containers(Optional.empty(), 1).getFirst().ref();
+        List<Expiry.Due> all = directory.candidates()
+                .page(bucket, Candidates.CandidateFilter.ALL, Optional.empty(), 100).stream()
+                .map(object -> new Expiry.Due(object.generation().key(), object.generation().version(), 1,
+                        object.touched()))
+                .toList();
+        var rule = new Expiry.ByRule("clean", 1, "all", 10);
+
+        assertThat(directory.expiry().expire(bucket, rule, all.subList(0, 5)).expired()).isEqualTo(5);
+        assertThat(directory.expiry().expire(bucket, rule, all.subList(5, 40)).waiting()).isGreaterThanOrEqualTo(30);
+        awaitEqual(a, b, BUCKET);
+        List<Expiry.Expired> expired = directory.expiry().expired(bucket, "", Optional.empty(), 100);
+        assertThat(directory.expiry().bringBack(bucket, expired.stream().map(Expiry.Expired::version).toList(),
+                Instant.now().plusSeconds(3600))).hasSizeBetween(5, 10);
+
+        awaitEqual(a, b, BUCKET);
+        assertThat(
+                b.node().directory().candidates().page(bucket, Candidates.CandidateFilter.ALL, Optional.empty(), 100))
+                .hasSize(40);
     }
 
     @Test

@@ -432,6 +432,8 @@ abstract class TierContract extends TierScenario {
                 .isThrownBy(() -> lawyers.getObjectAsBytes(request -> request.bucket(PAPERS).key("paper-1")))
                 .withMessageContaining("destroyed").satisfies(e -> assertThat(e.statusCode()).isEqualTo(403));
         lawyers.close();
+        // Nobody can read the bucket's former backups either, and a bucket without one answers 503.
+        done(spillway("backup", "--to", "cold"));
         client.close();
         appliance.kill();
         appliance.close();
