@@ -251,7 +251,11 @@ public final class PacedCloudStore extends ForwardingCloudStore {
 
                 @Override
                 public int read(byte[] target, int at, int room) throws IOException {
-                    int read = in.read(target, at, Math.min(room, PIECE_BYTES));
+                    // An encrypted source gives 16 KiB at a time, and each piece is booked.
+                    int read = in.readNBytes(target, at, Math.min(room, PIECE_BYTES));
+                    if (read == 0 && room > 0) {
+                        return -1;
+                    }
                     if (read > 0) {
                         went(read);
                     }
