@@ -372,7 +372,7 @@ final class TargetCommand {
             }
             client.delete(path + (lost ? "?lost=true" : ""));
             out.print(Paragraph.of("target " + name + " is removed. " + (lost
-                    ? "If it is still there, delete its folder \"keys\": the recovery key of now opens those keys, also after \"account shred\"."
+                    ? "If it is still there and no other node uses it, delete its folder \"keys\": the recovery key of now opens those keys, also after \"account shred\"."
                     : "Its backups are still there; delete them if you wish.")));
             out.flush();
         }
