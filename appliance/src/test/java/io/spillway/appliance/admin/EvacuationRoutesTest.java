@@ -169,6 +169,17 @@ class EvacuationRoutesTest {
         client.post("/v1/targets/paces", Map.of("name", "cold", "budget", "1GiB/day"));
         byte[] film = new byte[4 << 20];
         new Random(7).nextBytes(film);
+        Instant later = moveToCold(film);
+        assertThat(used()).startsWith("4");
+
+        client.post("/v1/recalls", Map.of("bucket", "raw", "key", "film.mov"));
+        assertThat(tier.routes().engine().settle("archive", later, Duration.ofSeconds(30))).isTrue();
+
+        assertThat(used()).startsWith("8");
+    }
+
+    /** Answers the time as of which it has moved, and its local bytes are gone. */
+    private Instant moveToCold(byte[] film) throws Exception {
         tier.createBucket("raw");
         tier.put("raw", "film.mov", film);
         tier.routes().policies().register(((CheckResult.Accepted) tier.routes().policies().check(POLICY)).policy(),
@@ -177,12 +188,7 @@ class EvacuationRoutesTest {
         client.post("/v1/policies/archive/runs", Map.of("at", later.toString()));
         until(now -> now.objects() == 1);
         assertThat(tier.routes().engine().settle("archive", later, Duration.ofSeconds(30))).isTrue();
-        assertThat(used()).startsWith("4");
-
-        client.post("/v1/recalls", Map.of("bucket", "raw", "key", "film.mov"));
-        assertThat(tier.routes().engine().settle("archive", later, Duration.ofSeconds(30))).isTrue();
-
-        assertThat(used()).startsWith("8");
+        return later;
     }
 
     private String used() throws Exception {
@@ -228,14 +234,7 @@ class EvacuationRoutesTest {
     @Test
     void anEvacuationSaysThatShreddedObjectsStay() throws Exception {
         encrypt("cold");
-        tier.createBucket("raw");
-        tier.put("raw", "film.mov", new byte[5000]);
-        tier.routes().policies().register(((CheckResult.Accepted) tier.routes().policies().check(POLICY)).policy(),
-                POLICY);
-        Instant later = Instant.now().plus(Duration.ofDays(31));
-        client.post("/v1/policies/archive/runs", Map.of("at", later.toString()));
-        until(now -> now.objects() == 1);
-        assertThat(tier.routes().engine().settle("archive", later, Duration.ofSeconds(30))).isTrue();
+        moveToCold(new byte[5000]);
         var _ = tier.routes().encryption().shred(new AccountName("default"));
 
         client.post("/v1/evacuations", Map.of("target", "cold", "to", "deep"));

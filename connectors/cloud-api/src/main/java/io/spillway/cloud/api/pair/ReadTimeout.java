@@ -20,7 +20,7 @@ import io.spillway.cloud.api.CloudReader.CloudContent;
 final class ReadTimeout {
     /** Fetched by one call at most. */
     private static final int BUFFER_BYTES = 256 << 10;
-    /** As many as there are reads at a time. Nothing is sent to a target while a thread is left behind there. */
+    /** As many as there are reads at a time. A target with a thread left behind is asked last. */
     private static final Executor THREADS = Executors
             .newCachedThreadPool(Thread.ofPlatform().daemon().name("pair-read-", 0).factory());
 
