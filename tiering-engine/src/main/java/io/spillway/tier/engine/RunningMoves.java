@@ -36,8 +36,8 @@ final class RunningMoves {
     /** When the first drive began after that. */
     private volatile OptionalLong others = OptionalLong.empty();
     private final Set<IntentId> running = ConcurrentHashMap.newKeySet();
-    /** What ended since the walk began, which may have read its rows before. */
-    private final Set<IntentId> ended = ConcurrentHashMap.newKeySet();
+    /** What ran when the walk began. It may end after the walk has read its rows. Other intents are met once in a walk. */
+    private volatile Set<IntentId> earlier = Set.of();
     private final Drive drive;
     private final Runnable wake;
     private final ThreadFactory threads = Thread.ofPlatform().daemon().name("tiering-", 0).factory();
@@ -82,12 +82,12 @@ final class RunningMoves {
 
     /** A walk over the open intents begins; it has read none of them yet. */
     void walkBegins() {
-        ended.clear();
+        earlier = Set.copyOf(running);
     }
 
-    /** Starts a drive if there is a slot before the limit is over, of those intents that are not being driven, nor were in this walk. */
+    /** Starts a drive if there is a slot before the limit is over, of those intents that are not being driven, nor were when the walk began. */
     void start(List<Intent> load, Duration limit) throws InterruptedException {
-        if (load.stream().allMatch(intent -> running.contains(intent.id()) || ended.contains(intent.id()))) {
+        if (load.stream().allMatch(intent -> running.contains(intent.id()) || earlier.contains(intent.id()))) {
             return;
         }
         MoveSlots target = slots.computeIfAbsent(Way.of(load.getFirst()), _ -> new MoveSlots(most, System::nanoTime));
@@ -96,7 +96,7 @@ final class RunningMoves {
             return;
         }
         List<Intent> free = load.stream()
-                .filter(intent -> running.add(intent.id()) && !endedBefore(intent.id())).toList();
+                .filter(intent -> !earlier.contains(intent.id()) && running.add(intent.id())).toList();
         if (free.isEmpty()) {
             boolean _ = target.give(0);
             return;
@@ -116,14 +116,6 @@ final class RunningMoves {
     boolean standStill(Intent intent) {
         MoveSlots way = slots.get(Way.of(intent));
         return way != null && way.standStill();
-    }
-
-    private boolean endedBefore(IntentId id) {
-        boolean before = ended.contains(id);
-        if (before) {
-            running.remove(id);
-        }
-        return before;
     }
 
     /** Waits until nothing runs, or the limit is over; no drive may be started meanwhile. */
@@ -154,10 +146,7 @@ final class RunningMoves {
                     first.generation().key(),
                     first.id(), load.size() - 1, e);
         } finally {
-            load.forEach(intent -> {
-                ended.add(intent.id());
-                running.remove(intent.id());
-            });
+            load.forEach(intent -> running.remove(intent.id()));
             if (target.give(work)) {
                 wake.run();
             }

@@ -90,6 +90,32 @@ class RunningMovesTest {
         assertThat(woken.tryAcquire(1, TimeUnit.MINUTES)).as("there is a place for the other two").isTrue();
     }
 
+    /** The walk may have read its row while it still ran. */
+    @Test
+    void aMoveThatEndsDuringAWalkIsStartedAgainOnlyByTheNextWalk() throws Exception {
+        var mayEnd = new Semaphore(0);
+        var driven = new AtomicLong();
+        var drives = new RunningMoves(2, (_, _) -> {
+            driven.incrementAndGet();
+            mayEnd.acquireUninterruptibly();
+            return new Progress.Waiting("later");
+        }, () -> {});
+        List<Intent> move = move("cold");
+        drives.start(move, Duration.ZERO);
+
+        drives.walkBegins();
+        mayEnd.release(3);
+        assertThat(drives.awaitQuiet(Duration.ofMinutes(1))).isTrue();
+        drives.start(move, Duration.ZERO);
+        assertThat(drives.awaitQuiet(Duration.ofMinutes(1))).isTrue();
+        assertThat(driven).hasValue(1);
+
+        drives.walkBegins();
+        drives.start(move, Duration.ZERO);
+        assertThat(drives.awaitQuiet(Duration.ofMinutes(1))).isTrue();
+        assertThat(driven).hasValue(2);
+    }
+
     /** Thousands of small objects that come back with one request take longer than that. */
     @Test
     void aMoveOfWhichPartsAreDoneDoesNotHang() throws Exception {
