@@ -73,10 +73,12 @@ final class Keys {
             ValueType.number(1, 256), "8",
             "How many objects or packs of them move from one place to another at a time, at most. "
                     + "A place is a target, or the local volumes.");
-    static final Key<DataSize> BESIDE_CLIENTS = new Key<>("tier.beside-clients", SINGLE, ValueType.SIZE, "10MiB",
-            "How much of small objects moves in a second while clients use the appliance, so that their requests take hardly longer."
+    static final Key<Optional<DataSize>> BESIDE_CLIENTS = new Key<>("tier.beside-clients", SINGLE,
+            ValueType.optional(ValueType.SIZE), "",
+            "How much of small objects moves in a second while clients use the appliance; without it 1 MiB for each core, 10 MiB at most."
                     + " Large ones are read eight times as fast."
-                    + " Otherwise moves are as fast as they can be. With 0B, nothing begins to move until clients have been quiet for a second.");
+                    + " Moves go at full speed when no client is there, or the disks are 90 % full."
+                    + " With 0B, nothing begins to move until clients have been quiet for a second.");
     static final Key<Duration> TIER_INTERVAL = new Key<>("tier.interval", SINGLE, ValueType.DURATION, "30s",
             "How often releases and garbage that have become due are looked for.");
     static final Key<Duration> BACKUP_INTERVAL = new Key<>("tier.backup-interval", SINGLE, ValueType.DURATION, "1d",

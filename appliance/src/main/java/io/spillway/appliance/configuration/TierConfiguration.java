@@ -60,11 +60,18 @@ public record TierConfiguration(Duration releaseGrace, Duration garbageGrace, Du
         return new TierConfiguration(settings.get(Keys.RELEASE_GRACE), settings.get(Keys.GARBAGE_GRACE),
                 settings.get(Keys.LONGEST_UPLOAD),
                 settings.get(Keys.ERASE_WITHIN),
-                settings.get(Keys.PARALLEL_MOVES), settings.get(Keys.BESIDE_CLIENTS),
+                settings.get(Keys.PARALLEL_MOVES),
+                settings.get(Keys.BESIDE_CLIENTS)
+                        .orElseGet(() -> usualBesideClients()),
                 settings.get(Keys.TIER_INTERVAL), settings.get(Keys.BACKUP_INTERVAL),
                 new AuditSettings(settings.get(Keys.AUDIT_EVERY), settings.get(Keys.AUDIT_REQUESTS),
                         settings.get(Keys.AUDIT_BYTES).bytes(), settings.get(Keys.ERASE_WITHIN)),
                 settings.get(Keys.PRICES_CONTRACT), settings.get(Keys.PRICES_DISKS));
+    }
+
+    /** Moves then take a few hundredths of the processors. Beyond ten cores the disks are the limit. */
+    private static DataSize usualBesideClients() {
+        return new DataSize(Math.min(Runtime.getRuntime().availableProcessors(), 10) * LEAST_BESIDE_CLIENTS.bytes());
     }
 
     /** The same as the engine takes it. */

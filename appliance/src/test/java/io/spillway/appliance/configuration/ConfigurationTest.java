@@ -49,7 +49,8 @@ class ConfigurationTest {
         assertThat(configuration.store().inlineMax()).isEqualTo(new DataSize(8 << 10));
         assertThat(configuration.store().idleUploads()).isEqualTo(Duration.ofDays(7));
         assertThat(configuration.tier()).isEqualTo(new TierConfiguration(Duration.ofHours(1), Duration.ofDays(7),
-                Duration.ofDays(1), Duration.ofDays(90), 8, new DataSize(10 << 20), Duration.ofSeconds(30),
+                Duration.ofDays(1), Duration.ofDays(90), 8,
+                new DataSize(Math.min(Runtime.getRuntime().availableProcessors(), 10) << 20), Duration.ofSeconds(30),
                 Duration.ofDays(1), new AuditSettings(Duration.ofDays(30), 100_000, 10L << 30), Optional.empty(),
                 Optional.empty()));
         assertThat(configuration.s3()).isEqualTo(

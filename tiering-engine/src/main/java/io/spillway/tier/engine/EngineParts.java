@@ -53,7 +53,8 @@ record EngineParts(AlarmBook alarms, TargetCircuitBreaker breaker, IntentJournal
         var node = ports.node();
         var alarms = new AlarmBook(clock);
         var breaker = new TargetCircuitBreaker(clock, alarms, node.turn()::place);
-        var clients = new ClientsFirst(ports.store().inUse(), settings.besideClients());
+        var clients = ClientsFirst.whileThereIsRoom(ports.store().inUse(), settings.besideClients(),
+                ports.store().pool().use(), System::nanoTime);
         var journal = new IntentJournal(directory.transitions(), failpoints, tools.random(), clock,
                 clients);
         var packer = new Packer(node.cluster(), directory.candidates(), directory.metachunks(),

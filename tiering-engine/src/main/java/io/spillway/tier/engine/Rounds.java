@@ -149,7 +149,10 @@ final class Rounds {
             case Movement.Tier _ -> {
                 parts.clients().await(load.size() > 1,
                         load.stream().mapToLong(intent -> intent.generation().length()).sum(), partDone, () -> closed);
-                yield parts.moves().drive(load);
+                // Its window may have closed meanwhile, or its budget was used up.
+                yield parts.gate().waits(load.getFirst()).isPresent()
+                        ? new Progress.Waiting("its time is over for now")
+                        : parts.moves().drive(load);
             }
             case Movement.Recall(String from) -> parts.recalls().drive(from, load, partDone);
         };

@@ -6,7 +6,10 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
+import io.spillway.policy.fact.PoolUse;
 import io.spillway.tier.pack.PackContent;
 
 /**
@@ -43,6 +46,17 @@ public final class ClientsFirst {
         this.perSecond = perSecond;
         this.packs = new Turns(perSecond);
         this.streams = new Turns(Math.max(LEAST_STREAMED, (double) STREAMED * perSecond));
+    }
+
+    /**
+     * Moves give way only while the disks have room: a write that fails is worse than one that waits. With a pace of 0 they always do.
+     *
+     * @param nanos the clock that only goes on
+     */
+    public static ClientsFirst whileThereIsRoom(BooleanSupplier inUse, long perSecond, Supplier<PoolUse> disks,
+            LongSupplier nanos) {
+        Room room = new Room(disks, nanos);
+        return new ClientsFirst(() -> inUse.getAsBoolean() && (perSecond == 0 || room.isLeft()), perSecond);
     }
 
     /**
@@ -113,6 +127,31 @@ public final class ClientsFirst {
                 return more;
             }
         };
+    }
+
+    /** Asked at every step, so it remembers its answer for a while. */
+    private static final class Room {
+        private static final double FULL = 0.9;
+        private static final Duration REMEMBERED = Duration.ofSeconds(5);
+
+        private final Supplier<PoolUse> disks;
+        private final LongSupplier nanos;
+        private boolean isLeft;
+        private long knownUntil;
+
+        Room(Supplier<PoolUse> disks, LongSupplier nanos) {
+            this.disks = disks;
+            this.nanos = nanos;
+            this.knownUntil = nanos.getAsLong();
+        }
+
+        synchronized boolean isLeft() {
+            if (nanos.getAsLong() - knownUntil >= 0) {
+                isLeft = disks.get().used() < FULL;
+                knownUntil = nanos.getAsLong() + REMEMBERED.toNanos();
+            }
+            return isLeft;
+        }
     }
 
     /** Hands out times at which to begin, so that all together keep a pace. */

@@ -11,8 +11,10 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
+import io.spillway.policy.fact.PoolUse;
 import io.spillway.tier.pack.PackContent;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -84,6 +86,24 @@ class ClientsFirstTest {
         inUse.set(false);
         assertThat(clients.gently(much, Duration.ofHours(1)).open(0).transferTo(OutputStream.nullOutputStream()))
                 .isEqualTo(1 << 30);
+    }
+
+    @Test
+    void movesStopGivingWayWhenTheDisksAreNearlyFullUnlessTheyAreToWaitAlways() {
+        var free = new AtomicLong(11);
+        var clock = new AtomicLong();
+        var paced = ClientsFirst.whileThereIsRoom(inUse::get, 1, () -> new PoolUse(100, free.get()), clock::get);
+        var waiting = ClientsFirst.whileThereIsRoom(inUse::get, 0, () -> new PoolUse(100, free.get()), clock::get);
+        assertThat(paced.areThere()).isTrue();
+
+        free.set(9);
+        clock.addAndGet(Duration.ofSeconds(5).toNanos());
+        assertThat(paced.areThere()).isFalse();
+        assertThat(waiting.areThere()).isTrue();
+
+        free.set(11);
+        clock.addAndGet(Duration.ofSeconds(5).toNanos());
+        assertThat(paced.areThere()).isTrue();
     }
 
     @Test

@@ -12,6 +12,7 @@ import java.util.stream.IntStream;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.policy.Policy.PolicyVersion;
 import io.spillway.tier.fault.Failpoints;
+import io.spillway.tier.move.PackLimits;
 import io.spillway.tier.node.FolderTarget;
 import io.spillway.tier.node.Policies;
 import io.spillway.tier.node.TestNode;
@@ -156,6 +157,27 @@ class MakingRoomTest {
         node.clock().advance(Duration.ofHours(8));
         assertThat(node.settle(node.clock().instant())).isTrue();
         assertThat(movedOut()).containsExactly("object-a");
+    }
+
+    /** At this node's pace the second pack waits for six seconds, or until the engine ends. */
+    @Test
+    void aPackThatHasWaitedForClientsDoesNotGoWhenItsWindowHasClosed() throws Exception {
+        node.close();
+        node = TestNode.open(folder, TestNode.Setup.plain().withPacks(new PackLimits(8 << 20, 2, TestNode.DEAD)));
+        for (char letter = 'a'; letter <= 'd'; letter++) {
+            node.put("object-" + letter, new byte[3 << 20]);
+        }
+        Instant evening = node.clock().instant().truncatedTo(ChronoUnit.DAYS).plus(Duration.ofHours(44));
+        node.clock().advance(Duration.between(node.clock().instant(), evening));
+        node.haveClients();
+        assertThat(planned(policy("window: { from: \"20:00\", to: \"21:00\" }",
+                "{ name: large, when: object.size > 1000000, then: { tier: cold } }"))).isEqualTo(4);
+        node.workUntil(() -> movedOut().size() >= 2);
+
+        node.clock().advance(Duration.ofHours(1));
+        node.engine().close();
+
+        assertThat(movedOut()).hasSize(2);
     }
 
     @Test
