@@ -280,9 +280,10 @@ public final class RecallJobs {
         }
     }
 
+    /** By an eighth, so that what a job tells is late by an eighth of the time that it has waited, at most. */
     private static Duration longer(Duration idle) {
-        Duration twice = idle.multipliedBy(2);
-        return twice.compareTo(LONGEST_REST) < 0 ? twice : LONGEST_REST;
+        Duration more = idle.plus(idle.dividedBy(8));
+        return more.compareTo(LONGEST_REST) < 0 ? more : LONGEST_REST;
     }
 
     /** Does a part of what a job has to do; answers how long it may rest then. */
