@@ -26,7 +26,7 @@ import io.spillway.cluster.link.RefusedCall;
  * <pre>
  *   GET  /chunks/VOLUME?after=     its chunks, a line for each
  *   POST /chunks/VOLUME            removes the chunks named in the body
- *   PUT  /chunks/VOLUME/CHUNK      writes one; what it says of itself stands behind the bytes
+ *   PUT  /chunks/VOLUME/CHUNK      writes one; what it says of itself stands behind the bytes; cold= as {@link ChunkVolume#createCold}
  *   GET  /chunks/VOLUME/CHUNK      reads bytes of it: from=, length=; size= and the body say what the directory knows of it
  *   POST /chunks/VOLUME/CHUNK      what it says of itself
  * </pre>
@@ -35,6 +35,7 @@ public final class ChunkService implements NodeCall.Service {
     public static final String PATH = "/chunks/";
     static final String DESCRIPTION = "X-Spillway-Chunk";
     static final String DESCRIBE = "POST";
+    static final String COLD = "cold";
     /** Answers that tell one {@link ChunkException} from another. */
     static final int CORRUPT = 422;
     static final int READ_ONLY = 423;
@@ -99,7 +100,8 @@ public final class ChunkService implements NodeCall.Service {
     }
 
     private static void write(NodeCall call, ChunkVolume volume, ChunkId chunk) throws ChunkException, IOException {
-        try (ChunkWriter writer = volume.create(chunk); InputStream body = call.body()) {
+        try (ChunkWriter writer = call.parameter(COLD).isPresent() ? volume.createCold(chunk) : volume.create(chunk);
+                InputStream body = call.body()) {
             byte[] buffer = new byte[BUFFER];
             for (int read = body.readNBytes(buffer, 0, BUFFER); read > 0; read = body.readNBytes(buffer, 0, BUFFER)) {
                 writer.write(ByteBuffer.wrap(buffer, 0, read));

@@ -33,6 +33,11 @@ public interface ChunkVolume extends AutoCloseable {
      */
     ChunkWriter create(ChunkId chunk) throws ChunkException;
 
+    /** The same for a copy that no client is about to read: it leaves the page cache when it is sealed. */
+    default ChunkWriter createCold(ChunkId chunk) throws ChunkException {
+        return create(chunk);
+    }
+
     /**
      * Opens a chunk for reading against checksums that the caller brings, since the directory is the authority on what
      * a chunk holds.
@@ -41,7 +46,7 @@ public interface ChunkVolume extends AutoCloseable {
      */
     ChunkReader open(ChunkId chunk, ChunkDigest expected) throws ChunkException;
 
-    /** The same for bytes that are read once and then leave: they need not push what clients read out of the page cache. */
+    /** The same for bytes that are read once. They come from the disk itself, and push nothing that clients read out of the page cache. */
     default ChunkReader openOnce(ChunkId chunk, ChunkDigest expected) throws ChunkException {
         return open(chunk, expected);
     }

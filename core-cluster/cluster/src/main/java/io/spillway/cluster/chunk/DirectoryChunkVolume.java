@@ -134,13 +134,22 @@ public final class DirectoryChunkVolume implements ChunkVolume {
 
     @Override
     public ChunkWriter create(ChunkId chunk) throws ChunkException {
+        return create(chunk, PageCache.USED);
+    }
+
+    @Override
+    public ChunkWriter createCold(ChunkId chunk) throws ChunkException {
+        return create(chunk, PageCache.PASSED);
+    }
+
+    private ChunkWriter create(ChunkId chunk, PageCache cache) throws ChunkException {
         gate.requireWritable();
         requireRoom();
         if (writers.register() < 0) {
             throw new ChunkException.VolumeFailed(id, "it is closed");
         }
         try {
-            return new DirectoryChunkWriter(this, chunk);
+            return new DirectoryChunkWriter(this, chunk, cache);
         } catch (ChunkException e) {
             writers.arriveAndDeregister();
             throw e;

@@ -6,6 +6,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 
 import io.spillway.cluster.api.location.Location.ChunkId;
+import io.spillway.cluster.chunk.DirectoryChunkReader.PageCache;
 
 /**
  * A chunk on its way into a {@link DirectoryChunkVolume}: bytes, attributes, rename, sync of the file and, where that
@@ -20,10 +21,12 @@ final class DirectoryChunkWriter implements ChunkWriter {
     private final ChunkId chunk;
     private final Path unsealed;
     private final FileChannel file;
+    private final PageCache cache;
     private long length;
     private boolean sealed;
 
-    DirectoryChunkWriter(DirectoryChunkVolume volume, ChunkId chunk) throws ChunkException {
+    DirectoryChunkWriter(DirectoryChunkVolume volume, ChunkId chunk, PageCache cache) throws ChunkException {
+        this.cache = cache;
         this.volume = volume;
         this.chunk = chunk;
         unsealed = volume.folders().unsealed(chunk);
@@ -70,6 +73,9 @@ final class DirectoryChunkWriter implements ChunkWriter {
         }
         sealed = true;
         sync();
+        if (cache == PageCache.PASSED) {
+            CachedPages.drop(volume.folders().sealed(chunk));
+        }
         if (volume.syncKeepsName()) {
             return;
         }

@@ -66,8 +66,17 @@ public final class OtherNodeVolume implements ChunkVolume {
 
     @Override
     public ChunkWriter create(ChunkId chunk) throws ChunkException {
+        return upload(chunk, path(chunk));
+    }
+
+    @Override
+    public ChunkWriter createCold(ChunkId chunk) throws ChunkException {
+        return upload(chunk, path(chunk) + "?" + ChunkService.COLD + "=true");
+    }
+
+    private ChunkWriter upload(ChunkId chunk, String path) throws ChunkException {
         try {
-            return new Writer(chunk, client.upload(path(chunk), PATIENCE));
+            return new Writer(chunk, client.upload(path, PATIENCE));
         } catch (IOException e) {
             throw failed(chunk, e);
         }

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.UserDefinedFileAttributeView;
+import java.util.Arrays;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -75,10 +76,9 @@ final class SystemDisk implements Disk {
     }
 
     static byte[] readAttribute(Path file, String name) throws IOException {
-        UserDefinedFileAttributeView view = attributes(file);
-        ByteBuffer value = ByteBuffer.allocate(view.size(name));
-        view.read(name, value);
-        return value.array();
+        // Asking for its size first would open the file twice.
+        ByteBuffer value = ByteBuffer.allocate(ChunkAttributes.MAX_BYTES);
+        return Arrays.copyOf(value.array(), attributes(file).read(name, value));
     }
 
     private static UserDefinedFileAttributeView attributes(Path file) throws IOException {

@@ -56,7 +56,7 @@ final class Mender {
     /** As many as the connections that are kept to another node. */
     private static final int AT_ONCE = 16;
     /** Copied at a time; the reader holds the block that it is of. */
-    private static final int PART = 128 << 10;
+    private static final int PART = 64 << 10;
     /** Where nobody wants a certain place. */
     private static final StoragePolicy ANYWHERE = StoragePolicy.copies(1);
 
@@ -283,8 +283,8 @@ final class Mender {
         for (ChunkReplica from : conscience.nearestFirst(wish.good)) {
             Optional<ChunkVolume> source = conscience.volume(from.volume());
             if (source.isPresent()) {
-                try (ChunkReader reader = source.get().open(from.chunk(), digest);
-                        ChunkWriter writer = target.create(to.chunk())) {
+                try (ChunkReader reader = source.get().openOnce(from.chunk(), digest);
+                        ChunkWriter writer = target.createCold(to.chunk())) {
                     ByteBuffer buffer = ByteBuffer.allocate(Math.min(PART, digest.length()));
                     for (int at = 0; at < digest.length();) {
                         int read = reader.read(at, digest.length() - at, buffer.clear());

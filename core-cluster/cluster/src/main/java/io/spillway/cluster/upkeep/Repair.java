@@ -176,10 +176,16 @@ public final class Repair implements AutoCloseable {
         }
         long waits = waits(counted);
         boolean hasMade = counted.count(MADE) > before;
-        // Looking takes a tenth of the time at most, unless this node or others get on.
-        Duration rest = Collections.max(List.of(LONG_PAUSE, Duration.between(begun, clock.instant()).multipliedBy(9)));
-        next = clock.instant().plus(
-                hasMade || waits > 0 && waits < waiting ? PAUSE : waits > 0 || counted.count(LOST) > 0 ? rest : EVERY);
+        // Looking takes a tenth of the time at most, a fifth while other nodes get on, and any while this one does.
+        Duration took = Duration.between(begun, clock.instant());
+        Duration rest = Collections.max(List.of(LONG_PAUSE, took.multipliedBy(9)));
+        if (hasMade) {
+            next = clock.instant().plus(PAUSE);
+        } else if (waits > 0 && waits < waiting) {
+            next = clock.instant().plus(Collections.max(List.of(PAUSE, took.multipliedBy(4))));
+        } else {
+            next = clock.instant().plus(waits > 0 || counted.count(LOST) > 0 ? rest : EVERY);
+        }
         rested = Collections.min(List.of(next, clock.instant().plus(rest)));
         waiting = waits;
         if (hasMade || counted.count(LOST) > lostBefore) {

@@ -200,7 +200,7 @@ public final class Verification implements AutoCloseable {
     static void read(ChunkVolume volume, ChunkReplica copy, Copies copies) throws ChunkException {
         ChunkDigest digest = new ChunkDigest(Math.toIntExact(copies.length()),
                 BlockChecksums.fromBytes(copies.blocks().bytes()));
-        try (ChunkReader reader = volume.open(copy.chunk(), digest)) {
+        try (ChunkReader reader = volume.openOnce(copy.chunk(), digest)) {
             ByteBuffer buffer = ByteBuffer.allocate(Math.min(BlockChecksums.BLOCK_BYTES, digest.length()));
             for (int at = 0; at < digest.length();) {
                 at += reader.read(at, digest.length() - at, buffer.clear());

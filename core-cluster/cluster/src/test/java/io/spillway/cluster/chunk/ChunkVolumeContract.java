@@ -44,10 +44,10 @@ interface ChunkVolumeContract {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 4095, 4096, 20_000, BLOCK, BLOCK + 1, 3 * BLOCK + 17})
-    default void aChunkThatIsReadOnceIsTheSameAndItsDamageIsFound(int length) throws Exception {
+    default void aChunkThatIsWrittenColdAndReadOnceIsTheSameAndItsDamageIsFound(int length) throws Exception {
         byte[] bytes = TestChunks.bytes(length, length);
         ChunkId id = TestChunks.id(new Random(length));
-        TestChunks.store(volume(), id, bytes);
+        TestChunks.store(volume().createCold(id), bytes);
         assertThat(readOnce(id, bytes)).isEqualTo(bytes);
 
         damage(id, length - 1);

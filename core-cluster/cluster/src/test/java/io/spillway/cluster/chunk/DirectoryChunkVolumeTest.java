@@ -1,6 +1,7 @@
 package io.spillway.cluster.chunk;
 
 import java.io.IOException;
+import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -10,6 +11,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
 
@@ -24,6 +26,8 @@ import io.spillway.cluster.chunk.VolumeOwner.VolumeIdentity;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -31,6 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 class DirectoryChunkVolumeTest implements FileVolumeContract {
     private static final VolumeIdentity IDENTITY = new VolumeIdentity(new ClusterId(UUID.randomUUID()),
@@ -252,6 +257,17 @@ class DirectoryChunkVolumeTest implements FileVolumeContract {
     private List<Path> files(String under) throws IOException {
         try (Stream<Path> files = Files.walk(root.resolve(under))) {
             return files.filter(Files::isRegularFile).toList();
+        }
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void aColdChunkIsNotInThePageCache() throws Exception {
+        assumeTrue(Set.of("ext4", "xfs").contains(Files.getFileStore(root).type()), "others may keep files in memory");
+        TestChunks.store(volume.createCold(id), TestChunks.bytes(1 << 20, 1));
+
+        try (FileChannel file = FileChannel.open(volume.fileOf(id)); Arena memory = Arena.ofConfined()) {
+            assertThat(file.map(FileChannel.MapMode.READ_ONLY, 0, file.size(), memory).isLoaded()).isFalse();
         }
     }
 }

@@ -56,7 +56,11 @@ final class TestChunks {
     }
 
     static void store(ChunkVolume volume, ChunkId id, byte[] bytes) throws ChunkException {
-        try (ChunkWriter writer = volume.create(id)) {
+        store(volume.create(id), bytes);
+    }
+
+    static void store(ChunkWriter writer, byte[] bytes) throws ChunkException {
+        try (writer) {
             writer.write(ByteBuffer.wrap(bytes));
             writer.seal(description(bytes));
         }
