@@ -3,7 +3,6 @@ package io.spillway.bench;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.ExecutionException;
@@ -26,11 +25,11 @@ record BesideUsers(Bed bed, long objects) implements Scenario {
     private static final int SMALL_TO_A_LARGE = 500;
     private static final int USERS = 4;
     private static final Duration PAUSE = Duration.ofMillis(20);
-    private static final int TURNS = 3;
-    /** Local bytes are removed every ten seconds, so each turn has that once. */
-    private static final Duration TURN = Duration.ofSeconds(10);
+    private static final int TURNS = 4;
+    /** Local bytes are removed every ten seconds, and on two cores a pack goes every eight. */
+    private static final Duration TURN = Duration.ofSeconds(16);
     /** For the last pack to arrive, and for its local bytes to go. */
-    private static final Duration ENDING = Duration.ofSeconds(20);
+    private static final Duration ENDING = Duration.ofSeconds(25);
     private static final Duration LONGEST = Duration.ofMinutes(10);
     private static final String WAITING = "beside-users";
     private static final String MOVED = "spillway_tier_moved_bytes_total";
@@ -72,9 +71,6 @@ record BesideUsers(Bed bed, long objects) implements Scenario {
         Users users = new Users(appliance);
         tier.hold();
         tier.beginToMoveEverything(WAITING);
-        List<Asked> quiet = new ArrayList<>();
-        List<Asked> moving = new ArrayList<>();
-        double moved = 0;
         // The first turn is the compiler's.
         for (int turn = 0; turn <= TURNS; turn++) {
             users.ask("", ENDING);
@@ -93,16 +89,12 @@ record BesideUsers(Bed bed, long objects) implements Scenario {
                 throw new IOException("all objects had moved before the clients were done; take more by --moved");
             }
             if (turn > 0) {
-                quiet.add(alone);
-                moving.add(beside);
-                moved += after - before;
+                // Each turn counts as a round, so that the report shows how much quiet turns differ among themselves.
+                List.of(alone.put(), alone.get(), beside.put(), beside.get()).forEach(report::add);
+                report.add(new Figure(meanwhile + " beside clients", "MiB/s",
+                        (after - before) / (1 << 20) / TURN.toSeconds()));
             }
         }
-        for (List<Asked> turns : List.of(quiet, moving)) {
-            report.add(turns.stream().map(Asked::put).reduce(Measurement::and).orElseThrow());
-            report.add(turns.stream().map(Asked::get).reduce(Measurement::and).orElseThrow());
-        }
-        report.add(new Figure(meanwhile + " beside clients", "MiB/s", moved / (1 << 20) / TURNS / TURN.toSeconds()));
     }
 
     private record Asked(Measurement put, Measurement get) {}

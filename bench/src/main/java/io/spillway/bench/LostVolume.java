@@ -6,7 +6,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
+
+import io.spillway.cluster.chunk.CachedPages;
 
 /**
  * How fast three nodes make the copies of a lost volume anew, beside how fast the plain disk copies the same files. Two volumes are
@@ -43,6 +46,8 @@ record LostVolume(Bed bed, long objects) implements Scenario {
                 lost = copies(volumes.getFirst());
                 repair = lose(nodes, volumes, lost.size(), size);
             }
+            // Repair reads from the disk itself. Otherwise this would be as fast as the page cache happens to be full.
+            lost.forEach(CachedPages::drop);
             report.add(repair, new Load("the plain disk copies files of " + size, COPIES_AT_ONCE, lost.size(), LONGEST,
                     OptionalLong.empty()).run(() -> new DiskBaseline(folder).copies(lost)));
             report.add(new Load("the plain disk writes files of " + size + " from memory", COPIES_AT_ONCE, lost.size(),
@@ -72,7 +77,16 @@ record LostVolume(Bed bed, long objects) implements Scenario {
         long all = lost + copies(volumes.get(1)).size() + copies(volumes.get(2)).size();
         nodes.spillway("services", "lost", volumes.getFirst().id(), "--yes");
         long begun = System.nanoTime();
-        await("copies are missing", () -> copies(volumes.get(1)).size() + copies(volumes.get(2)).size() >= all);
+        for (long missing = lost; missing > 0;) {
+            long took = System.nanoTime() - begun;
+            if (took > LONGEST.toNanos()) {
+                throw new IOException("after %s, %d copies are missing".formatted(LONGEST, missing));
+            }
+            // Each look lists all files on the nodes' cores. So it waits for half of the time that seems to be left.
+            long half = Math.min(took, took * missing / Math.max(1, lost - missing) / 2);
+            TimeUnit.NANOSECONDS.sleep(Math.max(LOOK_EVERY.toNanos(), half));
+            missing = all - copies(volumes.get(1)).size() - copies(volumes.get(2)).size();
+        }
         double seconds = (System.nanoTime() - begun) / 1e9;
         await("the appliance still misses copies",
                 () -> WHOLE.matcher(nodes.spillway("cluster", "status", "--json")).find());

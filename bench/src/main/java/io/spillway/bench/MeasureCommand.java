@@ -70,7 +70,7 @@ final class MeasureCommand implements Callable<Integer> {
     private Optional<Long> objects = Optional.empty();
     @Option(names = "--large", defaultValue = "5GiB", description = "the large object; default: ${DEFAULT-VALUE}")
     private Size large = new Size(0);
-    @Option(names = "--moved", description = "objects that move; default: 100000 of 16 KiB for TIER and USERS, 16 of 64 MiB in each turn of CLOUD and for SITES")
+    @Option(names = "--moved", description = "objects that move; default: 100000 of 16 KiB for TIER and 50000 for USERS, 16 of 64 MiB in each turn of CLOUD and for SITES")
     private Optional<Long> moved = Optional.empty();
     @Option(names = "--warm-up", defaultValue = "180", description = "seconds of small requests before anything is measured; default: ${DEFAULT-VALUE}")
     private int warmUp;
@@ -112,7 +112,7 @@ final class MeasureCommand implements Callable<Integer> {
             case LARGE -> new LargeObject(bed, large);
             case IDLE -> new Idle(bed);
             case TIER -> new MoveOut(bed, moved.orElse(100_000L));
-            case USERS -> new BesideUsers(bed, moved.orElse(100_000L));
+            case USERS -> new BesideUsers(bed, moved.orElse(50_000L));
             case CLOUD -> new CloudUploads(bed, moved.orElse(16L));
             case CALLS -> new CloudCalls(bed, objects.orElse(100_000L));
             case VERSIONS -> new Versions(bed, objects.orElse(1_000_000L));

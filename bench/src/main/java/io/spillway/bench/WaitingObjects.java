@@ -18,8 +18,9 @@ record WaitingObjects(Bed bed, long objects) implements Scenario {
     private static final String BUCKET = "waiting";
     /** The engine has looked at its work by then, more than once. */
     private static final Duration SETTLING = Duration.ofSeconds(40);
-    private static final Pattern USED = Pattern
-            .compile("(?:DefNew|Tenured|def new generation|tenured generation) +total \\d+K, used (\\d+)K");
+    private static final int SAMPLES = 8;
+    /** The last line of a histogram of what a collection has left. */
+    private static final Pattern ALIVE = Pattern.compile("Total +\\d+ +(\\d+)");
 
     @Override
     public void round(Report report) throws IOException, InterruptedException {
@@ -59,10 +60,14 @@ record WaitingObjects(Bed bed, long objects) implements Scenario {
         ProcessUsage.forgetPeak(appliance.pid());
         Thread.sleep(SETTLING);
         ProcessUsage used = ProcessUsage.of(appliance.pid()).since(before);
-        String _ = ask(appliance, "GC.run");
-        double heap = USED.matcher(ask(appliance, "GC.heap_info")).results()
-                .mapToLong(generation -> Long.parseLong(generation.group(1))).sum() / 1024.0;
-        report.add(new Figure("heap in use, " + when, "MiB", heap));
+        // Counted while all threads stand still. Asked after a collection, the figure would include new garbage.
+        long heap = 0;
+        for (int sample = 0; sample < SAMPLES; sample++) {
+            heap = Math.max(heap, Long.parseLong(
+                    ALIVE.matcher(ask(appliance, "GC.class_histogram")).results().findFirst().orElseThrow().group(1)));
+            Thread.sleep(Duration.ofSeconds(2));
+        }
+        report.add(new Figure("most live heap, " + when, "MiB", heap / (double) (1 << 20)));
         report.add(new Figure("RSS, " + when, "MiB", used.residentBytes() / (double) (1 << 20)));
         report.add(new Figure("most RSS, " + when, "MiB", used.peakBytes() / (double) (1 << 20)));
         report.add(new Figure("CPU, " + when, "s in " + SETTLING.toSeconds(), used.cpuSeconds()));
