@@ -2,8 +2,10 @@ package io.spillway.tier.engine;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.object.ObjectStoreException;
@@ -58,6 +60,16 @@ final class OpenWork {
         /** Containers that a walk has left in the middle. */
         private final Deque<Position> begun = new ArrayDeque<>();
 
+        /** Those and all that were among them. They are not begun again, so that the round comes to an end. */
+        private final Set<ContainerRef> large = new HashSet<>();
+
+        /** Has the other containers looked at again, in which there may be new work: a large one may take hours. */
+        void lookAround() {
+            if (next.isEmpty() && !begun.isEmpty()) {
+                next = Optional.of(Position.START);
+            }
+        }
+
         boolean isOver() {
             return next.isEmpty() && begun.isEmpty();
         }
@@ -78,14 +90,16 @@ final class OpenWork {
                         : where;
             }
             middle.ifPresent(begun::addLast);
+            middle.flatMap(Position::container).ifPresent(large::add);
         }
     }
 
     /**
-     * Walks on from a position while the visitor has time: from the middle of a container to its end, otherwise over all that follow.
+     * Walks on from where a round is while the visitor has time: from the middle of a container to its end, otherwise over all that follow.
      * Answers where it stopped, and nothing if it met all.
      */
-    Optional<Position> walk(Visitor visitor, Position from) throws ObjectStoreException, InterruptedException {
+    Optional<Position> walk(Visitor visitor, Round round) throws ObjectStoreException, InterruptedException {
+        Position from = round.at();
         if (from.intent().isPresent()) {
             return Optional.of(readable(from.container().orElseThrow(), from.intent(), visitor))
                     .filter(at -> at.intent().isPresent());
@@ -97,7 +111,7 @@ final class OpenWork {
                 if (!visitor.goesOn()) {
                     return Optional.of(new Position(last, Optional.empty()));
                 }
-                if (!visitor.passesOver(container)) {
+                if (!round.large.contains(container) && !visitor.passesOver(container)) {
                     Position at = readable(container, Optional.empty(), visitor);
                     if (at.intent().isPresent()) {
                         return Optional.of(at);

@@ -104,7 +104,7 @@ final class Pass implements OpenWork.Visitor {
 
     @Override
     public boolean passesOver(ContainerRef container) {
-        if (quiet.contains(container, intent -> gate.waits(intent).isPresent() || isPaused(intent))) {
+        if (quiet.contains(container, intent -> gate.waits(intent).isPresent() || isPaused(intent, paused))) {
             return true;
         }
         quiet.lookBegins(container);
@@ -128,7 +128,7 @@ final class Pass implements OpenWork.Visitor {
                 if (waits(intent)) {
                     return;
                 }
-                if (isPaused(intent)) {
+                if (isPaused(intent, paused)) {
                     quiet.waits(intent);
                     return;
                 }
@@ -169,7 +169,8 @@ final class Pass implements OpenWork.Visitor {
         return waits;
     }
 
-    private boolean isPaused(Intent intent) {
+    /** @param paused targets whose emptying is */
+    static boolean isPaused(Intent intent, Set<String> paused) {
         return !paused.isEmpty() && intent.cause() instanceof Cause.ByRequest
                 && intent.movement() instanceof Movement.Tier tier && tier.from()
                         .filter(from -> TargetRecords.members(from).stream().anyMatch(paused::contains)).isPresent();

@@ -26,6 +26,9 @@ final class Rounds {
     /** A walk over a large backlog ends then and begins anew, so that a waiting run and new releases get their turn. */
     private static final Duration LONGEST_PASS = Duration.ofSeconds(10);
 
+    /** So long does new work in other buckets wait for a large backlog. */
+    private static final Duration LOOK_AROUND = Duration.ofMinutes(1);
+
     private final TieringPorts ports;
     private final EngineParts parts;
     private final RunningMoves drives;
@@ -70,9 +73,14 @@ final class Rounds {
     private void walkAll() throws ObjectStoreException, InterruptedException {
         var round = new OpenWork.Round();
         drives.roundBegins();
+        long lookedAround = System.nanoTime();
         while (!round.isOver() && !closed && !drives.roundIsOver()) {
+            if (System.nanoTime() - lookedAround >= LOOK_AROUND.toNanos()) {
+                round.lookAround();
+                lookedAround = System.nanoTime();
+            }
             Instant now = ports.directory().time().instant();
-            pass(round.at(), quiet, _ -> now, _ -> true, LONGEST_PASS)
+            pass(round, quiet, _ -> now, _ -> true, LONGEST_PASS)
                     .ifPresent(walked -> round.stopped(walked.stopped()));
         }
         if (round.isOver()) {
@@ -88,7 +96,7 @@ final class Rounds {
         var round = new OpenWork.Round();
         boolean nothing = true;
         while (true) {
-            Optional<Walked> walked = pass(round.at(), none(), dueAt(policy, instant),
+            Optional<Walked> walked = pass(round, none(), dueAt(policy, instant),
                     intent -> intent.cause() instanceof Cause.ByRule rule ? isOf(rule, policy) : !isHeldUp(intent),
                     Duration.ofNanos(Math.max(0, end - System.nanoTime())));
             if (walked.isPresent()) {
@@ -119,8 +127,8 @@ final class Rounds {
      */
     private record Walked(Optional<OpenWork.Position> stopped, Pass.Left left) {}
 
-    /** One walk from a position, when it is this thread's turn within the limit; empty if it never was. */
-    private Optional<Walked> pass(OpenWork.Position from, QuietContainers quiet, Function<Cause, Instant> dueAt,
+    /** The next walk of a round, when it is this thread's turn within the limit; empty if it never was. */
+    private Optional<Walked> pass(OpenWork.Round round, QuietContainers quiet, Function<Cause, Instant> dueAt,
             Predicate<Intent> awaited, Duration limit) throws ObjectStoreException, InterruptedException {
         if (!walking.tryLock(limit.toNanos(), TimeUnit.NANOSECONDS)) {
             return Optional.empty();
@@ -130,13 +138,13 @@ final class Rounds {
             Duration most = limit.compareTo(LONGEST_PASS) < 0 ? limit : LONGEST_PASS;
             drives.walkBegins();
             parts.moves().passBegins();
-            if (from.equals(OpenWork.Position.START)) {
+            if (round.at().equals(OpenWork.Position.START)) {
                 parts.resting().roundBegins();
                 parts.jobs().look();
             }
             var pass = new Pass(drives, new Loads(parts.moves()::limits, parts.moves()::packs), releases,
                     parts.gate(), quiet, parts.resting(), parts.evacuator().paused(), dueAt, awaited, most);
-            walked = new Walked(new OpenWork(ports.directory().transitions()).walk(pass, from), pass.left());
+            walked = new Walked(new OpenWork(ports.directory().transitions()).walk(pass, round), pass.left());
         } finally {
             walking.unlock();
         }
@@ -149,10 +157,11 @@ final class Rounds {
             case Movement.Tier _ -> {
                 parts.clients().await(load.size() > 1,
                         load.stream().mapToLong(intent -> intent.generation().length()).sum(), partDone, () -> closed);
-                // Its window may have closed meanwhile, or its budget was used up.
+                // Meanwhile its window may have closed, its budget be used up, or its evacuation paused.
                 yield parts.gate().waits(load.getFirst()).isPresent()
-                        ? new Progress.Waiting("its time is over for now")
-                        : parts.moves().drive(load);
+                        || Pass.isPaused(load.getFirst(), parts.evacuator().paused())
+                                ? new Progress.Waiting("its time is over for now")
+                                : parts.moves().drive(load);
             }
             case Movement.Recall(String from) -> parts.recalls().drive(from, load, partDone);
         };

@@ -19,7 +19,7 @@ import io.spillway.tier.pack.PackContent;
 public final class ClientsFirst {
     /** For engines that share the store with nobody. */
     public static final ClientsFirst NOBODY = new ClientsFirst(() -> false, 1);
-    private static final long LOOK_MILLIS = 100;
+    private static final Duration LOOK = Duration.ofMillis(100);
     /** As many times as long as a step, so that what many steps write comes to the disk little by little. */
     private static final int RESTS = 4;
     /** A step that took longer says more about the disk than about the step. */
@@ -27,6 +27,8 @@ public final class ClientsFirst {
 
     /** Streaming a byte costs an eighth of what a small object's byte does, with its rows and its file. */
     private static final int STREAMED = 8;
+    /** Bytes of a usual pack. A very large object keeps others waiting no longer than that; then they share the pace. */
+    private static final long LONGEST_TURN = 16 << 20;
     /** Of what streams while no move may begin. */
     private static final long LEAST_STREAMED = 8 << 20;
     /** Read at a time: half a millisecond of work. */
@@ -60,20 +62,24 @@ public final class ClientsFirst {
     }
 
     /**
-     * Waits for the turn of a pack, or of a large object.
+     * Waits for the turn of a pack, or of an object that goes alone. Several that went together would each take so long that the
+     * target seemed to hang.
      *
      * @param isPack whether it is one
      * @param goesOn run now and then, so that nobody takes this for a target that hangs
      * @param isOver whether nobody is to wait any longer
      */
     public void await(boolean isPack, long bytes, Runnable goesOn, BooleanSupplier isOver) {
-        if (!areThere() || !isPack && perSecond > 0) {
+        if (!areThere()) {
             return;
         }
-        long turn = perSecond == 0 ? 0 : packs.take(bytes);
+        long turn = perSecond == 0
+                ? 0
+                : packs.take(isPack ? bytes : Math.clamp(bytes / STREAMED, Math.min(bytes, STEP_BYTES), LONGEST_TURN));
         while ((perSecond == 0 || turn - System.nanoTime() > 0) && areThere() && !isOver.getAsBoolean()) {
             try {
-                TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
+                TimeUnit.NANOSECONDS
+                        .sleep(perSecond == 0 ? LOOK.toNanos() : Math.min(LOOK.toNanos(), turn - System.nanoTime()));
             } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
                 return;

@@ -102,10 +102,30 @@ class OpenWorkTest {
         var round = new OpenWork.Round();
         int walks = 0;
         while (!round.isOver()) {
-            round.stopped(work.walk(new Hasty(), round.at()));
+            round.stopped(work.walk(new Hasty(), round));
             walks++;
         }
         assertThat(met).containsExactly("a", "b", "c", "d", "a", "c", "a", "c", "a");
         assertThat(walks).as("each page once").isBetween(10, 13);
+    }
+
+    @Test
+    void newWorkInAnotherBucketDoesNotWaitForTheEndOfALargeOne() throws Exception {
+        fill("b", 1000);
+        var work = new OpenWork(transitions());
+        var round = new OpenWork.Round();
+        for (int walk = 0; walk < 3; walk++) {
+            round.stopped(work.walk(new Hasty(), round));
+        }
+
+        fill("a", 1);
+        round.lookAround();
+        int walks = 0;
+        for (; !round.isOver(); walks++) {
+            round.stopped(work.walk(new Hasty(), round));
+        }
+
+        assertThat(met).containsExactly("b", "a", "b");
+        assertThat(walks).as("the large one goes on where it was").isLessThanOrEqualTo(5);
     }
 }

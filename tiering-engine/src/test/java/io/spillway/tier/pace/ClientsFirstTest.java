@@ -18,6 +18,8 @@ import io.spillway.policy.fact.PoolUse;
 import io.spillway.tier.pack.PackContent;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -38,9 +40,10 @@ class ClientsFirstTest {
         return ended;
     }
 
-    @Test
-    void aPackWaitsForTheOneBeforeItUntilClientsAreGone() throws Exception {
-        clients.await(true, HOUR_OF_BYTES, looks::incrementAndGet, over::get);
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aPackWaitsForThePackOrObjectBeforeItUntilClientsAreGone(boolean isPack) throws Exception {
+        clients.await(isPack, HOUR_OF_BYTES, looks::incrementAndGet, over::get);
         assertThat(looks).as("the first goes at once").hasValue(0);
 
         CountDownLatch second = waiting();
