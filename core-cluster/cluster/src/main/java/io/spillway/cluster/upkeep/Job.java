@@ -230,10 +230,11 @@ public final class Job implements AutoCloseable {
                     }
                     visitor.visit(container, copies);
                     progress = at(container, copies.owner(), copies.index());
-                }
-                if (Duration.between(kept, clock.instant()).compareTo(KEEP_EVERY) > 0) {
-                    visitor.await();
-                    keep();
+                    // Not only between pages: at a slow pace, one takes hours.
+                    if (clock.instant().isAfter(kept.plus(KEEP_EVERY))) {
+                        visitor.await();
+                        keep();
+                    }
                 }
                 page = directory.copies(container, progress.owner, progress.index, PAGE);
             }

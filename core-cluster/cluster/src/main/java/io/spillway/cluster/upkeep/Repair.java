@@ -345,22 +345,28 @@ public final class Repair implements AutoCloseable {
         }
     }
 
-    /**
-     * Makes a copy in the place of one that is damaged or missing.
-     *
-     * @return false if there is no good one to make it from
-     */
-    boolean replace(ContainerRef container, Copies copies, ChunkReplica bad) throws InterruptedException {
+    /** What came of the wish for a copy in the place of a bad one. */
+    enum Replacement {
+        MADE,
+        /** Another copy may be good, but nothing can be made of it now. */
+        NOT_NOW, NO_GOOD_COPY
+    }
+
+    Replacement replace(ContainerRef container, Copies copies, ChunkReplica bad) throws InterruptedException {
         Mender mender = mender();
         Mender.Wish wish = mender.wish(copies, 1).without(bad);
         if (wish.good().isEmpty()) {
-            return false;
+            return Replacement.NO_GOOD_COPY;
         }
         try {
-            return !mender.mend(container, List.of(wish)).getFirst().metDamage();
+            Mender.Result result = mender.mend(container, List.of(wish)).getFirst();
+            if (result.metDamage()) {
+                return Replacement.NO_GOOD_COPY;
+            }
+            return result.failure().isEmpty() ? Replacement.MADE : Replacement.NOT_NOW;
         } catch (ObjectStoreException e) {
             LOG.debug("a copy cannot be made now", e);
-            return true;
+            return Replacement.NOT_NOW;
         }
     }
 

@@ -13,6 +13,7 @@ import io.spillway.cluster.api.account.BucketUsage;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.location.Location.ChunkReplica;
 import io.spillway.cluster.api.name.NodeId;
+import io.spillway.cluster.api.name.VolumeId;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.chunk.BlockChecksums;
 import io.spillway.cluster.chunk.ChunkDescription.ChunkDigest;
@@ -28,7 +29,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads every chunk file of this node again and again, and compares it with what the directory knows. One that is damaged or missing is
+ * Reads every chunk file of this node again and again, and compares it with what the directory knows. One that is damaged, unreadable or missing is
  * replaced from another copy. Without one, the object is told as damaged.
  */
 public final class Verification implements AutoCloseable {
@@ -83,12 +84,15 @@ public final class Verification implements AutoCloseable {
         }
         long bytes = directory.usages().stream().map(BucketUsage::usage).mapToLong(usage -> usage.bytes()).sum();
         long pace = Math.max(LEAST_PACE, 2 * bytes / Math.max(1, between.toSeconds()));
+        Set<String> damaged = directory.texts().all(SETTINGS).keySet();
         boolean _ = job.run("regular", (container, copies) -> {
             for (ChunkReplica copy : copies.replicas()) {
-                if (conscience.own().stream().anyMatch(volume -> volume.id().equals(copy.volume()))) {
+                if (isOwn(copy.volume())) {
                     job.count(EXAMINED, 1);
                     job.count(BYTES, copies.length());
-                    examine(container, copies, copy);
+                    if (examine(container, copies, copy) && damaged.contains(name(container, copies))) {
+                        forget(name(container, copies));
+                    }
                     job.spend(copies.length(), pace);
                 }
             }
@@ -102,7 +106,7 @@ public final class Verification implements AutoCloseable {
             if (copies.isPresent()) {
                 for (ChunkReplica copy : copies.get().replicas()) {
                     if (copy.isMade()) {
-                        examine(doubt.container(), copies.get(), copy);
+                        boolean _ = examine(doubt.container(), copies.get(), copy);
                     }
                 }
             }
@@ -144,45 +148,95 @@ public final class Verification implements AutoCloseable {
         }
     }
 
-    private void examine(ContainerRef container, Copies copies, ChunkReplica copy) throws InterruptedException {
+    /** Answers whether the copy is whole. */
+    private boolean examine(ContainerRef container, Copies copies, ChunkReplica copy) throws InterruptedException {
         Optional<ChunkVolume> volume = conscience.volume(copy.volume());
         if (volume.isEmpty()) {
-            return;
+            return false;
         }
         try {
-            read(volume.get(), copy, copies);
-        } catch (ChunkException.CorruptChunk | ChunkException.NoSuchChunk e) {
-            // Between the look at the directory and the disk, it may have been released.
-            if (copies(container, copies.owner(), copies.index()).filter(copies::equals).isPresent()) {
-                conscience.report(copy.volume(), e instanceof ChunkException.NoSuchChunk
-                        ? VolumeFault.MISSING_CHUNK
-                        : VolumeFault.DAMAGED_CHUNK);
+            readOrTryAgain(volume.get(), copy, copies);
+            return true;
+        } catch (ChunkException e) {
+            Optional<VolumeFault> fault = fault(volume.get(), e);
+            if (fault.isEmpty()) {
+                LOG.debug("a chunk cannot be looked at now", e);
+            } else if (copies(container, copies.owner(), copies.index()).filter(copies::equals).isPresent()) {
+                // Otherwise it was released between the look at the directory and the disk.
+                conscience.report(copy.volume(), fault.get());
                 bad(container, copies, copy, e);
             }
-        } catch (ChunkException e) {
-            LOG.debug("a chunk cannot be looked at now", e);
+            return false;
+        }
+    }
+
+    private static void readOrTryAgain(ChunkVolume volume, ChunkReplica copy, Copies copies) throws ChunkException {
+        try {
+            read(volume, copy, copies);
+        } catch (ChunkException.VolumeFailed _) {
+            read(volume, copy, copies);
+        }
+    }
+
+    /** Empty if the failure says nothing about the file. One that cannot be read on a disk that works has a bad sector. */
+    private Optional<VolumeFault> fault(ChunkVolume volume, ChunkException failure) {
+        return switch (failure) {
+            case ChunkException.NoSuchChunk _ -> Optional.of(VolumeFault.MISSING_CHUNK);
+            case ChunkException.CorruptChunk _ -> Optional.of(VolumeFault.DAMAGED_CHUNK);
+            case ChunkException.VolumeFailed _ when isOwn(volume.id()) && !Thread.currentThread().isInterrupted()
+                    && volume.status().state() instanceof ChunkVolume.VolumeStatus.State.Serving ->
+                Optional.of(VolumeFault.FAILED_ACCESS);
+            default -> Optional.empty();
+        };
+    }
+
+    private boolean isOwn(VolumeId id) {
+        return conscience.own().stream().anyMatch(volume -> volume.id().equals(id));
+    }
+
+    private static String name(ContainerRef container, Copies copies) {
+        return SETTINGS + container + "/" + copies.owner() + "/" + copies.index();
+    }
+
+    /** What could not be read once may be readable again, after a cable was changed. */
+    private void forget(String damage) {
+        try {
+            directory.texts().forget(damage);
+        } catch (ObjectStoreException e) {
+            LOG.debug("the next run tries again to forget it", e);
         }
     }
 
     private void bad(ContainerRef container, Copies copies, ChunkReplica copy, ChunkException why)
             throws InterruptedException {
-        if (repair.replace(container, copies, copy)) {
-            job.count(REPLACED, 1);
-            LOG.warn("{}; another copy is good, and takes its place", why.getMessage());
-        } else if (!copies.isRemote()) {
-            job.count(DAMAGED, 1);
-            LOG.error("{}, and there is no other copy", why.getMessage());
-            tell(container, copies, copy);
+        switch (repair.replace(container, copies, copy)) {
+            case MADE -> {
+                job.count(REPLACED, 1);
+                LOG.warn("{}; another copy is good, and takes its place", why.getMessage());
+            }
+            case NOT_NOW -> {
+                job.count(Repair.WAITING, 1);
+                LOG.warn("{}, and no copy can be made in its place now; look at: spillway services", why.getMessage());
+            }
+            case NO_GOOD_COPY -> {
+                if (!copies.isRemote()) {
+                    job.count(DAMAGED, 1);
+                    LOG.error("{}, and there is no other copy", why.getMessage());
+                    tell(container, copies, (why instanceof ChunkException.VolumeFailed
+                            ? "has %d bytes on volume %s that cannot be read, and there is no other copy; look at that disk."
+                                    + " The next run of verify tries again"
+                            : "has lost %d bytes on volume %s, and there is no other copy; put the object again, or delete it")
+                            .formatted(copies.length(), copy.volume()));
+                }
+            }
         }
     }
 
-    private void tell(ContainerRef container, Copies copies, ChunkReplica copy) {
+    private void tell(ContainerRef container, Copies copies, String what) {
         try {
             if (directory.texts().all(SETTINGS).size() < MOST_TOLD) {
-                directory.texts().keep(SETTINGS + container + "/" + copies.owner() + "/" + copies.index(),
-                        clock.millis() + "\n" + of(container, copies.owner()).replace('\n', ' ') + "\nhas lost "
-                                + copies.length() + " bytes on volume " + copy.volume()
-                                + ", and there is no other copy; put the object again, or delete it");
+                directory.texts().keep(name(container, copies),
+                        clock.millis() + "\n" + of(container, copies.owner()).replace('\n', ' ') + "\n" + what);
             }
         } catch (ObjectStoreException e) {
             LOG.warn("this is not kept, and found again by the next look: {}", e.getMessage());

@@ -6,6 +6,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.security.cert.Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -14,6 +15,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.UUID;
 import java.util.zip.CRC32C;
+import javax.net.ssl.SSLSocket;
 
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.name.NodeId;
@@ -42,10 +44,14 @@ class NodeLinkTest {
     static void listen() throws IOException {
         first = NodeCertificates.found(folder.resolve("first.p12"), CLUSTER, FIRST, "127.0.0.1");
         second = NodeCertificates.accept(folder.resolve("second.p12"), first.forNode(SECOND, "127.0.0.1"));
-        try (ServerSocket free = new ServerSocket(0)) {
-            address = new NodeAddress("127.0.0.1", free.getLocalPort());
-        }
+        address = freeAddress();
         server = new NodeServer(address, first, NodeLinkTest::serve);
+    }
+
+    private static NodeAddress freeAddress() throws IOException {
+        try (ServerSocket free = new ServerSocket(0)) {
+            return new NodeAddress("127.0.0.1", free.getLocalPort());
+        }
     }
 
     @AfterAll
@@ -172,10 +178,20 @@ class NodeLinkTest {
         NodeCertificates own = NodeCertificates.accept(folder.resolve("own.p12"),
                 first.forNode(SECOND, "127.0.0.1"));
         assertThat(own.renewIfDue(Instant.now(), SECOND, "127.0.0.1")).isFalse();
-        try (NodeClient client = new NodeClient(address, FIRST, own)) {
+        NodeAddress ownAddress = freeAddress();
+        try (NodeClient client = new NodeClient(address, FIRST, own);
+                NodeServer _ = new NodeServer(ownAddress, own, NodeLinkTest::serve)) {
+            Certificate old = shownAt(ownAddress);
             assertThat(own.renewIfDue(Instant.now().plus(Duration.ofDays(300)), SECOND, "127.0.0.1")).isTrue();
+            assertThat(shownAt(ownAddress)).isNotEqualTo(old);
             assertThat(client.call("GET", "/who", new byte[0], PATIENCE)).asString().isEqualTo(SECOND.toString());
         }
         assertThat(NodeCertificates.open(folder.resolve("own.p12")).fingerprint()).isEqualTo(first.fingerprint());
+    }
+
+    private static Certificate shownAt(NodeAddress node) throws IOException {
+        try (var socket = (SSLSocket) first.context().getSocketFactory().createSocket(node.host(), node.port())) {
+            return socket.getSession().getPeerCertificates()[0];
+        }
     }
 }

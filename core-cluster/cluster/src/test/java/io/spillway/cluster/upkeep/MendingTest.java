@@ -5,6 +5,7 @@ import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.UserDefinedFileAttributeView;
 import java.time.Duration;
@@ -167,6 +168,65 @@ class MendingTest {
         // Now the new copy alone has to serve.
         damage(before.getLast());
         assertThat(read("key")).isEqualTo(BODY);
+        assertThat(Verification.damage(node.directory())).isEmpty();
+    }
+
+    /** Reading a folder fails with an error of the system, as reading a bad sector does. */
+    private Path makeUnreadable(ChunkReplica copy) throws Exception {
+        Path file = file(copy);
+        Files.move(file, folder.resolve("aside"), StandardCopyOption.REPLACE_EXISTING);
+        return Files.createDirectory(file);
+    }
+
+    private AtomicLong reopenWithDaysToAdd() throws Exception {
+        node.close();
+        AtomicLong days = new AtomicLong();
+        InstantSource clock = () -> Instant.now().plus(Duration.ofDays(days.get()));
+        node = disk.open(new AccountAuthoriser(), clock.withZone(ZoneOffset.UTC), System::nanoTime);
+        return days;
+    }
+
+    @Test
+    void aCopyThatCannotBeReadIsReplacedFromTheOther() throws Exception {
+        put("key", NodeOnDisk.TWO);
+        ChunkReplica bad = copies().getFirst().replicas().getFirst();
+        makeUnreadable(bad);
+
+        node.verification().runIfDue();
+
+        assertThat(node.verification().progress().count(Verification.REPLACED)).isOne();
+        assertThat(copies().getFirst().replicas()).hasSize(2).allMatch(ChunkReplica::isMade).doesNotContain(bad);
+    }
+
+    @Test
+    void twoCopiesThatCannotBeReadAreKeptAndNotCountedAsReplaced() throws Exception {
+        put("key", NodeOnDisk.TWO);
+        List<ChunkReplica> both = copies().getFirst().replicas();
+        for (ChunkReplica copy : both) {
+            makeUnreadable(copy);
+        }
+
+        node.verification().runIfDue();
+
+        assertThat(node.verification().progress().count(Verification.REPLACED)).isZero();
+        assertThat(copies().getFirst().replicas()).isEqualTo(both);
+    }
+
+    @Test
+    void anOnlyCopyThatCannotBeReadIsNamedUntilARunWithinThirtyDaysReadsIt() throws Exception {
+        AtomicLong days = reopenWithDaysToAdd();
+        put("key", NodeOnDisk.SINGLE);
+        Path file = makeUnreadable(copies().getFirst().replicas().getFirst());
+        node.verification().runIfDue();
+        assertThat(Verification.damage(node.directory())).containsOnlyKeys("bucket/key");
+
+        Files.delete(file);
+        Files.move(folder.resolve("aside"), file);
+        days.set(23);
+        node.verification().runIfDue();
+        assertThat(Verification.damage(node.directory())).as("no run is due").hasSize(1);
+        days.set(25);
+        node.verification().runIfDue();
         assertThat(Verification.damage(node.directory())).isEmpty();
     }
 
@@ -466,13 +526,7 @@ class MendingTest {
             put("key" + i, NodeOnDisk.SINGLE);
         }
         Job.order(node.directory(), Verification.NAME, new Job.Order(true, 0));
-        Thread run = Thread.ofVirtual().start(() -> {
-            try {
-                node.verification().runIfDue();
-            } catch (InterruptedException _) {
-                Thread.currentThread().interrupt();
-            }
-        });
+        Thread run = beginToVerify();
         Thread.sleep(100);
         assertThat(node.verification().progress().count(Verification.EXAMINED)).isZero();
         Job.order(node.directory(), Verification.NAME, Job.Order.FREE);
@@ -480,5 +534,43 @@ class MendingTest {
         assertThat(node.verification().progress().count(Verification.EXAMINED)).isEqualTo(10);
         assertThat(Job.progress(node.directory(), Verification.NAME).values())
                 .containsExactly(node.verification().progress());
+    }
+
+    @Test
+    void aJobKeepsItsPaceAndGoesOnWhereItWasAfterARestart() throws Exception {
+        for (int i = 0; i < 10; i++) {
+            put("key" + i, NodeOnDisk.SINGLE);
+        }
+        Job.order(node.directory(), Verification.NAME, new Job.Order(false, BODY.length));
+        long begun = System.nanoTime();
+        Thread run = beginToVerify();
+        while (Job.progress(node.directory(), Verification.NAME).isEmpty()) {
+            Thread.sleep(10);
+        }
+        assertThat(Duration.ofNanos(System.nanoTime() - begun)).as("a file a second")
+                .isGreaterThan(Duration.ofMillis(900));
+        node.verification().close();
+        run.join();
+        var _ = reopenWithDaysToAdd();
+        assertThat(node.verification().progress().count(Verification.EXAMINED)).isOne();
+
+        damage(copies().getFirst().replicas().getFirst());
+        damage(copies().getLast().replicas().getFirst());
+        Job.order(node.directory(), Verification.NAME, new Job.Order(false, 1 << 30));
+        node.verification().runIfDue();
+
+        assertThat(node.verification().progress().counts()).as("the first file is not read again")
+                .containsEntry(Verification.EXAMINED, 10L).containsEntry(Verification.DAMAGED, 1L);
+    }
+
+    private Thread beginToVerify() {
+        Verification verification = node.verification();
+        return Thread.ofVirtual().start(() -> {
+            try {
+                verification.runIfDue();
+            } catch (InterruptedException _) {
+                Thread.currentThread().interrupt();
+            }
+        });
     }
 }
