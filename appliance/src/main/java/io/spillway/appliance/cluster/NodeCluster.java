@@ -24,7 +24,6 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 
 import io.spillway.appliance.datadirectory.NodeIdentity;
-import io.spillway.appliance.tier.TierException;
 import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.chunk.ChunkVolume;
@@ -304,13 +303,6 @@ public final class NodeCluster implements AutoCloseable {
     /** Whether there are others, or have been. */
     public boolean isTogether() {
         return membership.isPresent();
-    }
-
-    /** Refuses what only a node that is alone can do yet. */
-    public void requireAlone(String work) throws TierException {
-        if (isTogether()) {
-            throw new TierException(work + " is not possible yet while several nodes are one appliance");
-        }
     }
 
     /** Whether this node can read and write: alone, or with more than half of all nodes. */

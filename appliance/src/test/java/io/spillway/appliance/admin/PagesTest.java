@@ -155,7 +155,7 @@ class PagesTest {
         assertThat(viewer.get("/usage")).contains("disabled>Count every object anew").doesNotContain("Set the limits");
         for (String deed : List.of("/settings/webhooks", "/settings/webhooks/none/test",
                 "/settings/webhooks/none/remove", "/sites/compare", "/sites/promote", "/usage/recount",
-                "/usage/account", "/usage/bucket")) {
+                "/usage/account", "/usage/bucket", "/nodes/none/draining", "/nodes/jobs/repair/pause")) {
             HttpResponse<String> answer = viewer.post(deed,
                     "name=w&url=http://x.example&bytes=1&bucket=raw-1&account=default");
             assertThat(answer.statusCode()).as(deed).isEqualTo(403);

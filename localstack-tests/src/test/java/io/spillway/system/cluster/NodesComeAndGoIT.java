@@ -1,6 +1,7 @@
 package io.spillway.system.cluster;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -10,6 +11,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -21,6 +23,7 @@ import io.spillway.system.appliance.Poll;
 import io.spillway.system.command.CommandProcess;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -45,8 +48,94 @@ class NodesComeAndGoIT {
         try (Stream<Path> files = Files.walk(nodes.data(node))) {
             return files.filter(file -> file.getFileName().toString().matches("[0-9a-f]{32}")
                     && Files.isRegularFile(file)).count();
+        } catch (UncheckedIOException _) {
+            // One was removed just then.
+            return chunkFiles(nodes, node);
         } catch (IOException e) {
             throw new AssertionError(e);
+        }
+    }
+
+    private static byte[] putForty(Nodes nodes, String name) throws Exception {
+        byte[] bytes = new byte[100_000];
+        new Random(1).nextBytes(bytes);
+        try (Bucket bucket = nodes.bucket(2, name)) {
+            bucket.create();
+            for (int i = 0; i < 40; i++) {
+                bucket.put("key-" + i, bytes);
+            }
+        }
+        return bytes;
+    }
+
+    private static void readForty(Nodes nodes, String name, byte[] bytes) throws Exception {
+        try (Bucket bucket = nodes.bucket(1, name)) {
+            for (int i = 0; i < 40; i++) {
+                assertThat(bucket.read("key-" + i)).hasValue(bytes);
+            }
+        }
+    }
+
+    private static String volume(Nodes nodes, int node) {
+        Matcher line = Pattern.compile("([0-9a-f-]{36}) .*" + Pattern.quote(nodes.data(node).toString()))
+                .matcher(nodes.spillway(0, "services"));
+        assertThat(line.find()).isTrue();
+        return line.group(1);
+    }
+
+    @Test
+    void oneNodeGrowsToThreeWhileClientsWriteAndThenMayBeLost() throws Exception {
+        try (Nodes nodes = Nodes.start(folder, 1); Clients clients = Clients.start(nodes, 0, "growing")) {
+            clients.awaitMore();
+            nodes.add();
+            clients.awaitMore();
+            Poll.awaitThat("a count of what one node alone has", PATIENCE, () -> nodes
+                    .spillway(1, "cluster", "status").replaceAll("\\s+", " ").matches(".*one node only: [1-9].*"));
+            nodes.add();
+            clients.awaitMore();
+            clients.stopWithoutErrors();
+            Poll.awaitThat("each object to be on two nodes", PATIENCE,
+                    () -> nodes.spillway(2, "cluster", "status").contains("on one node only: nothing"));
+            nodes.awaitEqualFiles();
+
+            nodes.node(0).kill();
+            clients.audit(2);
+        }
+    }
+
+    @Test
+    void aVolumeIsDrainedAndAnotherIsLost() throws Exception {
+        try (Nodes nodes = Nodes.start(folder, 3)) {
+            byte[] bytes = putForty(nodes, "twice");
+            nodes.spillway(0, "jobs", "pace", "repair", "20MiB");
+            nodes.spillway(1, "services", "drain", volume(nodes, 2));
+            Poll.awaitThat("the volume to be empty", PATIENCE, () -> chunkFiles(nodes, 2) == 0);
+            assertThat(nodes.spillway(1, "services")).containsPattern(volume(nodes, 2) + " +0 .*emptied");
+            assertThat(nodes.spillway(2, "jobs")).containsPattern("repair .*at 20 MiB/s");
+
+            nodes.spillway(1, "services", "unlock", volume(nodes, 2));
+            nodes.spillway(1, "services", "lost", volume(nodes, 0), "--yes");
+            Poll.awaitThat("the copies to be made anew", PATIENCE, () -> chunkFiles(nodes, 2) == 40);
+            nodes.node(0).kill();
+            readForty(nodes, "twice", bytes);
+        }
+    }
+
+    @Test
+    @Timeout(value = 20, unit = TimeUnit.MINUTES)
+    void afterTenMinutesWithoutANodeItsCopiesAreMadeAnew() throws Exception {
+        try (Nodes nodes = Nodes.start(folder, 3)) {
+            byte[] bytes = putForty(nodes, "twice");
+            assertThat(chunkFiles(nodes, 2)).isPositive();
+            nodes.node(2).kill();
+            long killed = System.nanoTime();
+
+            while (chunkFiles(nodes, 0) + chunkFiles(nodes, 1) < 80) {
+                Thread.sleep(Duration.ofSeconds(5));
+            }
+
+            assertThat(Duration.ofNanos(System.nanoTime() - killed)).isGreaterThan(Duration.ofMinutes(9));
+            readForty(nodes, "twice", bytes);
         }
     }
 
@@ -99,15 +188,8 @@ class NodesComeAndGoIT {
 
     @Test
     void aNodeIsDecommissionedOnlyWhenWhatItAloneHadIsElsewhere() throws Exception {
-        byte[] bytes = new byte[100_000];
-        new Random(1).nextBytes(bytes);
         try (Nodes nodes = Nodes.start(folder, 3, "storage-policy.default=single")) {
-            try (Bucket bucket = nodes.bucket(2, "single")) {
-                bucket.create();
-                for (int i = 0; i < 40; i++) {
-                    bucket.put("key-" + i, bytes);
-                }
-            }
+            byte[] bytes = putForty(nodes, "single");
             assertThat(chunkFiles(nodes, 2)).isPositive();
             String leaving = id(nodes, 2);
 
@@ -121,11 +203,7 @@ class NodesComeAndGoIT {
                     () -> !nodes.spillway(0, "cluster", "status").contains(leaving));
             nodes.node(2).kill();
 
-            try (Bucket bucket = nodes.bucket(1, "single")) {
-                for (int i = 0; i < 40; i++) {
-                    assertThat(bucket.read("key-" + i)).hasValue(bytes);
-                }
-            }
+            readForty(nodes, "single", bytes);
         }
     }
 
@@ -150,15 +228,8 @@ class NodesComeAndGoIT {
 
     @Test
     void aNodeThatHasLostItsDirectoryKeepsItsVolumeAndWhatGoesWithANodeIsNamed() throws Exception {
-        byte[] bytes = new byte[100_000];
-        new Random(2).nextBytes(bytes);
         try (Nodes nodes = Nodes.start(folder, 3, "storage-policy.default=single")) {
-            try (Bucket bucket = nodes.bucket(2, "single")) {
-                bucket.create();
-                for (int i = 0; i < 40; i++) {
-                    bucket.put("key-" + i, bytes);
-                }
-            }
+            byte[] bytes = putForty(nodes, "single");
             long there = chunkFiles(nodes, 2);
             assertThat(there).isPositive();
             String id = id(nodes, 2);
@@ -192,7 +263,9 @@ class NodesComeAndGoIT {
 
     @Test
     void aNodeWithAnEmptiedDiskIsKilledWhileItIsRefilled() throws Exception {
-        try (Nodes nodes = Nodes.start(folder, 3); Clients clients = Clients.start(nodes, 0, "refilled")) {
+        try (Nodes nodes = Nodes.start(folder, 3);
+                Clients clients = Clients.start(nodes, 0, "refilled");
+                NewKeys once = new NewKeys(nodes, 0, "once")) {
             // So that the copy takes a while.
             try (Bucket bucket = nodes.bucket(0, "refilled")) {
                 for (int i = 0; i < 100; i++) {
@@ -219,6 +292,7 @@ class NodesComeAndGoIT {
             nodes.restart(2);
             clients.awaitMore();
             clients.stopWithoutErrors();
+            once.audit();
             clients.audit(2);
             nodes.awaitEqualFiles();
             assertThat(nodes.spillway(0, "cluster", "status")).doesNotContain(emptied);

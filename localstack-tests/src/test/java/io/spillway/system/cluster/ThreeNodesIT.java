@@ -1,13 +1,18 @@
 package io.spillway.system.cluster;
 
 import java.io.IOException;
+import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.X509TrustManager;
 
 import io.spillway.system.appliance.ApplianceProcess;
 import io.spillway.system.appliance.Bucket;
@@ -44,6 +49,27 @@ class ThreeNodesIT {
                     BodyHandlers.discarding()).statusCode();
         } catch (IOException | InterruptedException e) {
             throw new AssertionError("no answer from " + node.admin(), e);
+        }
+    }
+
+    /** What somebody without a certificate gets at the port for other nodes. */
+    private static int asStranger(Nodes nodes, String path) throws Exception {
+        SSLContext tls = SSLContext.getInstance("TLS");
+        tls.init(null, new TrustManager[]{new X509TrustManager() {
+            @Override
+            public void checkClientTrusted(X509Certificate[] chain, String type) {}
+
+            @Override
+            public void checkServerTrusted(X509Certificate[] chain, String type) {}
+
+            @Override
+            public X509Certificate[] getAcceptedIssuers() {
+                return new X509Certificate[0];
+            }
+        }}, null);
+        try (HttpClient http = HttpClient.newBuilder().sslContext(tls).version(HttpClient.Version.HTTP_1_1).build()) {
+            return http.send(HttpRequest.newBuilder(URI.create("https://" + nodes.address(0) + path)).build(),
+                    BodyHandlers.discarding()).statusCode();
         }
     }
 
@@ -116,14 +142,19 @@ class ThreeNodesIT {
     }
 
     private void loseAll(Nodes nodes, Fault fault) throws Exception {
-        try (Bucket bucket = nodes.bucket(random.nextInt(3), BUCKET);
-                Writers writers = Writers.start(Writers.Pace.CALM, ledger, bucket, random.nextLong())) {
-            awaitMore(writers);
-            fault.strike();
-            assertThat(writers.errors()).noneMatch(Writers.StoppedWithoutError.class::isInstance);
+        int door = random.nextInt(3);
+        try (NewKeys once = new NewKeys(nodes, door, "once-" + ledger.acknowledged())) {
+            try (Bucket bucket = nodes.bucket(door, BUCKET);
+                    Writers writers = Writers.start(Writers.Pace.CALM, ledger, bucket, random.nextLong())) {
+                awaitMore(writers);
+                fault.strike();
+                once.stop();
+                assertThat(writers.errors()).noneMatch(Writers.StoppedWithoutError.class::isInstance);
+            }
+            fault.mend();
+            nodes.restartAll();
+            once.audit();
         }
-        fault.mend();
-        nodes.restartAll();
         audit(nodes);
     }
 
@@ -182,7 +213,11 @@ class ThreeNodesIT {
                     folder.resolve("other"), "--s3", nodes.node(0).s3().getAuthority()).err())
                     .contains("is taken by another process");
             nodes.add();
+            assertThat(nodes.node(1).output()).contains("reads and writes stop while either is away");
             nodes.add();
+            for (String path : List.of("/files", "/admin", "/facts", "/chunks/")) {
+                assertThat(asStranger(nodes, path)).as(path).isEqualTo(403);
+            }
             Poll.awaitThat("a second copy", PATIENCE, () -> CommandProcess
                     .within("cluster", "status", "--data", nodes.data(2)).out().contains("on one node only: nothing"));
             nodes.node(0).kill();
