@@ -44,7 +44,7 @@ public final class Job implements AutoCloseable {
     private final Map<String, Long> counts = new ConcurrentHashMap<>();
     private volatile Progress progress;
     private volatile Order order = Order.FREE;
-    private Instant kept = Instant.MIN;
+    private long kept = System.nanoTime() - KEEP_EVERY.toNanos();
     private long looked = System.nanoTime() - Duration.ofMinutes(1).toNanos();
     /** When the bytes that were used so far have had their time, in nanoseconds. */
     private long paid = System.nanoTime();
@@ -231,7 +231,7 @@ public final class Job implements AutoCloseable {
                     visitor.visit(container, copies);
                     progress = at(container, copies.owner(), copies.index());
                     // Not only between pages: at a slow pace, one takes hours.
-                    if (clock.instant().isAfter(kept.plus(KEEP_EVERY))) {
+                    if (System.nanoTime() - kept >= KEEP_EVERY.toNanos()) {
                         visitor.await();
                         keep();
                     }
@@ -249,7 +249,7 @@ public final class Job implements AutoCloseable {
     }
 
     private void keep() {
-        kept = clock.instant();
+        kept = System.nanoTime();
         try {
             directory.texts().keep(key(), state().text());
         } catch (ObjectStoreException e) {
