@@ -77,8 +77,8 @@ class NodesComeAndGoIT {
     }
 
     private static String volume(Nodes nodes, int node) {
-        Matcher line = Pattern.compile("([0-9a-f-]{36}) .*" + Pattern.quote(nodes.data(node).toString()))
-                .matcher(nodes.spillway(0, "services"));
+        Matcher line = Pattern.compile("\"volume\":\"([^\"]+)\",\"node\":\"" + id(nodes, node))
+                .matcher(nodes.spillway(0, "services", "--json").replaceAll("\\s", ""));
         assertThat(line.find()).isTrue();
         return line.group(1);
     }
@@ -110,8 +110,9 @@ class NodesComeAndGoIT {
             nodes.spillway(0, "jobs", "pace", "repair", "20MiB");
             nodes.spillway(1, "services", "drain", volume(nodes, 2));
             Poll.awaitThat("the volume to be empty", PATIENCE, () -> chunkFiles(nodes, 2) == 0);
-            assertThat(nodes.spillway(1, "services")).containsPattern(volume(nodes, 2) + " +0 .*emptied");
-            assertThat(nodes.spillway(2, "jobs")).containsPattern("repair .*at 20 MiB/s");
+            assertThat(nodes.spillway(1, "services").replaceAll("\\s+", " ")).contains(volume(nodes, 2) + " 0 ",
+                    "being emptied");
+            assertThat(nodes.spillway(2, "jobs").replaceAll("\\s+", " ")).contains("repair", "at 20 MiB/s");
 
             nodes.spillway(1, "services", "unlock", volume(nodes, 2));
             nodes.spillway(1, "services", "lost", volume(nodes, 0), "--yes");

@@ -28,7 +28,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.extension.AnnotatedElementContext;
+import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.io.TempDirFactory;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -260,10 +263,22 @@ class DirectoryChunkVolumeTest implements FileVolumeContract {
         }
     }
 
+    /** The usual folder of tests may be in memory. */
+    static final class BesideTheBuild implements TempDirFactory {
+        @Override
+        public Path createTempDirectory(AnnotatedElementContext element, ExtensionContext test) throws IOException {
+            return Files.createTempDirectory(Path.of("target").toAbsolutePath(), "on-disk");
+        }
+    }
+
     @Test
     @EnabledOnOs(OS.LINUX)
-    void aColdChunkIsNotInThePageCache() throws Exception {
-        assumeTrue(Set.of("ext4", "xfs").contains(Files.getFileStore(root).type()), "others may keep files in memory");
+    void aColdChunkIsNotInThePageCache(@TempDir(factory = BesideTheBuild.class) Path onDisk) throws Exception {
+        volume.close();
+        DirectoryChunkVolume.initialise(onDisk, IDENTITY);
+        volume = DirectoryChunkVolume.open(onDisk, OWNER, SETTINGS);
+        assumeTrue(Set.of("ext4", "xfs").contains(Files.getFileStore(onDisk).type()),
+                "others may keep files in memory");
         TestChunks.store(volume.createCold(id), TestChunks.bytes(1 << 20, 1));
 
         try (FileChannel file = FileChannel.open(volume.fileOf(id)); Arena memory = Arena.ofConfined()) {
