@@ -124,7 +124,8 @@ class GroupOfLogsTest {
         ReplicatedLog.found(first.path(), first.files.applied(), first.member);
         first.open();
         first.log.awaitCurrent(PATIENCE);
-        return first;
+        // It may answer reads a moment before it learns that it leads.
+        return leader();
     }
 
     private Node join(String name, Node leader) throws Exception {
