@@ -14,7 +14,7 @@ import io.spillway.tier.pack.PackContent;
 
 /**
  * Holds moves back while clients use the store. A move takes the directory, the processors and perhaps a disk, and requests wait for
- * them. So packs come at a pace, and all work is done in short steps with rests between them.
+ * them. So moves begin at a pace, and all work is done in short steps with rests between them.
  */
 public final class ClientsFirst {
     /** For engines that share the store with nobody. */

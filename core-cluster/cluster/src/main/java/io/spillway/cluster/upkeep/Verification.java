@@ -99,7 +99,7 @@ public final class Verification implements AutoCloseable {
         });
     }
 
-    /** Looks at what readers have found damaged or missing since the last time, and again at what is damaged for good. */
+    /** Looks at what readers have found damaged or missing since the last time. */
     public void lookAtDoubts() throws InterruptedException {
         for (Doubt doubt : conscience.doubts()) {
             Optional<Copies> copies = copies(doubt.container(), doubt.owner(), doubt.index());

@@ -59,6 +59,7 @@ import io.spillway.cluster.store.AccountAuthoriser;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -537,6 +538,7 @@ class MendingTest {
     }
 
     @Test
+    @Timeout(60)
     void aJobKeepsItsPaceAndGoesOnWhereItWasAfterARestart() throws Exception {
         for (int i = 0; i < 10; i++) {
             put("key" + i, NodeOnDisk.SINGLE);
