@@ -66,17 +66,17 @@ public final class OtherNodeVolume implements ChunkVolume {
 
     @Override
     public ChunkWriter create(ChunkId chunk) throws ChunkException {
-        return upload(chunk, path(chunk));
+        try {
+            return new Writer(chunk, client.upload(path(chunk), PATIENCE));
+        } catch (IOException e) {
+            throw failed(chunk, e);
+        }
     }
 
     @Override
     public ChunkWriter createCold(ChunkId chunk) throws ChunkException {
-        return upload(chunk, path(chunk) + "?" + ChunkService.COLD + "=true");
-    }
-
-    private ChunkWriter upload(ChunkId chunk, String path) throws ChunkException {
         try {
-            return new Writer(chunk, client.upload(path, PATIENCE));
+            return new Writer(chunk, client.uploadNext(path(chunk) + "?" + ChunkService.COLD + "=true", PATIENCE));
         } catch (IOException e) {
             throw failed(chunk, e);
         }

@@ -18,6 +18,8 @@ final class Connection {
     /** One record of TLS. */
     private static final int BUFFER = 16 << 10;
     private static final int LONGEST_LINE = 16 << 10;
+    /** No node starts again in this time. */
+    private static final long MOMENT = Duration.ofMillis(500).toNanos();
 
     private final Socket socket;
     private final Wire wire;
@@ -27,6 +29,7 @@ final class Connection {
     private long idleSince;
     private boolean isWhole;
     private boolean hasHeard;
+    private boolean hasUploaded;
 
     /**
      * @param socket with TLS, over the wire
@@ -81,19 +84,30 @@ final class Connection {
     }
 
     /** Of a body that comes in parts, when it is wanted. */
-    void sendHead(String method, String path, Duration patience) throws IOException {
-        begin(patience);
-        line(method + " " + path + " HTTP/1.1");
-        line("Host: spillway");
-        line("Transfer-Encoding: chunked");
+    void ask(String path, Duration patience) throws IOException {
+        beginUpload(path, patience);
         line("Expect: 100-continue");
         line("");
         out.flush();
     }
 
+    /** Of a body that follows at once. It leaves with the body's first bytes. */
+    void announce(String path, Duration patience) throws IOException {
+        beginUpload(path, patience);
+        line("");
+    }
+
+    private void beginUpload(String path, Duration patience) throws IOException {
+        begin(patience);
+        line("PUT " + path + " HTTP/1.1");
+        line("Host: spillway");
+        line("Transfer-Encoding: chunked");
+    }
+
     private void begin(Duration patience) throws IOException {
         isWhole = false;
         hasHeard = false;
+        hasUploaded = false;
         socket.setSoTimeout(Math.toIntExact(patience.toMillis()));
     }
 
@@ -162,6 +176,15 @@ final class Connection {
     /** Whether anything has come since the last request. */
     boolean hasHeard() {
         return hasHeard;
+    }
+
+    void uploaded() {
+        hasUploaded = true;
+    }
+
+    /** Whether its last call was an upload that the other node took a moment ago. */
+    boolean hasJustUploaded() {
+        return hasUploaded && System.nanoTime() - idleSince < MOMENT;
     }
 
     /** Whether the last answer was read to its end. */

@@ -34,6 +34,8 @@ import org.jspecify.annotations.Nullable;
 final class IncomingCall implements NodeCall {
     /** Pieces that wait; each is one record of TLS, of 16 KiB at most. */
     private static final int WAITING = 8;
+    /** Of a node that sends without asking. Those are few, while there may be a call for each client. */
+    private static final int WAITING_UNASKED = 24;
     private static final int PART = 64 << 10;
     /** For a body that stops coming, or an answer that nobody takes. */
     private static final long PATIENCE = TimeUnit.MINUTES.toNanos(1);
@@ -45,6 +47,7 @@ final class IncomingCall implements NodeCall {
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
     private final ArrayDeque<ByteBuf> pieces = new ArrayDeque<>();
+    private final int mostWaiting;
     private boolean isContinueAwaited;
     private boolean isWhole;
     private boolean isPaused;
@@ -61,6 +64,7 @@ final class IncomingCall implements NodeCall {
         this.uri = new QueryStringDecoder(request.uri());
         this.caller = caller;
         this.isContinueAwaited = HttpUtil.is100ContinueExpected(request);
+        this.mostWaiting = caller.isPresent() && method.equals("PUT") && !isContinueAwaited ? WAITING_UNASKED : WAITING;
     }
 
     @Override
@@ -103,14 +107,14 @@ final class IncomingCall implements NodeCall {
     }
 
     /**
-     * The event loop calls this after a read, so the serving thread wakes up once for all its pieces. Answers whether the loop may read on. If not,
-     * the serving thread asks for more.
+     * The event loop calls this after a read. Answers whether it may read on. If not, the serving thread wakes up, takes all pieces, and asks
+     * for more.
      */
     boolean hasRoom() {
         lock.lock();
         try {
-            isPaused = pieces.size() >= WAITING;
-            if (!pieces.isEmpty()) {
+            isPaused = pieces.size() >= mostWaiting;
+            if (isPaused) {
                 changed.signalAll();
             }
             return !isPaused;
@@ -169,7 +173,7 @@ final class IncomingCall implements NodeCall {
         try {
             await(() -> !pieces.isEmpty() || isWhole);
             ByteBuf piece = pieces.poll();
-            if (isPaused && pieces.size() <= WAITING / 2) {
+            if (isPaused && pieces.size() <= mostWaiting / 2) {
                 isPaused = false;
                 more = true;
             }

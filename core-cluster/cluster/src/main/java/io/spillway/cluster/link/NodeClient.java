@@ -110,6 +110,20 @@ public final class NodeClient implements AutoCloseable {
         return first(patience, connection -> begin(connection, path, patience));
     }
 
+    /**
+     * As {@link #upload}, for one of many in a row. It does not ask first where the other node has just taken one, which saves both a
+     * quarter of their thread switches. If that node refuses it then, the upload breaks off, and the next one asks again.
+     */
+    public Upload uploadNext(String path, Duration patience) throws IOException {
+        return first(patience, connection -> {
+            if (!connection.hasJustUploaded()) {
+                return begin(connection, path, patience);
+            }
+            connection.announce(path, patience);
+            return new Upload(connection);
+        });
+    }
+
     private interface Call<T> {
         T over(Connection connection) throws IOException;
     }
@@ -144,7 +158,7 @@ public final class NodeClient implements AutoCloseable {
     }
 
     private Upload begin(Connection connection, String path, Duration patience) throws IOException {
-        connection.sendHead("PUT", path, patience);
+        connection.ask(path, patience);
         Head head = connection.head();
         if (head.status() != Connection.CONTINUE) {
             try (Answer _ = answer(connection, head)) {
@@ -173,6 +187,7 @@ public final class NodeClient implements AutoCloseable {
             isOver = true;
             try (Answer answer = answer(connection, connection.head())) {
                 int _ = answer.body().readAllBytes().length;
+                connection.uploaded();
             } catch (RefusedCall e) {
                 throw e;
             } catch (IOException e) {

@@ -14,7 +14,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.Semaphore;
 import java.util.random.RandomGenerator;
 
 import io.spillway.cluster.api.change.ContainerRef;
@@ -50,7 +49,7 @@ import org.slf4j.LoggerFactory;
  * takes them where the former copies are still named. So a crash leaves nothing that nobody knows of, and two nodes that mend the same
  * do no harm.
  */
-final class Mender {
+final class Mender implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Mender.class);
     private static final Duration LONGEST = Duration.ofHours(1);
     /** As many as the connections that are kept to another node. */
@@ -67,7 +66,10 @@ final class Mender {
     private final InstantSource clock;
     private final RandomGenerator random;
     private final Job job;
-    private final Semaphore slots = new Semaphore(AT_ONCE);
+    /** They read files, which would keep the carriers of virtual threads from clients' requests. */
+    private final ExecutorService threads = Executors.newFixedThreadPool(AT_ONCE,
+            Thread.ofPlatform().daemon().name("repair-", 0).factory());
+    private final ThreadLocal<ByteBuffer> parts = ThreadLocal.withInitial(() -> ByteBuffer.allocate(PART));
     /** Whether copies in such places can stay. */
     private final Map<Places, Boolean> suits = new ConcurrentHashMap<>();
 
@@ -185,7 +187,6 @@ final class Mender {
         }
 
         Boolean copy() throws InterruptedException {
-            slots.acquire();
             try {
                 for (ChunkReplica to : fresh) {
                     Mender.this.copy(wish, to, Objects.requireNonNull(description));
@@ -201,8 +202,6 @@ final class Mender {
                 isMade = true;
             } catch (ChunkException e) {
                 fail(e);
-            } finally {
-                slots.release();
             }
             return isMade;
         }
@@ -215,7 +214,15 @@ final class Mender {
      * @return a result for each
      */
     List<Result> mend(ContainerRef container, List<Wish> wishes) throws ObjectStoreException, InterruptedException {
-        List<Mend> all = wishes.stream().map(wish -> new Mend(container, wish)).toList();
+        // Each plan reads a description from the disk.
+        List<Mend> all = new ArrayList<>();
+        for (Future<Mend> plan : threads
+                .invokeAll(wishes.stream().<Callable<Mend>>map(wish -> () -> new Mend(container, wish)).toList())) {
+            if (plan.state() == Future.State.FAILED) {
+                throw new IllegalStateException("a copy cannot be planned", plan.exceptionNow());
+            }
+            all.add(plan.resultNow());
+        }
         List<Mend> changed = all.stream().filter(Mend::changesAnything).toList();
         boolean taken = changed.isEmpty() || make(container, changed);
         // Where one was deleted or moved meanwhile, the next look tells how all are.
@@ -229,13 +236,9 @@ final class Mender {
         List<ChunkReplica> fresh = all.stream().flatMap(mend -> mend.fresh.stream()).toList();
         long expected = ((Outcome.Drawn) directory
                 .propose(new ExpectCopies(container, fresh, clock.instant().plus(LONGEST))).applied()).number();
-        // They read files, which would keep the carriers of virtual threads from clients' requests.
-        try (ExecutorService threads = Executors.newFixedThreadPool(AT_ONCE,
-                Thread.ofPlatform().daemon().name("repair-", 0).factory())) {
-            threads.invokeAll(all.stream().map(mend -> (Callable<Boolean>) mend::copy).toList()).stream()
-                    .filter(copy -> copy.state() == Future.State.FAILED)
-                    .forEach(copy -> LOG.warn("a copy cannot be made", copy.exceptionNow()));
-        }
+        threads.invokeAll(all.stream().<Callable<Boolean>>map(mend -> mend::copy).toList()).stream()
+                .filter(copy -> copy.state() == Future.State.FAILED)
+                .forEach(copy -> LOG.warn("a copy cannot be made", copy.exceptionNow()));
         List<Mend> made = all.stream().filter(mend -> mend.isMade).toList();
         var taken = (Outcome.Moved) directory
                 .propose(new TakeCopies(container, made.stream().map(Mend::exchange).toList(), expected)).applied();
@@ -285,7 +288,7 @@ final class Mender {
             if (source.isPresent()) {
                 try (ChunkReader reader = source.get().openOnce(from.chunk(), digest);
                         ChunkWriter writer = target.createCold(to.chunk())) {
-                    ByteBuffer buffer = ByteBuffer.allocate(Math.min(PART, digest.length()));
+                    ByteBuffer buffer = parts.get();
                     for (int at = 0; at < digest.length();) {
                         int read = reader.read(at, digest.length() - at, buffer.clear());
                         at += read;
@@ -309,5 +312,11 @@ final class Mender {
 
     private static ChunkException gone(ChunkReplica copy) {
         return new ChunkException.VolumeFailed(copy.volume(), "it is not there any more");
+    }
+
+    /** Waits for the copies that are on their way. */
+    @Override
+    public void close() {
+        threads.close();
     }
 }

@@ -53,11 +53,11 @@ public final class Repair implements AutoCloseable {
     public static final String LOST = "lost";
 
     private static final Logger LOG = LoggerFactory.getLogger(Repair.class);
-    /** Metachunks whose copies are made together, at most, and their bytes. */
-    private static final int TOGETHER = 64;
-    private static final long BYTES_TOGETHER = 256 << 20;
-    /** One batch is committed while the copies of the next are made. */
-    private static final int AT_ONCE = 2;
+    /** A batch ends at so many copies, old and new, since one entry of the log names them; or at so many bytes. */
+    private static final int COPIES_TOGETHER = 256;
+    private static final long BYTES_TOGETHER = 128 << 20;
+    /** Batches: one is planned and one is committed while the copies of a third are made. */
+    private static final int AT_ONCE = 3;
     /** Also without a change, for what nobody has thought of. */
     private static final Duration EVERY = Duration.ofHours(1);
     /** Between two runs, while something waits. */
@@ -162,18 +162,20 @@ public final class Repair implements AutoCloseable {
         long before = counted().map(last -> last.count(MADE)).orElse(0L);
         long lostBefore = counted.count(LOST);
         Instant begun;
-        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-            Pass pass = null;
-            do {
-                begun = clock.instant();
-                pass = new Pass(now, threads, pass != null && !pass.hasLeftMissing);
+        boolean moves = false;
+        boolean hasLeft;
+        do {
+            begun = clock.instant();
+            try (Pass pass = new Pass(now, moves)) {
                 if (!job.run(reason(now), pass)) {
                     next = Instant.MIN;
                     return;
                 }
-                counted = job.state();
-            } while (pass.hasLeftMissing || pass.hasLeftMisplaced);
-        }
+                moves = !pass.hasLeftMissing;
+                hasLeft = pass.hasLeftMissing || pass.hasLeftMisplaced;
+            }
+            counted = job.state();
+        } while (hasLeft);
         long waits = waits(counted);
         boolean hasMade = counted.count(MADE) > before;
         // Looking takes a tenth of the time at most, a fifth while other nodes get on, and any while this one does.
@@ -207,12 +209,13 @@ public final class Repair implements AutoCloseable {
     }
 
     /** Looks at everything once. */
-    private final class Pass implements Job.Visitor {
+    private final class Pass implements Job.Visitor, AutoCloseable {
         private final String state;
-        private final ExecutorService threads;
+        private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
         private final Mender mender = mender();
         private final Semaphore slots = new Semaphore(AT_ONCE);
         private final List<Mender.Wish> wishes = new ArrayList<>();
+        private int named;
         private long bytes;
         private @Nullable ContainerRef container;
         private int least = 1;
@@ -224,10 +227,9 @@ public final class Repair implements AutoCloseable {
         private boolean hasLeftMisplaced;
 
         /** @param moves whether it also sees to copies that are only in the wrong place */
-        Pass(String state, ExecutorService threads, boolean moves) {
+        Pass(String state, boolean moves) {
             this.moves = moves;
             this.state = state;
-            this.threads = threads;
         }
 
         @Override
@@ -274,7 +276,8 @@ public final class Repair implements AutoCloseable {
             } else {
                 wishes.add(wish);
                 bytes += copies.length();
-                if (wishes.size() == TOGETHER || bytes >= BYTES_TOGETHER) {
+                named += Math.max(wish.count(), copies.replicas().size());
+                if (named >= COPIES_TOGETHER || bytes >= BYTES_TOGETHER) {
                     begin();
                 }
             }
@@ -297,6 +300,7 @@ public final class Repair implements AutoCloseable {
             ContainerRef of = Objects.requireNonNull(container);
             List<Mender.Wish> all = List.copyOf(wishes);
             wishes.clear();
+            named = 0;
             bytes = 0;
             slots.acquire();
             threads.execute(() -> {
@@ -323,6 +327,12 @@ public final class Repair implements AutoCloseable {
                     slots.release();
                 }
             });
+        }
+
+        @Override
+        public void close() {
+            threads.close();
+            mender.close();
         }
 
         /** Whoever has the first copy mends it. */
@@ -353,12 +363,11 @@ public final class Repair implements AutoCloseable {
     }
 
     Replacement replace(ContainerRef container, Copies copies, ChunkReplica bad) throws InterruptedException {
-        Mender mender = mender();
-        Mender.Wish wish = mender.wish(copies, 1).without(bad);
-        if (wish.good().isEmpty()) {
-            return Replacement.NO_GOOD_COPY;
-        }
-        try {
+        try (Mender mender = mender()) {
+            Mender.Wish wish = mender.wish(copies, 1).without(bad);
+            if (wish.good().isEmpty()) {
+                return Replacement.NO_GOOD_COPY;
+            }
             Mender.Result result = mender.mend(container, List.of(wish)).getFirst();
             if (result.metDamage()) {
                 return Replacement.NO_GOOD_COPY;

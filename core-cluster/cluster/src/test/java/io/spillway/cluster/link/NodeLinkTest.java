@@ -158,7 +158,7 @@ class NodeLinkTest {
         sum.update(bytes);
         try (NodeClient client = new NodeClient(address, FIRST, second)) {
             for (int i = 0; i < 2; i++) {
-                try (NodeClient.Upload upload = client.upload("/sum", PATIENCE)) {
+                try (NodeClient.Upload upload = client.uploadNext("/sum", PATIENCE)) {
                     for (int at = 0; at < bytes.length; at += 200_000) {
                         upload.write(bytes, at, 200_000);
                     }
@@ -170,6 +170,30 @@ class NodeLinkTest {
                 assertThatThrownBy(() -> upload.end("sum", "0")).hasMessage("other bytes came");
             }
             assertThatThrownBy(() -> client.upload("/nowhere", PATIENCE)).hasMessage("there is no /nowhere");
+        }
+    }
+
+    @Test
+    void uploadsInARowDoNotAskUntilOneIsRefused() throws IOException {
+        try (NodeClient client = new NodeClient(address, FIRST, second)) {
+            try (NodeClient.Upload unasked = unasked(client, "/nowhere")) {
+                assertThatThrownBy(() -> unasked.end("sum", "0")).isInstanceOf(IOException.class);
+            }
+            assertThatThrownBy(() -> client.uploadNext("/nowhere", PATIENCE)).hasMessage("there is no /nowhere");
+        }
+    }
+
+    /** Tries again if this machine was too slow between two uploads. */
+    private static NodeClient.Upload unasked(NodeClient client, String path) throws IOException {
+        for (int tried = 1;; tried++) {
+            try (NodeClient.Upload empty = client.upload("/sum", PATIENCE)) {
+                empty.end("sum", "0");
+            }
+            try {
+                return client.uploadNext(path, PATIENCE);
+            } catch (RefusedCall e) {
+                assertThat(tried).as("it asks each time").isLessThan(5);
+            }
         }
     }
 

@@ -395,7 +395,8 @@ class MendingTest {
     void missingCopiesComeFirstAndAreCountedWhileTheyAreMade() throws Exception {
         node.repair().close();
         ContainerRef bucket = node.directory().findContainer(BUCKET).orElseThrow().ref();
-        int missing = 300;
+        // More than a pass has on their way before the first are made.
+        int missing = 600;
         // Passes meet them in this order.
         storeAs(bucket, "surplus", NodeOnDisk.TWO, NodeOnDisk.SINGLE);
         for (int i = 0; i < missing; i++) {
