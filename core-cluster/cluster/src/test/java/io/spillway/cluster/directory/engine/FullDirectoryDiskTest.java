@@ -176,6 +176,9 @@ class FullDirectoryDiskTest {
     /** A copy that filled the disk would stop everybody, and the release that it is for would free nothing. */
     @Test
     void aBackupThatDoesNotFitIsNotBegun() throws Exception {
+        // A flush that meets the full disk would be refused first.
+        directory.close();
+        directory = directory(Duration.ofMinutes(10));
         ContainerRef bucket = create("bucket");
         for (int i = 0; i < 3000; i++) {
             assertThat(put(bucket, "object-" + i)).isInstanceOf(Outcome.Written.class);
