@@ -128,9 +128,7 @@ public final class IntentJournal {
     public Set<IntentId> commit(SharedPack pack) throws ObjectStoreException {
         Set<IntentId> committed = new HashSet<>();
         inParts(Step.COMMIT, pack.intents().size(), SharedPack.MOST,
-                (from, to) -> committed.addAll(transitions.commit(new SharedPack(pack.expected(), pack.remote(),
-                        pack.evidence(), pack.releaseDue(), pack.entries(), pack.deadUntil(),
-                        pack.intents().subList(from, to), pack.places().subList(from, to)))));
+                (from, to) -> committed.addAll(transitions.commit(pack.part(from, to))));
         return committed;
     }
 

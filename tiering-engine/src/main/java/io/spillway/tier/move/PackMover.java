@@ -204,7 +204,8 @@ final class PackMover {
         Movement.Tier movement = (Movement.Tier) agreed.getFirst().movement();
         Instant releaseDue = context.now().plus(context.settings().releaseGrace()).plus(movement.keepLocal());
         Set<IntentId> committed = context.journal().commit(new SharedPack(pack.expected(), pack.remote(),
-                pack.evidence(), releaseDue, intents.size(), context.deadUntil(), agreed, places));
+                pack.evidence(), releaseDue, intents.size(), PackEntry.bytes(pack.places()), context.deadUntil(),
+                agreed, places));
         // With none at all the pack came too late, and the next walk meets them again.
         return committed.isEmpty()
                 ? List.of()

@@ -390,6 +390,19 @@ class PacksTest extends EngineScenario {
     }
 
     @Test
+    void whatIsOverwrittenDuringTheUploadCountsAsDead() throws Exception {
+        putSmall();
+        node.delete("k");
+        int overwritten = put.get("small-04").length;
+        duringUpload(() -> put("small-04", bytes(1, 1)));
+
+        tier();
+
+        assertThat(node.directory().objects().page(node.bucket().ref(), 0, 10).getFirst().dead())
+                .isEqualTo(overwritten);
+    }
+
+    @Test
     void whatWasDeadFromTheBeginningLeavesToo() throws Exception {
         putSmall();
         node.delete("k");

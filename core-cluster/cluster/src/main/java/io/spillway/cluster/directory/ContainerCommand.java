@@ -383,10 +383,11 @@ public sealed interface ContainerCommand extends Command {
      *
      * @param expected the note
      * @param entries that the pack has; where not all are taken, its dead bytes go at {@code deadUntil}
+     * @param filled bytes of its entries, without those that a later command commits; what is not taken of them is dead
      * @param places of each version's bytes in the pack
      */
     record CommitPack(ContainerRef container, long expected, RemoteObject remote, Evidence evidence, Instant releaseDue,
-            int entries, Instant deadUntil, List<IntentId> intents,
+            int entries, long filled, Instant deadUntil, List<IntentId> intents,
             List<PackEntry> places) implements ContainerCommand {
         public CommitPack {
             intents = List.copyOf(intents);

@@ -77,7 +77,7 @@ public interface RemoteObjects {
      * One that versions point to, or that a note of garbage keeps.
      *
      * @param versions that point there; 0 if it is garbage
-     * @param dead bytes of versions that pointed there once
+     * @param dead bytes in it that no version needs
      * @param first what proved it when it was committed
      */
     record Held(long id, RemoteObject object, long versions, long dead, Evidence first, Proof proof) {}

@@ -198,6 +198,11 @@ public sealed interface TransitionState {
         public static PackEntry of(Location.RemoteCopy copy) {
             return new PackEntry(copy.offset(), copy.stored());
         }
+
+        /** What they take together. */
+        public static long bytes(List<PackEntry> entries) {
+            return entries.stream().mapToLong(PackEntry::length).sum();
+        }
     }
 
     /**

@@ -67,18 +67,26 @@ public interface Transitions {
      *
      * @param expected what {@link #expect} answered
      * @param entries that it has; some may be of versions that are not committed any more
+     * @param filled bytes of those entries, without those that are committed later
      * @param deadUntil when the living bytes leave a pack that has dead ones beside them
      * @param intents of one container and still {@code Planned}, each of a version with one metachunk; at most {@value #MOST}
      * @param places of each version's bytes in the pack
      */
     record SharedPack(long expected, RemoteObject remote, Evidence evidence, Instant releaseDue, int entries,
-            Instant deadUntil, List<Intent> intents, List<PackEntry> places) {
+            long filled, Instant deadUntil, List<Intent> intents, List<PackEntry> places) {
         /** No target may ask for more. */
         public static final int MOST = 4096;
 
         public SharedPack {
             intents = List.copyOf(intents);
             places = List.copyOf(places);
+        }
+
+        /** Some of its versions, for a commit in parts. Those behind them are not dead yet. */
+        public SharedPack part(int from, int to) {
+            return new SharedPack(expected, remote, evidence, releaseDue, entries,
+                    filled - PackEntry.bytes(places.subList(to, places.size())), deadUntil, intents.subList(from, to),
+                    places.subList(from, to));
         }
     }
 

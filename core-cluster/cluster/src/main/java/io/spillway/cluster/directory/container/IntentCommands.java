@@ -22,6 +22,7 @@ import io.spillway.cluster.api.transition.TransitionState.Attempted;
 import io.spillway.cluster.api.transition.TransitionState.Committed;
 import io.spillway.cluster.api.transition.TransitionState.Fetched;
 import io.spillway.cluster.api.transition.TransitionState.Fetching;
+import io.spillway.cluster.api.transition.TransitionState.PackEntry;
 import io.spillway.cluster.api.transition.TransitionState.Planned;
 import io.spillway.cluster.api.transition.TransitionState.Recalled;
 import io.spillway.cluster.api.transition.TransitionState.Released;
@@ -103,9 +104,9 @@ final class IntentCommands {
             }
         }
         if (known.isPresent()) {
-            PackTable.grow(tx, known.get(), live, command.entries());
+            PackTable.grow(tx, known.get(), live, command.entries(), command.filled());
         } else if (!taken.isEmpty()) {
-            PackTable.insert(tx, pack, command.remote(), command.evidence(), live,
+            PackTable.insert(tx, pack, command.remote(), command.evidence(), live, command.filled(),
                     Optional.of(command.deadUntil()).filter(_ -> taken.size() < command.entries()));
             GarbageTable.forget(tx, expected.get().id());
         }
@@ -150,6 +151,7 @@ final class IntentCommands {
         if (moved.versions() > 0) {
             long left = command.versions().size() - moved.versions();
             PackTable.insert(tx, pack, command.remote(), command.evidence(), moved,
+                    PackEntry.bytes(command.versions().stream().map(InPack::place).toList()),
                     Optional.of(command.deadUntil()).filter(_ -> left > 0));
             GarbageTable.forget(tx, expected.get().id());
             GarbageTable.noteShare(tx, former, leaving, Optional.empty(), tx.after(command.graces().remote()));

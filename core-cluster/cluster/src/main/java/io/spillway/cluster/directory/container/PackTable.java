@@ -31,7 +31,7 @@ final class PackTable {
 
         /** Of one version. */
         static Share of(List<PackEntry> places) {
-            return new Share(1, places.stream().mapToLong(PackEntry::length).sum());
+            return new Share(1, PackEntry.bytes(places));
         }
 
         Share plus(Share other) {
@@ -47,7 +47,7 @@ final class PackTable {
      * A row.
      *
      * @param live the versions that point there
-     * @param filled the most bytes that were ever alive in it
+     * @param filled bytes of its entries, alive or dead, as far as they are known
      * @param notes of versions that did, and versions on their way to another target, which may come back
      * @param worn the note by which the others leave, so that dead bytes can go; null as long as there are none
      */
@@ -105,12 +105,13 @@ final class PackTable {
      * Stores a new one.
      *
      * @param first what proved it
+     * @param filled bytes of its entries, also of those that no version has ever pointed to
      * @param dead when the living bytes are to leave, if there are dead ones beside them already
      */
-    static void insert(Transaction tx, long id, RemoteObject object, Evidence first, Share live,
+    static void insert(Transaction tx, long id, RemoteObject object, Evidence first, Share live, long filled,
             Optional<Instant> dead) {
         Long worn = dead.isPresent() ? Long.valueOf(GarbageTable.noteDead(tx, object, dead.get())) : null;
-        new Stored(id, object, live, live.bytes, 0, worn).store(tx);
+        new Stored(id, object, live, Math.max(filled, live.bytes), 0, worn).store(tx);
         ProofTable.insert(tx, id, first);
     }
 
@@ -130,17 +131,19 @@ final class PackTable {
             return pack.id;
         }
         long id = next(tx.file());
-        insert(tx, id, object, first, version, Optional.empty());
+        insert(tx, id, object, first, version, version.bytes, Optional.empty());
         return id;
     }
 
     /** More versions point there. Once all its entries are in use, nothing in it is dead. */
-    static void grow(Transaction tx, Stored pack, Share more, long entries) {
+    static void grow(Transaction tx, Stored pack, Share more, long entries, long filled) {
         boolean whole = pack.versions() + more.versions == entries;
         if (whole && pack.worn != null) {
             GarbageTable.forget(tx, pack.worn);
         }
-        pack.with(pack.live.plus(more), pack.notes).wornBy(whole ? null : pack.worn).store(tx);
+        Share live = pack.live.plus(more);
+        new Stored(pack.id, pack.object, live, Math.max(filled, live.bytes), pack.notes, whole ? null : pack.worn)
+                .store(tx);
     }
 
     static Optional<Stored> find(Database file, RemoteObject object) {

@@ -39,7 +39,8 @@ final class Relocation {
     static Tiered toTarget(Transaction tx, VersionRow version, List<PackEntry> entries, Committed committed,
             Movement.Tier tier) {
         long pack = PackTable.next(tx.file());
-        PackTable.insert(tx, pack, committed.remote(), committed.evidence(), Share.of(entries), Optional.empty());
+        PackTable.insert(tx, pack, committed.remote(), committed.evidence(), Share.of(entries),
+                PackEntry.bytes(entries), Optional.empty());
         return toTarget(tx, version, pack, entries, tier);
     }
 

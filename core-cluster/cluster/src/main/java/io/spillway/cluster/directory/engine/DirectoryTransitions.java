@@ -108,7 +108,7 @@ final class DirectoryTransitions implements Transitions {
     @Override
     public Set<IntentId> commit(SharedPack pack) throws ObjectStoreException {
         return Set.copyOf(taken(new CommitPack(pack.intents().getFirst().container(), pack.expected(), pack.remote(),
-                pack.evidence(), pack.releaseDue(), pack.entries(), pack.deadUntil(),
+                pack.evidence(), pack.releaseDue(), pack.entries(), pack.filled(), pack.deadUntil(),
                 pack.intents().stream().map(Intent::id).toList(), pack.places())).intents());
     }
 

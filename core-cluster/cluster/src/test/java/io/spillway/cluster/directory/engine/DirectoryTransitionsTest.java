@@ -15,7 +15,6 @@ import java.util.stream.IntStream;
 
 import io.spillway.cluster.api.change.ChangeLog.Change;
 import io.spillway.cluster.api.location.Location;
-import io.spillway.cluster.api.location.Location.ChunkReplica;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.ObjectWriter.WriteCondition;
 import io.spillway.cluster.api.object.Tags;
@@ -123,7 +122,8 @@ class DirectoryTransitionsTest extends TransitionScenario {
         long expected = transitions.expect(container, "cold", "f1", attempt(1, 1), FAR);
         List<PackEntry> places = IntStream.range(0, SharedPack.MOST)
                 .mapToObj(i -> new PackEntry(Integer.MAX_VALUE + 100L * i, 100)).toList();
-        assertThat(transitions.commit(new SharedPack(expected, remote(), EVIDENCE, FAR, SharedPack.MOST, FAR, intents,
+        assertThat(transitions.commit(new SharedPack(expected, remote(), EVIDENCE, FAR, SharedPack.MOST,
+                PackEntry.bytes(places), FAR, intents,
                 places))).hasSize(SharedPack.MOST);
         directory.backups().record(container, remote(), 1_000_000);
         List<Intent> committed = new ArrayList<>();
@@ -336,7 +336,7 @@ class DirectoryTransitionsTest extends TransitionScenario {
         }
         List<Intent> planned = transitions.plan(container, CAUSE, TIER, versions);
         long expected = transitions.expect(container, "cold", "f1", attempt(1, 1), FAR);
-        assertThat(transitions.commit(new SharedPack(expected, remote(), EVIDENCE, FAR, 100, FAR, planned,
+        assertThat(transitions.commit(new SharedPack(expected, remote(), EVIDENCE, FAR, 100, 1000, FAR, planned,
                 Collections.nCopies(100, new PackEntry(20, 10))))).hasSize(100);
         directory.backups().record(container, remote(), 1_000);
         List<Intent> committed = transitions.open(container, Optional.empty(), 1000);
@@ -366,12 +366,13 @@ class DirectoryTransitionsTest extends TransitionScenario {
         }
         List<Intent> planned = transitions.plan(container, CAUSE, TIER, versions);
         long expected = transitions.expect(container, "cold", "f1", attempt(1, 1), FAR);
-        List<PackEntry> places = Collections.nCopies(5, new PackEntry(20, 10));
-        assertThat(transitions.commit(new SharedPack(expected, remote(), EVIDENCE, FAR, 10, FAR,
-                planned.subList(0, 5), places))).hasSize(5);
+        var pack = new SharedPack(expected, remote(), EVIDENCE, FAR, 10, 100, FAR, planned,
+                Collections.nCopies(10, new PackEntry(20, 10)));
+        assertThat(transitions.commit(pack.part(0, 5))).hasSize(5);
         assertThat(garbage()).singleElement().isInstanceOf(GarbageNote.DeadBytes.class);
-        assertThat(transitions.commit(new SharedPack(expected, remote(), EVIDENCE, FAR, 10, FAR,
-                planned.subList(5, 10), places))).hasSize(5);
+        assertThat(directory.remoteObjects().page(container, 0, 10).getFirst().dead()).as("the rest is still to come")
+                .isZero();
+        assertThat(transitions.commit(pack.part(5, 10))).hasSize(5);
         assertThat(garbage()).isEmpty();
         assertThat(directory.remoteObjects().page(container, 0, 10)).singleElement()
                 .satisfies(held -> assertThat(held.versions()).isEqualTo(10));
