@@ -7,10 +7,12 @@ import java.lang.reflect.Proxy;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 import io.spillway.cluster.api.object.ObjectStore;
+import io.spillway.cluster.api.object.ObjectStoreException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -183,6 +185,32 @@ class ClientDefaultsTest {
             assertThat(answers).containsSubsequence("HTTP/1.1 200 OK", "chunked", "<?xml", "\r\n1\r\n \r\n",
                     "<CopyObjectResult", "\r\n0\r\n\r\n", "HTTP/1.1 200 OK", "<?xml", "<Error><Code>PreconditionFailed",
                     "\r\n0\r\n\r\n");
+        }
+    }
+
+    /** Under the status 200, Java's SDK would not try again for ServiceUnavailable. */
+    @Test
+    void anOutageDuringALongCopyIsAnErrorThatClientsTryAgain() throws IOException {
+        ObjectStore store = GatewayFixture.store();
+        ObjectStore cutOff = (ObjectStore) Proxy.newProxyInstance(getClass().getClassLoader(),
+                new Class<?>[]{ObjectStore.class}, (_, method, arguments) -> {
+                    if (method.getName().equals("copy")) {
+                        Thread.sleep(4500);
+                        throw new ObjectStoreException.Unavailable("no node leads", Duration.ofSeconds(1));
+                    }
+                    return method.invoke(store, arguments);
+                });
+        try (GatewayFixture gateway = GatewayFixture.start(cutOff, c -> c, Clock.systemUTC());
+                Socket socket = new Socket()) {
+            assertThat(RawConnection.exchange(gateway, new RawRequest("PUT", "/bucket")).status()).isEqualTo(200);
+            assertThat(RawConnection.exchange(gateway, new RawRequest("PUT", "/bucket/k").body("body")).status())
+                    .isEqualTo(200);
+            socket.connect(gateway.address());
+            socket.setSoTimeout(10_000);
+            socket.getOutputStream().write(new RawRequest("PUT", "/bucket/copy").header("x-amz-copy-source", "bucket/k")
+                    .unsignedHeader("connection", "close").bytes());
+            assertThat(new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
+                    .containsSubsequence("HTTP/1.1 200 OK", "<Error><Code>InternalError", "no node leads");
         }
     }
 

@@ -291,6 +291,10 @@ final class RequestRunner {
                 S3Exception error = e instanceof S3Exception known
                         ? known
                         : StoreErrors.translate((ObjectStoreException) e);
+                if (error.code() == S3ErrorCode.SERVICE_UNAVAILABLE) {
+                    // The status says 200, and Java's SDK then tries again only for codes that S3 itself sends there.
+                    error = new S3Exception(S3ErrorCode.INTERNAL_ERROR, error.text());
+                }
                 note(error.code().code(), error.text(), error.refused());
                 response = ResponseHeads.error(error, path(), id);
             } finally {
