@@ -33,7 +33,10 @@ public interface ChunkVolume extends AutoCloseable {
      */
     ChunkWriter create(ChunkId chunk) throws ChunkException;
 
-    /** The same for a copy that no client is about to read: it leaves the page cache when it is sealed. */
+    /**
+     * The same for a copy that no client is about to read: it leaves the page cache when it is sealed. Another node's refusal may show only
+     * while it is written, as a broken connection.
+     */
     default ChunkWriter createCold(ChunkId chunk) throws ChunkException {
         return create(chunk);
     }

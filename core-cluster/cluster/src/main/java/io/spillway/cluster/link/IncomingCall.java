@@ -7,6 +7,7 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Optional;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
@@ -37,7 +38,7 @@ final class IncomingCall implements NodeCall {
     /** Of a node that sends without asking. Those are few, while there may be a call for each client. */
     private static final int WAITING_UNASKED = 24;
     private static final int PART = 64 << 10;
-    /** For a body that stops coming, or an answer that nobody takes. */
+    /** For a body that stops coming, and for a body or an answer that nobody takes. */
     private static final long PATIENCE = TimeUnit.MINUTES.toNanos(1);
 
     private final ChannelHandlerContext context;
@@ -51,6 +52,9 @@ final class IncomingCall implements NodeCall {
     private boolean isContinueAwaited;
     private boolean isWhole;
     private boolean isPaused;
+    /** Whether the serving thread has taken a piece since the watch last looked. */
+    private boolean hasTaken;
+    private @Nullable Future<?> watch;
     private @Nullable HttpHeaders trailers;
     private @Nullable IOException failure;
     /** Of the serving thread alone. */
@@ -116,10 +120,34 @@ final class IncomingCall implements NodeCall {
             isPaused = pieces.size() >= mostWaiting;
             if (isPaused) {
                 changed.signalAll();
+                if (watch == null) {
+                    watch = context.executor().scheduleWithFixedDelay(this::endIfStalled, PATIENCE, PATIENCE,
+                            TimeUnit.NANOSECONDS);
+                }
             }
             return !isPaused;
         } finally {
             lock.unlock();
+        }
+    }
+
+    /** A disk that hangs would otherwise keep the caller too: a socket has no time limit for sending. */
+    private void endIfStalled() {
+        lock.lock();
+        try {
+            if (isPaused && !hasTaken) {
+                var _ = context.close();
+            }
+            hasTaken = false;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Under the lock. */
+    private void stopWatching() {
+        if (watch != null) {
+            boolean _ = watch.cancel(false);
         }
     }
 
@@ -139,6 +167,7 @@ final class IncomingCall implements NodeCall {
                 failure = reason;
                 pieces.forEach(ByteBuf::release);
                 pieces.clear();
+                stopWatching();
             }
             changed.signalAll();
         } finally {
@@ -173,6 +202,7 @@ final class IncomingCall implements NodeCall {
         try {
             await(() -> !pieces.isEmpty() || isWhole);
             ByteBuf piece = pieces.poll();
+            hasTaken = true;
             if (isPaused && pieces.size() <= mostWaiting / 2) {
                 isPaused = false;
                 more = true;
@@ -234,6 +264,7 @@ final class IncomingCall implements NodeCall {
         lock.lock();
         try {
             isBroken |= !isWhole || !pieces.isEmpty();
+            stopWatching();
         } finally {
             lock.unlock();
         }

@@ -53,7 +53,7 @@ public final class Repair implements AutoCloseable {
     public static final String LOST = "lost";
 
     private static final Logger LOG = LoggerFactory.getLogger(Repair.class);
-    /** A batch ends at so many copies, old and new, since one entry of the log names them; or at so many bytes. */
+    /** A batch ends at so many copies, since one entry of the log names them as they were and as they will be; or at so many bytes. */
     private static final int COPIES_TOGETHER = 256;
     private static final long BYTES_TOGETHER = 128 << 20;
     /** Batches: one is planned and one is committed while the copies of a third are made. */

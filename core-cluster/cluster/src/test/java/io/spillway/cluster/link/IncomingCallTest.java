@@ -2,11 +2,13 @@ package io.spillway.cluster.link;
 
 import java.io.IOException;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.handler.codec.http.DefaultHttpContent;
 import io.netty.handler.codec.http.DefaultHttpRequest;
 import io.netty.handler.codec.http.DefaultLastHttpContent;
 import io.netty.handler.codec.http.HttpMethod;
@@ -35,6 +37,28 @@ class IncomingCallTest {
         }
 
         assertThat(piece.refCnt()).isZero();
+        channel.finishAndReleaseAll();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aCallerIsLetGoIfNobodyTakesItsBody(boolean isTaken) throws IOException {
+        EmbeddedChannel channel = new EmbeddedChannel(new ChannelInboundHandlerAdapter());
+        IncomingCall call = new IncomingCall(channel.pipeline().firstContext(),
+                new DefaultHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.PUT, "/chunks"), Optional.empty());
+        for (int minute = 0; minute < 3 && channel.isOpen(); minute++) {
+            while (call.hasRoom()) {
+                call.offer(new DefaultHttpContent(Unpooled.wrappedBuffer(new byte[1])));
+            }
+            if (isTaken) {
+                assertThat(call.body().read()).isZero();
+            }
+            channel.advanceTimeBy(1, TimeUnit.MINUTES);
+            channel.runPendingTasks();
+        }
+
+        assertThat(channel.isOpen()).isEqualTo(isTaken);
+        call.end();
         channel.finishAndReleaseAll();
     }
 }
