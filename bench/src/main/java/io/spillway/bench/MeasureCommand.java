@@ -21,6 +21,8 @@ final class MeasureCommand implements Callable<Integer> {
     enum Part {
         /** PUT and GET at three sizes, each PUT beside the plain disk. */
         SIZES,
+        /** The same beside an earlier build; only if asked for. */
+        EARLIER,
         /** Many objects in one container. */
         MANY,
         /** One large object through a small heap. */
@@ -59,9 +61,11 @@ final class MeasureCommand implements Callable<Integer> {
     private String command = "";
     @Option(names = "--label", defaultValue = "unknown", description = "what is measured, such as a commit")
     private String label = "";
-    @Option(names = "--only", split = ",", description = "some of: ${COMPLETION-CANDIDATES}; default: all but POLICY, SITES, NODES, REPAIR and WAITING")
+    @Option(names = "--only", split = ",", description = "some of: ${COMPLETION-CANDIDATES}; default: all but POLICY, SITES, NODES, REPAIR, WAITING and EARLIER")
     private Set<Part> parts = EnumSet.complementOf(EnumSet.of(Part.POLICY, Part.SITES, Part.NODES, Part.REPAIR,
-            Part.WAITING));
+            Part.WAITING, Part.EARLIER));
+    @Option(names = "--earlier", description = "for the part EARLIER: ./spillway of a checkout that was built")
+    private Optional<Path> earlier = Optional.empty();
     @Option(names = "--rounds", defaultValue = "3", description = "default: ${DEFAULT-VALUE}")
     private int rounds;
     @Option(names = "--seconds", defaultValue = "10", description = "of each load of sizes; default: ${DEFAULT-VALUE}")
@@ -81,6 +85,11 @@ final class MeasureCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
+        if (parts.contains(Part.EARLIER) && earlier.isEmpty()) {
+            System.err.println(
+                    "the part earlier needs the launcher of the other build; name it by --earlier DIR/spillway");
+            return 2;
+        }
         Deadline.in(Duration.ofMinutes(minutes));
         Files.createDirectories(work);
         Path folder = Files.createTempDirectory(work, "bench-");
@@ -108,6 +117,7 @@ final class MeasureCommand implements Callable<Integer> {
     private Scenario scenario(Part part, Bed bed) {
         return switch (part) {
             case SIZES -> new Sizes(bed, Duration.ofSeconds(seconds));
+            case EARLIER -> new EarlierBuild(bed, Launcher.normal(earlier.orElseThrow(), javaOptions));
             case MANY -> new OneContainer(bed, objects.orElse(100_000L));
             case LARGE -> new LargeObject(bed, large);
             case IDLE -> new Idle(bed);

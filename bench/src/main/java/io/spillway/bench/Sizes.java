@@ -11,12 +11,12 @@ import java.util.OptionalLong;
  * before each PUT and for half of it after: a disk that changes its mind is seen by both.
  */
 record Sizes(Bed bed, Duration time) implements Scenario {
-    private static final List<Cell> CELLS = List.of(new Cell(Size.parse("4KiB"), 16),
+    static final List<Cell> CELLS = List.of(new Cell(Size.parse("4KiB"), 16),
             new Cell(Size.parse("1MiB"), 16), new Cell(Size.parse("64MiB"), 4));
     /** No load writes more, however long it may run, so that a small disk serves. */
     private static final long MOST_BYTES = 4L << 30;
 
-    private record Cell(Size size, int clients) {
+    record Cell(Size size, int clients) {
         String inWords() {
             return size + ", " + clients + " clients";
         }

@@ -1,0 +1,57 @@
+package io.spillway.bench;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.OptionalLong;
+
+import io.spillway.bench.ByTurns.Side;
+import io.spillway.bench.Sizes.Cell;
+
+/** PUT and GET of this build and of an earlier one, by turns. Two runs of {@link Sizes} differ more than two builds do. */
+record EarlierBuild(Bed bed, Launcher earlier) implements Scenario {
+    private static final int TURNS = 8;
+    private static final Duration TURN = Duration.ofSeconds(2);
+    /** That are read. Each turn of PUT writes one for each client, at least. */
+    private static final int TO_A_CLIENT = TURNS;
+
+    @Override
+    public void round(Report report) throws IOException, InterruptedException {
+        bed.withFolder("builds", folder -> {
+            try (Appliance then = new Bed(earlier, folder, bed.warmUp()).start(folder.resolve("earlier"));
+                    Appliance now = bed.start(folder.resolve("this"))) {
+                bed.warmUp(then);
+                bed.warmUp(now);
+                for (Cell cell : Sizes.CELLS) {
+                    Build before = new Build("earlier build", then, cell);
+                    Build after = new Build("this build", now, cell);
+                    new ByTurns(before.puts(), after.puts()).run(TURNS, report);
+                    new ByTurns(before.gets(), after.gets()).run(TURNS, report);
+                }
+            }
+        });
+    }
+
+    private record Build(String name, Appliance appliance, Cell cell) {
+        Side puts() throws IOException {
+            S3Load s3 = bucket();
+            s3.createBucket();
+            Body body = new Body(cell.size().bytes());
+            return new Side(load("PUT"), () -> s3.puts(body));
+        }
+
+        Side gets() throws IOException {
+            S3Load s3 = bucket();
+            Body body = new Body(cell.size().bytes());
+            return new Side(load("GET"), () -> s3.gets(body, (long) TO_A_CLIENT * cell.clients()));
+        }
+
+        private S3Load bucket() throws IOException {
+            return appliance.load("bench-" + cell.size().bytes());
+        }
+
+        private Load load(String method) {
+            return new Load("%s %s, %s".formatted(method, cell.inWords(), name), cell.clients(), Long.MAX_VALUE, TURN,
+                    OptionalLong.of(appliance.pid()));
+        }
+    }
+}
