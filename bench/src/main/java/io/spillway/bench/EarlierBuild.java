@@ -11,7 +11,7 @@ import io.spillway.bench.Sizes.Cell;
 record EarlierBuild(Bed bed, Launcher earlier) implements Scenario {
     private static final int TURNS = 8;
     private static final Duration TURN = Duration.ofSeconds(2);
-    /** That are read. Each turn of PUT writes one for each client, at least. */
+    /** Objects to read, for each client: each turn of PUT has written one at least. */
     private static final int TO_A_CLIENT = TURNS;
 
     @Override

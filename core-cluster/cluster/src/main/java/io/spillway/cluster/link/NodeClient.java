@@ -111,8 +111,8 @@ public final class NodeClient implements AutoCloseable {
     }
 
     /**
-     * As {@link #upload}, for one of many in a row. It does not ask first where the other node has just taken one, which saves both a
-     * quarter of their thread switches. If that node refuses it then, the upload breaks off, and so does the connection.
+     * As {@link #upload}, for one of many in a row. It does not ask first where the other node has just taken one, which saves a
+     * round trip. If that node refuses it then, the upload breaks off, and so does the connection.
      */
     public Upload uploadNext(String path, Duration patience) throws IOException {
         return first(patience, connection -> {
