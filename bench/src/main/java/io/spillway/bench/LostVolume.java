@@ -8,20 +8,23 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 import io.spillway.cluster.chunk.CachedPages;
 
 /**
- * How fast three nodes make the copies of a lost volume anew, beside how fast the plain disk copies the same files. Two volumes are
- * drained and filled again before, so that it is not the compiler that is measured.
+ * How fast three nodes make the copies of a lost volume anew, beside how fast the plain disk copies the same files. Java's compilers
+ * take a third of the cores for the first tens of thousands of copies. So two volumes are drained by turns before, and each turn is
+ * reported too.
  *
- * @param objects with a copy on the volume, at least; as many bytes are measured in large ones
+ * @param objects with a copy on the volume; as many bytes are measured in large ones
  */
 record LostVolume(Bed bed, long objects) implements Scenario {
     private static final Size SMALL = Size.parse("256KiB");
     private static final Size LARGE = Size.parse("4MiB");
     /** As many copies as a node makes at a time. */
     private static final int COPIES_AT_ONCE = 16;
+    private static final int DRAINS = 4;
     private static final Duration LONGEST = Duration.ofMinutes(15);
     private static final Pattern VOLUME = Pattern
             .compile("\"volume\" ?: ?\"([^\"]+)\", ?\"node\" ?: ?\"[^\"]+\", ?\"folder\" ?: ?\"([^\"]+)\"");
@@ -43,8 +46,18 @@ record LostVolume(Bed bed, long objects) implements Scenario {
             List<Path> lost;
             try (Nodes nodes = Nodes.start(bed.launcher(), folder)) {
                 List<Volume> volumes = fill(nodes, body, count);
-                lost = copies(volumes.getFirst());
-                repair = lose(nodes, volumes, lost.size(), size);
+                for (int turn = 0; turn < DRAINS; turn++) {
+                    Volume drained = volumes.get(turn % 2);
+                    report.add(replace(nodes, volumes, drained, size, "by drain " + (turn + 1), "drain"));
+                    await(drained.folder() + " is not empty", () -> copies(drained).isEmpty());
+                    nodes.spillway("services", "unlock", drained.id());
+                }
+                // The volume that was drained last is empty, and the two others have all objects.
+                Volume gone = volumes.get(DRAINS % 2);
+                lost = copies(gone);
+                repair = replace(nodes, volumes, gone, size, "anew after the loss of a volume", "lost", "--yes");
+                await("the appliance still misses copies",
+                        () -> WHOLE.matcher(nodes.spillway("cluster", "status", "--json")).find());
             }
             // Repair reads from the disk itself. Otherwise this would be as fast as the page cache happens to be full.
             lost.forEach(CachedPages::drop);
@@ -55,52 +68,45 @@ record LostVolume(Bed bed, long objects) implements Scenario {
         });
     }
 
-    /** Each object is on two of the three volumes, and the first keeps what it got while another one was drained. */
+    /** Each object is on two of the three volumes. */
     private static List<Volume> fill(Nodes nodes, Body body, long count) throws IOException, InterruptedException {
-        List<Volume> volumes = VOLUME.matcher(nodes.spillway("services", "--json")).results()
+        S3Load s3 = nodes.first().appliance().load("lost");
+        s3.createBucketAs("twice");
+        Measurement _ = new Load("fill", 16, count, LONGEST, OptionalLong.empty()).run(() -> s3.puts(body));
+        return VOLUME.matcher(nodes.spillway("services", "--json")).results()
                 .map(found -> new Volume(found.group(1), Path.of(found.group(2)))).toList();
-        put(nodes, "warm-up", body, count / 3);
-        for (Volume volume : volumes.subList(1, volumes.size())) {
-            nodes.spillway("services", "drain", volume.id());
-            await(volume.folder() + " is not empty", () -> copies(volume).isEmpty());
-            nodes.spillway("services", "unlock", volume.id());
-        }
-        for (int more = 0; copies(volumes.getFirst()).size() < count; more++) {
-            put(nodes, "lost-" + more, body, more == 0 ? count : count / 50);
-        }
-        return volumes;
     }
 
-    /** From the answer to the operator's command until the last copy is there. */
-    private static Measurement lose(Nodes nodes, List<Volume> volumes, long lost, Size size)
-            throws IOException, InterruptedException {
-        long all = lost + copies(volumes.get(1)).size() + copies(volumes.get(2)).size();
-        nodes.spillway("services", "lost", volumes.getFirst().id(), "--yes");
+    /** From the answer to the operator's command until the last copy of a volume is on another one. */
+    private static Measurement replace(Nodes nodes, List<Volume> volumes, Volume going, Size size, String how,
+            String... command) throws IOException, InterruptedException {
+        List<Volume> others = volumes.stream().filter(volume -> !volume.equals(going)).toList();
+        long needed = copies(going).size();
+        long all = needed + count(others);
+        nodes.spillway(Stream.of(Stream.of("services"), Stream.of(command), Stream.of(going.id()))
+                .flatMap(words -> words).toArray(String[]::new));
         long begun = System.nanoTime();
-        for (long missing = lost; missing > 0;) {
+        for (long missing = needed; missing > 0; missing = all - count(others)) {
             long took = System.nanoTime() - begun;
             if (took > LONGEST.toNanos()) {
                 throw new IOException("after %s, %d copies are missing".formatted(LONGEST, missing));
             }
             // Each look lists all files on the nodes' cores. So it waits for half of the time that seems to be left.
-            long half = Math.min(took, took * missing / Math.max(1, lost - missing) / 2);
+            long half = Math.min(took, took * missing / Math.max(1, needed - missing) / 2);
             TimeUnit.NANOSECONDS.sleep(Math.max(LOOK_EVERY.toNanos(), half));
-            missing = all - copies(volumes.get(1)).size() - copies(volumes.get(2)).size();
         }
-        double seconds = (System.nanoTime() - begun) / 1e9;
-        await("the appliance still misses copies",
-                () -> WHOLE.matcher(nodes.spillway("cluster", "status", "--json")).find());
-        return new Measurement("copies of %s made anew after the loss of a volume".formatted(size), lost,
-                lost * size.bytes(), seconds, 0, new Latencies(), Optional.empty());
+        return new Measurement("copies of %s made %s".formatted(size, how), needed, needed * size.bytes(),
+                (System.nanoTime() - begun) / 1e9, 0, new Latencies(), Optional.empty());
     }
 
     private record Volume(String id, Path folder) {}
 
-    private static void put(Nodes nodes, String bucket, Body body, long count)
-            throws IOException, InterruptedException {
-        S3Load s3 = nodes.first().appliance().load(bucket);
-        s3.createBucketAs("twice");
-        Measurement _ = new Load(bucket, 16, count, LONGEST, OptionalLong.empty()).run(() -> s3.puts(body));
+    private static long count(List<Volume> volumes) throws IOException {
+        long count = 0;
+        for (Volume volume : volumes) {
+            count += copies(volume).size();
+        }
+        return count;
     }
 
     private static List<Path> copies(Volume volume) throws IOException {

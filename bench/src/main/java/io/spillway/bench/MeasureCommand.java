@@ -85,9 +85,9 @@ final class MeasureCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        if (parts.contains(Part.EARLIER) && earlier.isEmpty()) {
-            System.err.println(
-                    "the part earlier needs the launcher of the other build; name it by --earlier DIR/spillway");
+        if (parts.contains(Part.EARLIER) && earlier.filter(Files::isRegularFile).isEmpty()) {
+            System.err.println(earlier.map(named -> named + " is no file. ").orElse("")
+                    + "The part earlier needs the launcher of the other build; name it by --earlier DIR/spillway");
             return 2;
         }
         Deadline.in(Duration.ofMinutes(minutes));
