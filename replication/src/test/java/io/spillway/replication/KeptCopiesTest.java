@@ -437,7 +437,9 @@ class KeptCopiesTest extends TwoSites {
             calls.incrementAndGet();
             return a.pair().copies().look(site, container, versions, read);
         };
-        assertThat(run(a, counted, policy("b", "true")).rules().getFirst().planned()).isEqualTo(1_202);
+        RunReport report = run(a, counted, policy("b", "true"));
+        assertThat(problems(report)).isEmpty();
+        assertThat(report.rules().getFirst().planned()).isEqualTo(1_202);
         assertThat(calls.get()).isLessThan(10);
     }
 }

@@ -425,17 +425,22 @@ final class SiteOnDisk implements AutoCloseable {
     /** All that clients see of a bucket: every version with its attributes, and what it reads as. */
     List<String> contents(String bucket) throws Exception {
         ContainerName name = new ContainerName(bucket);
-        VersionListing listing = store().listVersions(context(), name,
-                new VersionListRequest("", "", "", Optional.empty(), 1000));
         List<String> lines = new ArrayList<>();
         lines.add(store().versioning(context(), name) + " " + store().objectLock(context(), name) + " "
                 + store().containerTags(context(), name) + " " + store().lifecycle(context(), name));
-        for (VersionListing.Entry entry : listing.entries()) {
-            lines.add(entry.toString());
-            if (entry instanceof VersionListing.Version version) {
-                ObjectRef ref = version.stat().ref();
-                lines.add(store().stat(context(), ref) + " " + java.util.Arrays.hashCode(read(ref)));
+        Optional<VersionId> afterVersion = Optional.empty();
+        for (Optional<String> afterKey = Optional.of(""); afterKey.isPresent();) {
+            VersionListing page = store().listVersions(context(), name,
+                    new VersionListRequest("", "", afterKey.get(), afterVersion, 1000));
+            for (VersionListing.Entry entry : page.entries()) {
+                lines.add(entry.toString());
+                if (entry instanceof VersionListing.Version version) {
+                    ObjectRef ref = version.stat().ref();
+                    lines.add(store().stat(context(), ref) + " " + java.util.Arrays.hashCode(read(ref)));
+                }
             }
+            afterKey = page.nextKey();
+            afterVersion = page.nextVersion();
         }
         return lines;
     }
