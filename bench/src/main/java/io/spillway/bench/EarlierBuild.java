@@ -5,30 +5,59 @@ import java.time.Duration;
 import java.util.OptionalLong;
 
 import io.spillway.bench.ByTurns.Side;
+import io.spillway.bench.Measurement.Figure;
 import io.spillway.bench.Sizes.Cell;
 
-/** PUT and GET of this build and of an earlier one, by turns. Two runs of {@link Sizes} differ more than two builds do. */
+/** Start, memory, PUT and GET of this build and of an earlier one, by turns. Two runs of {@link Sizes} differ more than two builds do. */
 record EarlierBuild(Bed bed, Launcher earlier) implements Scenario {
     private static final int TURNS = 8;
     private static final Duration TURN = Duration.ofSeconds(2);
+    private static final int STARTS = 4;
+    /** The chores of the first minute have run by then. */
+    private static final Duration AT_REST = Duration.ofSeconds(85);
+    private static final String THEN = "earlier build";
+    private static final String NOW = "this build";
     /** Objects to read, for each client: each turn of PUT has written one at least. */
     private static final int TO_A_CLIENT = TURNS;
 
     @Override
     public void round(Report report) throws IOException, InterruptedException {
         bed.withFolder("builds", folder -> {
-            try (Appliance then = new Bed(earlier, folder, bed.warmUp()).start(folder.resolve("earlier"));
+            Bed former = new Bed(earlier, folder, bed.warmUp());
+            for (int turn = 0; turn < STARTS; turn++) {
+                start(former, THEN, report);
+                start(bed, NOW, report);
+            }
+            try (Appliance then = former.start(folder.resolve("earlier"));
                     Appliance now = bed.start(folder.resolve("this"))) {
+                Thread.sleep(AT_REST);
+                report.add(memory(then, THEN));
+                report.add(memory(now, NOW));
                 bed.warmUp(then);
                 bed.warmUp(now);
                 for (Cell cell : Sizes.CELLS) {
-                    Build before = new Build("earlier build", then, cell);
-                    Build after = new Build("this build", now, cell);
+                    Build before = new Build(THEN, then, cell);
+                    Build after = new Build(NOW, now, cell);
                     new ByTurns(before.puts(), after.puts()).run(TURNS, report);
                     new ByTurns(before.gets(), after.gets()).run(TURNS, report);
                 }
             }
         });
+    }
+
+    private static void start(Bed bed, String build, Report report) throws IOException, InterruptedException {
+        bed.withFolder("start", data -> {
+            long begin = System.nanoTime();
+            try (Appliance _ = bed.start(data)) {
+                report.add(new Figure("start on a new data directory, " + build, "s",
+                        (System.nanoTime() - begin) / 1e9));
+            }
+        });
+    }
+
+    private static Figure memory(Appliance appliance, String build) throws IOException {
+        return new Figure("RSS at rest, " + build, "MiB",
+                ProcessUsage.of(appliance.pid()).residentBytes() / (double) (1 << 20));
     }
 
     private record Build(String name, Appliance appliance, Cell cell) {
