@@ -113,6 +113,10 @@ class NodesComeAndGoIT {
             assertThat(nodes.spillway(1, "services").replaceAll("\\s+", " ")).contains(volume(nodes, 2) + " 0 ",
                     "being emptied");
             assertThat(nodes.spillway(2, "jobs").replaceAll("\\s+", " ")).contains("repair", "at 20 MiB/s");
+            // Each node has a copy of some that had to move.
+            Poll.awaitThat("all three nodes to have made copies", PATIENCE,
+                    () -> Pattern.compile("\"made\" ?: ?[1-9]").matcher(nodes.spillway(1, "jobs", "--json")).results()
+                            .count() == 3);
 
             nodes.spillway(1, "services", "unlock", volume(nodes, 2));
             nodes.spillway(1, "services", "lost", volume(nodes, 0), "--yes");

@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -271,7 +272,7 @@ public final class Repair implements AutoCloseable {
                 } else if (!copies.isRemote() && conscience.areAllLost(copies.replicas())) {
                     job.count(LOST, 1);
                 }
-            } else if (mender.isFulfilled(wish, wish.good()) || !isOurs(wish.good()) || !takes(wish)) {
+            } else if (mender.isFulfilled(wish, wish.good()) || !isOurs(wish) || !takes(wish)) {
                 count(wish, wish.good());
             } else {
                 wishes.add(wish);
@@ -335,11 +336,16 @@ public final class Repair implements AutoCloseable {
             mender.close();
         }
 
-        /** Whoever has the first copy mends it. */
-        private boolean isOurs(List<ChunkReplica> good) {
-            return good.stream().filter(conscience::isReadable)
-                    .map(copy -> copy.node().toString()).min(String::compareTo).filter(self.toString()::equals)
-                    .isPresent();
+        /** The nodes that have a good copy draw lots for each metachunk, so that they share the work. */
+        private boolean isOurs(Mender.Wish wish) {
+            return wish.good().stream().filter(conscience::isReadable).map(ChunkReplica::node)
+                    .min(Comparator.comparingLong(node -> lot(node, wish.copies()))).filter(self::equals).isPresent();
+        }
+
+        /** Every node works out the same number. The odd factor spreads it evenly. */
+        private static long lot(NodeId node, Copies copies) {
+            long metachunk = 31L * copies.owner().hashCode() + copies.index();
+            return (node.value().getLeastSignificantBits() ^ metachunk) * 0x9E3779B97F4A7C15L;
         }
 
         private void count(Mender.Wish wish, List<ChunkReplica> now) {
