@@ -163,6 +163,11 @@
               <arguments>
                 <argument>-XX:+UseSerialGC</argument>
                 <argument>-Xmx512m</argument>
+                <!-- As the launcher gives them: what is loaded here is in the cache, and costs each node memory. -->
+                <argument>-Dio.netty.jfr.enabled=false</argument>
+                <argument>-Dorg.apache.ratis.thirdparty.io.netty.jfr.enabled=false</argument>
+                <argument>-Dio.netty.leakDetection.level=disabled</argument>
+                <argument>-Dorg.apache.ratis.thirdparty.io.netty.leakDetection.level=disabled</argument>
                 <argument>-XX:AOTCacheOutput=${launcher.cache}</argument>
                 <argument>-Xlog:disable</argument>
                 <argument>-Xlog:all=error:stderr</argument>
