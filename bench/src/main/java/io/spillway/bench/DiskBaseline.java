@@ -27,16 +27,16 @@ record DiskBaseline(Path folder) {
         });
     }
 
-    /** The system copies them itself, as for {@code cp}. */
+    /** The system copies them itself, as for {@code cp}. One sync for each and no new name: on ext4 and XFS, repair needs no more syncs. */
     Load.Client copies(List<Path> files) throws IOException {
-        return client((number, file) -> {
+        return inOwnFolder((own, number) -> forced(own.resolve(String.valueOf(number)), number, (_, file) -> {
             try (FileChannel from = FileChannel.open(files.get(Math.toIntExact(number)))) {
                 long done = 0;
                 while (done < from.size()) {
                     done += from.transferTo(done, from.size() - done, file);
                 }
             }
-        });
+        }));
     }
 
     /** Writes so many files into one, and removes them. */
@@ -59,12 +59,29 @@ record DiskBaseline(Path folder) {
         void write(long number, FileChannel file) throws IOException;
     }
 
+    private interface Writing {
+        /** Answers how many bytes it wrote. */
+        long into(Path own, long number) throws IOException;
+    }
+
     private Load.Client client(Content content) throws IOException {
+        return inOwnFolder((own, number) -> {
+            Path temporary = own.resolve(number + ".part");
+            long length = forced(temporary, number, content);
+            Files.move(temporary, own.resolve(String.valueOf(number)), StandardCopyOption.ATOMIC_MOVE);
+            try (FileChannel directory = FileChannel.open(own, StandardOpenOption.READ)) {
+                directory.force(true);
+            }
+            return length;
+        });
+    }
+
+    private Load.Client inOwnFolder(Writing writing) throws IOException {
         Path own = Files.createTempDirectory(folder, "client-");
         return new Load.Client() {
             @Override
             public long run(long number) throws IOException {
-                return write(own, number, content);
+                return writing.into(own, number);
             }
 
             @Override
@@ -72,19 +89,11 @@ record DiskBaseline(Path folder) {
         };
     }
 
-    private static long write(Path own, long number, Content content) throws IOException {
-        Path temporary = own.resolve(number + ".part");
-        long length;
-        try (FileChannel file = FileChannel.open(temporary, StandardOpenOption.CREATE_NEW,
-                StandardOpenOption.WRITE)) {
+    private static long forced(Path path, long number, Content content) throws IOException {
+        try (FileChannel file = FileChannel.open(path, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
             content.write(number, file);
-            length = file.position();
             file.force(true);
+            return file.position();
         }
-        Files.move(temporary, own.resolve(String.valueOf(number)), StandardCopyOption.ATOMIC_MOVE);
-        try (FileChannel directory = FileChannel.open(own, StandardOpenOption.READ)) {
-            directory.force(true);
-        }
-        return length;
     }
 }

@@ -41,11 +41,10 @@ record LostVolume(Bed bed, long objects) implements Scenario {
 
     private void round(Size size, long count, Report report) throws IOException, InterruptedException {
         bed.withFolder("lost", folder -> {
-            Body body = new Body(size.bytes());
             Measurement repair;
             List<Path> lost;
             try (Nodes nodes = Nodes.start(bed.launcher(), folder)) {
-                List<Volume> volumes = fill(nodes, body, count);
+                List<Volume> volumes = fill(nodes, new Body(size.bytes()), count);
                 for (int turn = 0; turn < DRAINS; turn++) {
                     Volume drained = volumes.get(turn % 2);
                     report.add(replace(nodes, volumes, drained, size, "by drain " + (turn + 1), "drain"));
@@ -63,8 +62,6 @@ record LostVolume(Bed bed, long objects) implements Scenario {
             lost.forEach(CachedPages::drop);
             report.add(repair, new Load("the plain disk copies files of " + size, COPIES_AT_ONCE, lost.size(), LONGEST,
                     OptionalLong.empty()).run(() -> new DiskBaseline(folder).copies(lost)));
-            report.add(new Load("the plain disk writes files of " + size + " from memory", COPIES_AT_ONCE, lost.size(),
-                    LONGEST, OptionalLong.empty()).run(() -> new DiskBaseline(folder).writes(body)));
         });
     }
 
