@@ -25,6 +25,8 @@ record LostVolume(Bed bed, long objects) implements Scenario {
     /** As many copies as a node makes at a time. */
     private static final int COPIES_AT_ONCE = 16;
     private static final int DRAINS = 4;
+    /** After a drain. For a minute after many files were removed, ext4 without a journal is slow to make new ones. */
+    private static final Duration REST = Duration.ofSeconds(75);
     private static final Duration LONGEST = Duration.ofMinutes(15);
     private static final Pattern VOLUME = Pattern
             .compile("\"volume\" ?: ?\"([^\"]+)\", ?\"node\" ?: ?\"[^\"]+\", ?\"folder\" ?: ?\"([^\"]+)\"");
@@ -41,8 +43,6 @@ record LostVolume(Bed bed, long objects) implements Scenario {
 
     private void round(Size size, long count, Report report) throws IOException, InterruptedException {
         bed.withFolder("lost", folder -> {
-            Measurement repair;
-            List<Path> lost;
             try (Nodes nodes = Nodes.start(bed.launcher(), folder)) {
                 List<Volume> volumes = fill(nodes, new Body(size.bytes()), count);
                 for (int turn = 0; turn < DRAINS; turn++) {
@@ -51,18 +51,28 @@ record LostVolume(Bed bed, long objects) implements Scenario {
                     await(drained.folder() + " is not empty", () -> copies(drained).isEmpty());
                     nodes.spillway("services", "unlock", drained.id());
                 }
+                Thread.sleep(REST);
                 // The volume that was drained last is empty, and the two others have all objects.
                 Volume gone = volumes.get(DRAINS % 2);
-                lost = copies(gone);
-                repair = replace(nodes, volumes, gone, size, "anew after the loss of a volume", "lost", "--yes");
+                List<Path> lost = copies(gone);
+                Measurement before = copyPlainly(lost.subList(0, lost.size() / 2), size, folder);
+                Measurement repair = replace(nodes, volumes, gone, size, "anew after the loss of a volume", "lost",
+                        "--yes");
                 await("the appliance still misses copies",
                         () -> WHOLE.matcher(nodes.spillway("cluster", "status", "--json")).find());
+                Measurement after = copyPlainly(lost.subList(lost.size() / 2, lost.size()), size, folder);
+                System.out.println("before the repair, " + before.inWords() + "\nafter it, " + after.inWords());
+                report.add(repair, before.and(after));
             }
-            // Repair reads from the disk itself. Otherwise this would be as fast as the page cache happens to be full.
-            lost.forEach(CachedPages::drop);
-            report.add(repair, new Load("the plain disk copies files of " + size, COPIES_AT_ONCE, lost.size(), LONGEST,
-                    OptionalLong.empty()).run(() -> new DiskBaseline(folder).copies(lost)));
         });
+    }
+
+    private static Measurement copyPlainly(List<Path> files, Size size, Path folder)
+            throws IOException, InterruptedException {
+        // Repair reads from the disk itself. Otherwise this would be as fast as the page cache happens to be full.
+        files.forEach(CachedPages::drop);
+        return new Load("the plain disk copies files of " + size, COPIES_AT_ONCE, files.size(), LONGEST,
+                OptionalLong.empty()).run(() -> new DiskBaseline(folder).copies(files));
     }
 
     /** Each object is on two of the three volumes. */
