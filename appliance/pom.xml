@@ -106,6 +106,22 @@
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-clean-plugin</artifactId>
+        <executions>
+          <!-- The launcher takes every jar in the folder, also one that only an earlier build needed. -->
+          <execution>
+            <id>forget-libraries</id>
+            <phase>prepare-package</phase>
+            <goals><goal>clean</goal></goals>
+            <configuration>
+              <excludeDefaultDirectories>true</excludeDefaultDirectories>
+              <filesets><fileset><directory>${launcher.lib}</directory></fileset></filesets>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <!-- What ./spillway runs: plain jars in one folder, our own last, so that it stands for a whole folder. -->
@@ -163,11 +179,6 @@
               <arguments>
                 <argument>-XX:+UseSerialGC</argument>
                 <argument>-Xmx512m</argument>
-                <!-- As the launcher gives them: what is loaded here is in the cache, and costs each node memory. -->
-                <argument>-Dio.netty.jfr.enabled=false</argument>
-                <argument>-Dorg.apache.ratis.thirdparty.io.netty.jfr.enabled=false</argument>
-                <argument>-Dio.netty.leakDetection.level=disabled</argument>
-                <argument>-Dorg.apache.ratis.thirdparty.io.netty.leakDetection.level=disabled</argument>
                 <argument>-XX:AOTCacheOutput=${launcher.cache}</argument>
                 <argument>-Xlog:disable</argument>
                 <argument>-Xlog:all=error:stderr</argument>
