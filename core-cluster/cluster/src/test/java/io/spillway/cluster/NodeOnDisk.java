@@ -1,5 +1,6 @@
 package io.spillway.cluster;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
@@ -8,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 
 import io.spillway.cluster.api.location.RemoteChunks;
 import io.spillway.cluster.api.name.ClusterId;
@@ -45,7 +47,14 @@ public record NodeOnDisk(Path folder, VolumeOwner owner, int inlineBytes) {
     }
 
     private List<Path> volumes() {
-        return List.of(folder.resolve("one"), folder.resolve("two"));
+        return Stream.of("one", "two", "three").map(folder::resolve)
+                .filter(volume -> !volume.endsWith("three") || Files.exists(volume)).toList();
+    }
+
+    /** From the next opening on. */
+    public void addThirdVolume() throws ChunkException {
+        DirectoryChunkVolume.initialise(folder.resolve("three"),
+                new VolumeIdentity(owner.cluster(), owner.node(), new VolumeId(UUID.randomUUID())));
     }
 
     public ClusterNode open(Authoriser authoriser) throws Exception {

@@ -120,9 +120,12 @@ final class Mender implements AutoCloseable {
     record Result(List<ChunkReplica> now, Optional<ChunkException> failure) {
         /** Whether a copy that counted as good is not. */
         boolean metDamage() {
-            return failure.filter(why -> why instanceof ChunkException.CorruptChunk
-                    || why instanceof ChunkException.NoSuchChunk).isPresent();
+            return failure.filter(Mender::isDamage).isPresent();
         }
+    }
+
+    private static boolean isDamage(ChunkException failure) {
+        return failure instanceof ChunkException.CorruptChunk || failure instanceof ChunkException.NoSuchChunk;
     }
 
     /** One metachunk on its way. */
@@ -133,6 +136,8 @@ final class Mender implements AutoCloseable {
         private @Nullable ChunkDescription description;
         private @Nullable ChunkException failure;
         private boolean isMade;
+        /** Whether a copy that counted as good is damaged, though another one served. */
+        private boolean isDoubted;
 
         Mend(ContainerRef container, Wish wish) {
             this.wish = wish;
@@ -189,7 +194,7 @@ final class Mender implements AutoCloseable {
         Boolean copy() throws InterruptedException {
             try {
                 for (ChunkReplica to : fresh) {
-                    Mender.this.copy(wish, to, Objects.requireNonNull(description));
+                    isDoubted |= Mender.this.copy(wish, to, Objects.requireNonNull(description));
                 }
                 if (fresh.isEmpty() && dropsOne()) {
                     // Nothing has read those that stay, and the one that goes may be the last that is whole.
@@ -225,6 +230,8 @@ final class Mender implements AutoCloseable {
         }
         List<Mend> changed = all.stream().filter(Mend::changesAnything).toList();
         boolean taken = changed.isEmpty() || make(container, changed);
+        all.stream().filter(mend -> mend.isDoubted).map(mend -> mend.wish.copies)
+                .forEach(copies -> conscience.doubt(new Conscience.Doubt(container, copies.owner(), copies.index())));
         // Where one was deleted or moved meanwhile, the next look tells how all are.
         return all.stream().map(mend -> new Result(taken && mend.isMade
                 ? mend.now
@@ -278,7 +285,8 @@ final class Mender implements AutoCloseable {
         }
     }
 
-    private void copy(Wish wish, ChunkReplica to, ChunkDescription description)
+    /** Answers whether it met a damaged copy before the one that served. */
+    private boolean copy(Wish wish, ChunkReplica to, ChunkDescription description)
             throws ChunkException, InterruptedException {
         ChunkDigest digest = description.digest();
         ChunkVolume target = conscience.volume(to.volume()).orElseThrow(() -> gone(to));
@@ -296,7 +304,7 @@ final class Mender implements AutoCloseable {
                         job.spend(read, 0);
                     }
                     writer.seal(description);
-                    return;
+                    return failure != null && isDamage(failure);
                 } catch (ChunkException e) {
                     failure = e;
                 }

@@ -278,6 +278,44 @@ class MendingTest {
     }
 
     @Test
+    void aDamagedCopyThatADrainMeetsIsReplacedToo() throws Exception {
+        put("key", NodeOnDisk.TWO);
+        disk.addThirdVolume();
+        var _ = reopenWithDaysToAdd();
+        List<ChunkReplica> before = copies().getFirst().replicas();
+        damage(before.getFirst());
+        node.mark(before.getLast().volume().toString(), Optional.of(new Mark.Draining(false)));
+
+        node.repair().runIfDue();
+        node.verification().lookAtDoubts();
+
+        assertThat(copies().getFirst().replicas()).hasSize(2).doesNotContainAnyElementsOf(before);
+        assertThat(read("key")).isEqualTo(BODY);
+    }
+
+    @Test
+    @Timeout(60)
+    void aDrainKeepsItsPaceAndItsCountOverARestart() throws Exception {
+        for (int i = 0; i < 3; i++) {
+            put("key" + i, NodeOnDisk.TWO);
+        }
+        String leaving = copies().getFirst().replicas().getFirst().volume().toString();
+        Job.order(node.directory(), Repair.NAME, new Job.Order(false, BODY.length));
+        node.mark(leaving, Optional.of(new Mark.Draining(false)));
+        disk.addThirdVolume();
+        var _ = reopenWithDaysToAdd();
+
+        long begun = System.nanoTime();
+        node.repair().runIfDue();
+
+        assertThat(Duration.ofNanos(System.nanoTime() - begun)).as("a copy a second")
+                .isGreaterThan(Duration.ofMillis(1900));
+        assertThat(volumes()).hasSize(2).doesNotContain(leaving);
+        var _ = reopenWithDaysToAdd();
+        assertThat(node.repair().progress().count(Repair.MADE)).isEqualTo(3);
+    }
+
+    @Test
     void aChunkThatSaysAWrongLengthOfItselfIsCopiedAsTheDirectoryKnowsIt() throws Exception {
         put("key", NodeOnDisk.SINGLE);
         ChunkReplica old = copies().getFirst().replicas().getFirst();
