@@ -1,5 +1,6 @@
 package io.spillway.system.appliance;
 
+import java.io.InputStream;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -48,6 +49,11 @@ public final class Bucket implements Writers.Door, AutoCloseable {
     @Override
     public void put(String key, byte[] body) {
         client.putObject(request -> request.bucket(name).key(key), RequestBody.fromBytes(body));
+    }
+
+    /** Sends the bytes as they are read. */
+    public void put(String key, InputStream body, long length) {
+        client.putObject(request -> request.bucket(name).key(key), RequestBody.fromInputStream(body, length));
     }
 
     /** Refused if the key is there. */

@@ -6,6 +6,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.URI;
 import java.net.UnknownHostException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -122,6 +123,19 @@ final class Nodes implements AutoCloseable {
 
     Path data(int index) {
         return launches.get(index).data();
+    }
+
+    /** The chunk files of a node, also those that are being written. */
+    List<Path> chunks(int index) {
+        try (Stream<Path> files = Files.walk(data(index))) {
+            return files.filter(file -> file.getFileName().toString().matches("[0-9a-f]{32}")
+                    && Files.isRegularFile(file)).toList();
+        } catch (UncheckedIOException _) {
+            // One was removed just then.
+            return chunks(index);
+        } catch (IOException e) {
+            throw new AssertionError(e);
+        }
     }
 
     /** Which one leads, as another one knows. */

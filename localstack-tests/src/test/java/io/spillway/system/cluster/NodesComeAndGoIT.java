@@ -1,7 +1,5 @@
 package io.spillway.system.cluster;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -45,15 +43,7 @@ class NodesComeAndGoIT {
     }
 
     private static long chunkFiles(Nodes nodes, int node) {
-        try (Stream<Path> files = Files.walk(nodes.data(node))) {
-            return files.filter(file -> file.getFileName().toString().matches("[0-9a-f]{32}")
-                    && Files.isRegularFile(file)).count();
-        } catch (UncheckedIOException _) {
-            // One was removed just then.
-            return chunkFiles(nodes, node);
-        } catch (IOException e) {
-            throw new AssertionError(e);
-        }
+        return nodes.chunks(node).size();
     }
 
     private static byte[] putForty(Nodes nodes, String name) throws Exception {
@@ -107,20 +97,21 @@ class NodesComeAndGoIT {
     void aVolumeIsDrainedAndAnotherIsLost() throws Exception {
         try (Nodes nodes = Nodes.start(folder, 3)) {
             byte[] bytes = putForty(nodes, "twice");
+            putForty(nodes, "more");
             nodes.spillway(0, "jobs", "pace", "repair", "20MiB");
             nodes.spillway(1, "services", "drain", volume(nodes, 2));
             Poll.awaitThat("the volume to be empty", PATIENCE, () -> chunkFiles(nodes, 2) == 0);
             assertThat(nodes.spillway(1, "services").replaceAll("\\s+", " ")).contains(volume(nodes, 2) + " 0 ",
                     "being emptied");
             assertThat(nodes.spillway(2, "jobs").replaceAll("\\s+", " ")).contains("repair", "at 20 MiB/s");
-            // Each node has a copy of some that had to move.
+            // Each node has a copy of some that had to move, and draws one in six of all at least.
             Poll.awaitThat("all three nodes to have made copies", PATIENCE,
                     () -> Pattern.compile("\"made\" ?: ?[1-9]").matcher(nodes.spillway(1, "jobs", "--json")).results()
                             .count() == 3);
 
             nodes.spillway(1, "services", "unlock", volume(nodes, 2));
             nodes.spillway(1, "services", "lost", volume(nodes, 0), "--yes");
-            Poll.awaitThat("the copies to be made anew", PATIENCE, () -> chunkFiles(nodes, 2) == 40);
+            Poll.awaitThat("the copies to be made anew", PATIENCE, () -> chunkFiles(nodes, 2) == 80);
             nodes.node(0).kill();
             readForty(nodes, "twice", bytes);
         }

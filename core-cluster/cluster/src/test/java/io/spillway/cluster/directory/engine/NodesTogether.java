@@ -3,8 +3,11 @@ package io.spillway.cluster.directory.engine;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.cert.Certificate;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -12,6 +15,10 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocket;
+import javax.net.ssl.TrustManager;
 
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.name.NodeId;
@@ -41,6 +48,7 @@ final class NodesTogether implements AutoCloseable {
     }
 
     final class Node {
+        private final NodeId id = new NodeId(UUID.randomUUID());
         private final Path path;
         private final NodeAddress address;
         private final NodeCertificates certificates;
@@ -54,7 +62,6 @@ final class NodesTogether implements AutoCloseable {
         Node(String name) throws IOException {
             path = folder.resolve(name);
             address = new NodeAddress(HOST, freePorts());
-            NodeId id = new NodeId(UUID.randomUUID());
             Path file = folder.resolve(name + ".p12");
             if (first == null) {
                 first = NodeCertificates.found(file, cluster, id, HOST);
@@ -91,6 +98,19 @@ final class NodesTogether implements AutoCloseable {
             if (server != null) {
                 server.close();
                 server = null;
+            }
+        }
+
+        void renewCertificate() throws IOException {
+            boolean _ = certificates.renewIfDue(Instant.now().plus(Duration.ofDays(300)), id, HOST);
+        }
+
+        /** What it shows at the port of the log. */
+        Certificate shownToOthers() throws IOException, GeneralSecurityException {
+            SSLContext tls = SSLContext.getInstance("TLSv1.3");
+            tls.init(new KeyManager[]{first.keyManager()}, new TrustManager[]{first.trustManager()}, null);
+            try (var socket = (SSLSocket) tls.getSocketFactory().createSocket(HOST, address.port() + 1)) {
+                return socket.getSession().getPeerCertificates()[0];
             }
         }
 

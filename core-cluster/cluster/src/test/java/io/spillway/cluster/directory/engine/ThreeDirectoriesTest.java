@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.cert.Certificate;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -359,6 +360,22 @@ class ThreeDirectoriesTest {
         assertHas(emptied, bucket, written);
         assertThat(a.engine().members()).extracting(Peer::name).hasSize(3).contains(name + ".2")
                 .doesNotContain(name);
+        assertEqual(a, b, c);
+    }
+
+    @Test
+    void theLogShowsARenewedCertificateWithoutARestart() throws Exception {
+        three(MUCH);
+        Node leader = nodes.leader();
+        Node other = leader == b ? c : b;
+        Certificate old = leader.shownToOthers();
+
+        leader.renewCertificate();
+
+        assertThat(leader.shownToOthers()).isNotEqualTo(old);
+        other.close();
+        other.open();
+        bucket(other, "renewed");
         assertEqual(a, b, c);
     }
 }
