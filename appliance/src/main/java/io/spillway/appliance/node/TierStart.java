@@ -26,6 +26,7 @@ import io.spillway.appliance.tier.EncryptionChanges;
 import io.spillway.appliance.tier.Evacuations;
 import io.spillway.appliance.tier.KnownPrices;
 import io.spillway.appliance.tier.LostObjectList;
+import io.spillway.appliance.tier.MountedFolders;
 import io.spillway.appliance.tier.ObjectHistory;
 import io.spillway.appliance.tier.OpenTargets;
 import io.spillway.appliance.tier.PolicyBills;
@@ -100,6 +101,8 @@ final class TierStart {
         DirectoryEngine directory = cluster.directory();
         Path data = configuration.node().data();
         var connectors = new TargetConnectors(configuration.node());
+        parts.add("the look at targets' folders",
+                new MountedFolders(registry.targets(), directory, cluster.conscience(), identity.node())).start();
         TargetBudget budget = parts.add("what was used of targets",
                 new TargetBudget(directory.texts(), identity.node(), clock));
         OpenTargets targets = parts.add("the targets", new OpenTargets(registry.targets(), connectors,

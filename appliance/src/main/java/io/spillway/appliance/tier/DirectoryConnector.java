@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 import io.spillway.appliance.encryption.TargetKeys.Encryption;
@@ -22,6 +23,7 @@ import io.spillway.tier.target.Target.Layout;
 
 /** Folders: a local disk, a mounted share, the front of a tape library. */
 final class DirectoryConnector implements TargetConnector {
+    private static final String TYPE = "directory";
     private static final String ID = "id";
 
     private final List<Path> own;
@@ -33,7 +35,21 @@ final class DirectoryConnector implements TargetConnector {
 
     @Override
     public String type() {
-        return "directory";
+        return TYPE;
+    }
+
+    static boolean isFolder(TargetRecord target) {
+        return target.kind().equals(TYPE);
+    }
+
+    /** Whether the folder of a target has its marker on this node. */
+    static boolean isMounted(TargetRecord folder) {
+        DirectoryTarget target = target(folder.settings());
+        try {
+            return DirectoryCloudStore.idOf(target.root()).equals(Optional.of(target.id()));
+        } catch (IOException _) {
+            return false;
+        }
     }
 
     @Override
@@ -87,7 +103,7 @@ final class DirectoryConnector implements TargetConnector {
     public void requireApart(TargetRequest request, List<TargetRecord> others) throws TierException {
         Path path = path(request);
         for (TargetRecord other : others) {
-            if (other.kind().equals(type())) {
+            if (isFolder(other)) {
                 Path theirs = Path.of(setting(other.settings(), TargetRequest.PATH));
                 if (!isApart(path, theirs)) {
                     throw new TierException("--path " + path + " and the folder of target " + other.name() + ", "

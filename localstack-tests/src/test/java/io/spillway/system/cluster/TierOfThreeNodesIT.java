@@ -108,6 +108,37 @@ class TierOfThreeNodesIT {
         }
     }
 
+    /** Each node runs in a folder of its own, where a link stands for the mount. */
+    @Test
+    @Tag("faults")
+    void theLeadGoesToTheNodeThatHasMountedTheFolder() throws Exception {
+        Path share = Files.createDirectory(folder.resolve("share"));
+        for (int node = 0; node < 3; node++) {
+            Files.createSymbolicLink(Files.createDirectory(folder.resolve("machine-" + node)).resolve("mnt"), share);
+        }
+        try (Nodes nodes = Nodes.start(folder, 3,
+                node -> new String[]{"env", "-C", folder.resolve("machine-" + node).toString()},
+                "tier.release-grace=1s", "tier.interval=200ms")) {
+            int first = nodes.leader(0);
+            int mounted = (first + 2) % 3;
+            try (Bucket bucket = nodes.bucket(mounted, BUCKET)) {
+                bucket.create();
+                for (int i = 0; i < OBJECTS; i++) {
+                    bucket.put("film-" + i, bytes(i));
+                }
+                tier(nodes.data(first), Path.of("/proc/self/cwd/mnt/target"));
+                Files.delete(folder.resolve("machine-" + first).resolve("mnt"));
+                Files.delete(folder.resolve("machine-" + (first + 1) % 3).resolve("mnt"));
+
+                Poll.awaitThat("the node with the folder to lead", PATIENCE, () -> nodes.leader(mounted) == mounted);
+
+                done(nodes.data(first), "recall", BUCKET, "--prefix=", "--yes", "--wait");
+                readAll(bucket);
+                assertThat(nodes.node(first).output()).contains("another one is to lead. Mount it here too");
+            }
+        }
+    }
+
     private static void readAt(Nodes nodes, int... asked) throws Exception {
         for (int node : asked) {
             try (Bucket bucket = nodes.bucket(node, BUCKET)) {

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 import io.spillway.cluster.api.account.AccountUsage;
@@ -29,6 +30,7 @@ import io.spillway.cluster.api.event.MissedEvent;
 import io.spillway.cluster.api.event.NotificationRule;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.StoragePolicyName;
 import io.spillway.cluster.api.name.VersionId;
@@ -233,6 +235,11 @@ public final class DirectoryEngine implements Directory, AutoCloseable {
     /** Has another node lead, if this one does and one can. */
     public void handOver() {
         group.handOver();
+    }
+
+    /** The same, to one of the nodes that suit. */
+    public void handOver(Predicate<NodeId> suits) {
+        group.handOver(member -> suits.test(GroupMember.nodeOf(member.name())));
     }
 
     /** Changes who the members are; only the one that leads can. */

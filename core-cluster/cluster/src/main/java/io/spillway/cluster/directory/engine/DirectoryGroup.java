@@ -14,6 +14,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 import io.spillway.cluster.api.change.ContainerRef;
@@ -203,7 +204,11 @@ final class DirectoryGroup implements AutoCloseable {
 
     /** Has another member lead, if one can. */
     void handOver() {
-        running.log.handOver();
+        handOver(_ -> true);
+    }
+
+    void handOver(Predicate<ReplicatedLog.Peer> suits) {
+        running.log.handOver(suits);
     }
 
     void change(List<Peer> members) throws IOException {

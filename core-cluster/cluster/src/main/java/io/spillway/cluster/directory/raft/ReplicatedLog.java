@@ -14,6 +14,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.Message;
@@ -408,14 +409,14 @@ public final class ReplicatedLog implements AutoCloseable {
         }
     }
 
-    /** Has another member lead, if one can; called when this one had better not. */
-    public void handOver() {
+    /** Has another member lead that suits, if one can; called when this one had better not. */
+    public void handOver(Predicate<Peer> suits) {
         RaftMember leading = member;
         if (membership instanceof Membership.Alone || !leading.leads()) {
             return;
         }
         Optional<Peer> next = peers().stream().filter(peer -> !peer.name().equals(leading.id().toString()))
-                .max(Comparator.comparing(Peer::commit));
+                .filter(suits).max(Comparator.comparing(Peer::commit));
         if (next.isEmpty()) {
             return;
         }
