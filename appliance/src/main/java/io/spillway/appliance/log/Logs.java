@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 public final class Logs implements AutoCloseable {
     /** Files of each log that are full, besides the one that is written. */
     private static final int OLD_FILES = 3;
-    private static final String MESSAGES = "messages";
+    static final String MESSAGES = "messages";
 
     private final LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
     private final LogConfiguration configuration;
@@ -118,7 +118,12 @@ public final class Logs implements AutoCloseable {
     }
 
     private <A extends OutputStreamAppender<ILoggingEvent>> A started(A appender, String log, boolean flush) {
-        LineEncoder encoder = new LineEncoder(configuration.form() == Form.JSON);
+        return started(context, appender, log, configuration.form(), flush);
+    }
+
+    static <A extends OutputStreamAppender<ILoggingEvent>> A started(LoggerContext context, A appender, String log,
+            Form form, boolean flush) {
+        LineEncoder encoder = new LineEncoder(form == Form.JSON);
         encoder.setContext(context);
         encoder.start();
         if (appender instanceof ConsoleAppender<?> console) {

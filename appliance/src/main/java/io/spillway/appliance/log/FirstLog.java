@@ -1,0 +1,30 @@
+package io.spillway.appliance.log;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.spi.Configurator;
+import ch.qos.logback.core.ConsoleAppender;
+import ch.qos.logback.core.spi.ContextAwareBase;
+import io.spillway.appliance.configuration.LogConfiguration.Form;
+
+/**
+ * The log of each command, and of an appliance until it opens its {@link Logs}. Logback finds this as a service. To read the same from XML,
+ * it would load some 400 classes, which stay in memory.
+ */
+public final class FirstLog extends ContextAwareBase implements Configurator {
+    @Override
+    public ExecutionStatus configure(LoggerContext logs) {
+        Logger root = logs.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
+        root.setLevel(Level.WARN);
+        root.addAppender(Logs.started(logs, new ConsoleAppender<>(), Logs.MESSAGES, Form.TEXT, true));
+        logs.getLogger("io.spillway").setLevel(Level.INFO);
+        // It logs the failure to listen that it also throws, and that the start tells in one line.
+        logs.getLogger("io.micronaut.http.server.netty.NettyHttpServer").setLevel(Level.OFF);
+        // On a busy machine it reports each pause of some hundred milliseconds, with which nobody can do anything.
+        logs.getLogger("org.apache.ratis.util.JvmPauseMonitor").setLevel(Level.ERROR);
+        // While a node is away, the others say so several times a second. The command "spillway cluster status" does too.
+        logs.getLogger("org.apache.ratis.grpc").setLevel(Level.ERROR);
+        return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
+    }
+}
