@@ -13,8 +13,8 @@ import java.util.stream.Stream;
 import io.spillway.cluster.chunk.CachedPages;
 
 /**
- * How fast three nodes make the copies of a lost volume anew, beside how fast the plain disk copies the same files. Java's compilers
- * take a third of the cores for the first tens of thousands of copies. So two volumes are drained by turns before, and each turn is
+ * How fast three nodes make the copies of a lost volume anew, beside how fast the plain disk copies the same files. The first tens of
+ * thousands of copies are slow, until Java has compiled their code. So two volumes are drained by turns before, and each turn is
  * reported too.
  *
  * @param objects with a copy on the volume; as many bytes are measured in large ones
