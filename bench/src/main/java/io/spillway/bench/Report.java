@@ -59,6 +59,7 @@ final class Report {
                 Median of the rounds (least–most). CPU and memory are those of the server alone; the generator shares
                 the machine. A plain disk row is the same bytes from as many threads by write, fsync, rename and fsync
                 of the folder, half of it before and half behind the PUT under it; "of plain disk" is their ratio.
+                The plain copy beside a repair has one fsync for each file, and no rename.
 
                 """);
         text.append("| load | rounds | ").append(String.join(" | ", COLUMNS)).append(" |\n|---|")
