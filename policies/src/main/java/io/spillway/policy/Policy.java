@@ -85,6 +85,12 @@ public record Policy(String name, Scope applies, Optional<String> replicate, boo
         return rules.stream().flatMap(rule -> rule.when().leaves()).anyMatch(Predicate.IsLocked.class::isInstance);
     }
 
+    /** Whether any rule reads user metadata. */
+    public boolean asksForMetadata() {
+        return rules.stream().anyMatch(rule -> rule.when().asksForMetadata()
+                || rule.pressure() != null && rule.pressure().objects().asksForMetadata());
+    }
+
     /** What a query over one container selects so that no current version is missed that the policy does not leave alone. */
     public Pushdown candidates(String account, String container) {
         return Pushdown.of(Predicate.or(rules.stream().filter(rule -> !rule.isHold()).map(Rule::when).toList())

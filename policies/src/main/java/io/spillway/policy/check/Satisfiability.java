@@ -28,7 +28,7 @@ final class Satisfiability {
                     || contradict(parts);
             case Predicate.Or(List<Predicate> parts) -> parts.stream().allMatch(Satisfiability::isNever);
             case Predicate.SizeIs _,Predicate.PlaceIs _ -> contradict(List.of(predicate));
-            case Predicate.Not _,Predicate.ElapsedIs _,Predicate.CreatedIs _,Predicate.KeyStartsWith _,Predicate.IsSet _,Predicate.TextIs _,Predicate.TextIn _,Predicate.HasTag _,Predicate.IsLocked _,Predicate.Residual _ ->
+            case Predicate.Not _,Predicate.ElapsedIs _,Predicate.CreatedIs _,Predicate.MtimeIs _,Predicate.KeyStartsWith _,Predicate.IsSet _,Predicate.TextIs _,Predicate.TextIn _,Predicate.HasTag _,Predicate.IsLocked _,Predicate.Residual _ ->
                 false;
         };
     }
@@ -48,6 +48,8 @@ final class Satisfiability {
                         relation, whole(duration.getSeconds(), duration.getNano()));
                 case Predicate.CreatedIs(Relation relation, Instant instant) -> add(bounds, "created", relation, whole(
                         instant.getEpochSecond(), instant.getNano()));
+                case Predicate.MtimeIs(Relation relation, Instant instant) ->
+                    add(bounds, "mtime", relation, whole(instant.getEpochSecond(), instant.getNano()));
                 case Predicate.PlaceIs(Relation relation, long number) ->
                     add(bounds, "place", relation, BigInteger.valueOf(number));
                 case Predicate.Constant _,Predicate.And _,Predicate.Or _,Predicate.Not _,Predicate.KeyStartsWith _,Predicate.IsSet _,Predicate.TextIs _,Predicate.TextIn _,Predicate.HasTag _,Predicate.IsLocked _,Predicate.Residual _ ->

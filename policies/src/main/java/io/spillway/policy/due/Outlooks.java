@@ -32,7 +32,10 @@ public final class Outlooks {
     private final List<Leaf> timeless;
     private final boolean asksForReads;
     private final boolean asksForLocks;
+    private final boolean asksForMtime;
     private final Path first = new Path();
+    /** Objects with an mtime of their own share no outlook, and must not be the example of a group that does. */
+    private final Path firstWithMtime = new Path();
     private int paths;
 
     public Outlooks(Policy policy) {
@@ -40,6 +43,7 @@ public final class Outlooks {
         List<Leaf> leaves = policy.rules().stream().flatMap(rule -> rule.when().leaves()).distinct().toList();
         timeless = leaves.stream().filter(leaf -> !(leaf instanceof ElapsedIs)).toList();
         asksForLocks = policy.asksForLocks();
+        asksForMtime = leaves.stream().anyMatch(Leaf::asksForMtime);
         asksForReads = leaves.stream().anyMatch(leaf -> leaf instanceof ElapsedIs(var fact, _, _)
                 && fact == ElapsedFact.IDLE);
     }
@@ -47,7 +51,7 @@ public final class Outlooks {
     /** The group of an object of which it is known when it was written. */
     public Alike of(Facts facts) {
         MemoryEvaluation evaluation = new MemoryEvaluation(facts, Instant.EPOCH);
-        Path path = first;
+        Path path = hasOwnMtime(facts) ? firstWithMtime : first;
         for (Leaf leaf : timeless) {
             path = path.next(leaf.accept(evaluation));
         }
@@ -56,6 +60,10 @@ public final class Outlooks {
                     facts.createdKnown().orElseThrow());
         }
         return path.end;
+    }
+
+    private boolean hasOwnMtime(Facts facts) {
+        return asksForMtime && facts.mtime() != null && !facts.mtime().equals(facts.created());
     }
 
     /** Whether the object has a lock that ends at a time of its own, and that matters. */
@@ -101,7 +109,8 @@ public final class Outlooks {
         /** What {@link Outlook#nextDue(Instant, java.util.function.Predicate)} says of an object of this group. */
         public Optional<Due> nextDue(Facts facts, Instant instant, Moves kind) {
             // Old versions count from when they were replaced, too.
-            if (asksForReads && facts.lastRead() != null || endsLocked(facts) || !facts.place().isCurrent()) {
+            if (asksForReads && facts.lastRead() != null || endsLocked(facts) || hasOwnMtime(facts)
+                    || !facts.place().isCurrent()) {
                 return Outlook.of(policy, facts).nextDue(instant, kind);
             }
             Instant written = facts.createdKnown().orElseThrow();
@@ -134,7 +143,8 @@ public final class Outlooks {
         /** The outlook of such an object if it is written at this instant, and never read. */
         public Outlook written(Instant instant) {
             return Outlook.of(policy, new Facts(example.account(), example.container(), example.key(), example.size(),
-                    instant, null, example.tags()).withLockedUntil(example.lockedUntil()));
+                    instant, null, example.tags()).withLockedUntil(example.lockedUntil())
+                    .withMetadata(example.metadata()));
         }
     }
 }

@@ -80,6 +80,11 @@ record TruthOverTime(Instants whenTrue, Instants whenFalse) {
         }
 
         @Override
+        public TruthOverTime mtime(Predicate.MtimeIs node) {
+            return timeless(node);
+        }
+
+        @Override
         public TruthOverTime keyPrefix(Predicate.KeyStartsWith node) {
             return timeless(node);
         }

@@ -80,6 +80,12 @@ public record Explanation(Facts facts, Instant now) implements PredicateVisitor<
     }
 
     @Override
+    public Explained mtime(Predicate.MtimeIs node) {
+        return leaf(node, Facts.MTIME, node.relation(), node.instant().toString(),
+                facts.mtimeKnown().map(Instant::toString));
+    }
+
+    @Override
     public Explained keyPrefix(Predicate.KeyStartsWith node) {
         return text(new Predicate.TextIs(NamedFact.KEY, TextMatch.STARTS_WITH, node.prefix()));
     }

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The facts of one object version. A null component is a missing fact: every part of a rule that needs it is
- * {@link Truth#UNKNOWN}. Only {@code lastRead} has a stand-in: an object that was never read is idle since it was created.
+ * {@link Truth#UNKNOWN}. Only {@code lastRead} and {@code mtime} have a stand-in, which is {@code created}.
  *
  * @param size in bytes
  * @param created when this version was written
@@ -19,16 +19,31 @@ import org.jspecify.annotations.Nullable;
  * @param lockedUntil when S3's object lock lets it be removed; {@link Instant#MIN} if it is not locked, and
  *        {@link Instant#MAX} under a legal hold
  * @param place where it stands among the versions of its key
+ * @param mtime when the file that it was made of was last modified; where no client said so, {@code created} stands in
+ * @param metadata user metadata by lower-case name, without {@code x-amz-meta-}
  */
 public record Facts(@Nullable String account, @Nullable String container, @Nullable String key, @Nullable Long size,
         @Nullable Instant created, @Nullable Instant lastRead, @Nullable Map<String, String> tags,
-        @Nullable Instant lockedUntil, Place place) {
+        @Nullable Instant lockedUntil, Place place, @Nullable Instant mtime, @Nullable Map<String, String> metadata) {
 
     /** The place's number, as a policy writes it. */
     public static final String PLACE = "object.versions";
 
     /** Whether the object is locked, as a policy writes it. */
     public static final String LOCKED = "object.locked";
+
+    /** When the file was last modified, as a policy writes it. */
+    public static final String MTIME = "object.mtime";
+
+    /** The user metadata, as a policy writes it. */
+    public static final String METADATA = "object.metadata";
+
+    /** Facts of a version whose user metadata is not known. */
+    public Facts(@Nullable String account, @Nullable String container, @Nullable String key, @Nullable Long size,
+            @Nullable Instant created, @Nullable Instant lastRead, @Nullable Map<String, String> tags,
+            @Nullable Instant lockedUntil, Place place) {
+        this(account, container, key, size, created, lastRead, tags, lockedUntil, place, null, null);
+    }
 
     /** Facts of a current version, of whose lock nothing is known. */
     public Facts(@Nullable String account, @Nullable String container, @Nullable String key, @Nullable Long size,
@@ -59,27 +74,40 @@ public record Facts(@Nullable String account, @Nullable String container, @Nulla
     }
 
     public Facts withSize(long bytes) {
-        return new Facts(account, container, key, bytes, created, lastRead, tags, lockedUntil, place);
+        return new Facts(account, container, key, bytes, created, lastRead, tags, lockedUntil, place, mtime, metadata);
     }
 
     public Facts withCreated(Instant instant) {
-        return new Facts(account, container, key, size, instant, lastRead, tags, lockedUntil, place);
+        return new Facts(account, container, key, size, instant, lastRead, tags, lockedUntil, place, mtime, metadata);
     }
 
     public Facts withLastRead(Instant instant) {
-        return new Facts(account, container, key, size, created, instant, tags, lockedUntil, place);
+        return new Facts(account, container, key, size, created, instant, tags, lockedUntil, place, mtime, metadata);
     }
 
     public Facts withTags(Map<String, String> all) {
-        return new Facts(account, container, key, size, created, lastRead, all, lockedUntil, place);
+        return new Facts(account, container, key, size, created, lastRead, all, lockedUntil, place, mtime, metadata);
     }
 
     public Facts withPlace(Place among) {
-        return new Facts(account, container, key, size, created, lastRead, tags, lockedUntil, among);
+        return new Facts(account, container, key, size, created, lastRead, tags, lockedUntil, among, mtime, metadata);
     }
 
     public Facts withLockedUntil(@Nullable Instant instant) {
-        return new Facts(account, container, key, size, created, lastRead, tags, instant, place);
+        return new Facts(account, container, key, size, created, lastRead, tags, instant, place, mtime, metadata);
+    }
+
+    public Facts withMtime(@Nullable Instant instant) {
+        return new Facts(account, container, key, size, created, lastRead, tags, lockedUntil, place, instant, metadata);
+    }
+
+    public Facts withMetadata(@Nullable Map<String, String> all) {
+        return new Facts(account, container, key, size, created, lastRead, tags, lockedUntil, place, mtime, all);
+    }
+
+    /** The value of {@code object.mtime}. */
+    public Optional<Instant> mtimeKnown() {
+        return Optional.ofNullable(mtime).or(this::createdKnown);
     }
 
     public Truth locked(Instant now) {
@@ -98,6 +126,7 @@ public record Facts(@Nullable String account, @Nullable String container, @Nulla
     public Optional<Instant> start(ElapsedFact fact) {
         return switch (fact) {
             case AGE -> createdKnown();
+            case FILE_AGE -> mtimeKnown();
             case IDLE -> Optional.ofNullable(lastRead).or(this::createdKnown);
             case NONCURRENT_AGE -> Optional.ofNullable(place.replaced());
         };
@@ -118,6 +147,7 @@ public record Facts(@Nullable String account, @Nullable String container, @Nulla
             case NamedFact.CONTAINER -> Optional.ofNullable(container);
             case NamedFact.ACCOUNT -> Optional.ofNullable(account);
             case TagFact(String tag) -> Optional.ofNullable(tags).map(all -> all.get(tag));
+            case MetadataFact(String name) -> Optional.ofNullable(metadata).map(all -> all.get(name));
         };
     }
 
@@ -135,6 +165,8 @@ public record Facts(@Nullable String account, @Nullable String container, @Nulla
     public enum ElapsedFact {
         /** Since this version was written. */
         AGE("object.age"),
+        /** Since the file was last modified, else since this version was written. */
+        FILE_AGE("object.fileAge"),
         /** Since the last read, else since this version was written. */
         IDLE("object.idle"),
         /** Since the next newer version or delete marker was written; missing while the version is current. */
@@ -179,6 +211,14 @@ public record Facts(@Nullable String account, @Nullable String container, @Nulla
         @Override
         public String written() {
             return "tag(" + quoted(key) + ")";
+        }
+    }
+
+    /** The value of the user metadata with this name; missing if the object has none of that name. */
+    public record MetadataFact(String name) implements TextFact {
+        @Override
+        public String written() {
+            return METADATA + "[" + quoted(name) + "]";
         }
     }
 

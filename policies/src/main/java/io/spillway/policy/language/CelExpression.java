@@ -53,6 +53,12 @@ final class CelExpression implements Condition {
         if (name.equals(Vocabulary.CREATED)) {
             return Optional.ofNullable(facts.created());
         }
+        if (name.equals(Facts.MTIME)) {
+            return facts.mtimeKnown().map(Object.class::cast);
+        }
+        if (name.equals(Facts.METADATA)) {
+            return Optional.ofNullable(facts.metadata());
+        }
         if (name.equals(Vocabulary.TAGS)) {
             return Optional.ofNullable(facts.tags());
         }

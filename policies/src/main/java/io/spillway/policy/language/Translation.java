@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -63,6 +64,7 @@ final class Translation {
     static Compiled translate(CelEnvironment environment, CelAbstractSyntaxTree checked, TargetPrices prices) {
         Translation translation = new Translation(environment, checked, prices);
         translation.checkRegularExpressions(checked.getExpr());
+        translation.checkMetadataNames(checked.getExpr());
         if (translation.faults.isEmpty()) {
             Compiled compiled = translation.whole(checked.getExpr());
             if (translation.faults.isEmpty()) {
@@ -247,6 +249,7 @@ final class Translation {
             case Long bytes when name.equals(Vocabulary.SIZE) -> Optional.of(new Predicate.SizeIs(relation, bytes));
             case Instant instant when name.equals(Vocabulary.CREATED) -> Optional.of(new Predicate.CreatedIs(relation,
                     instant));
+            case Instant instant when name.equals(Facts.MTIME) -> Optional.of(new Predicate.MtimeIs(relation, instant));
             case Duration duration -> Vocabulary.elapsed(name).map(
                     fact -> new Predicate.ElapsedIs(fact, relation, duration));
             case String text -> text(compared).flatMap(fact -> textCompared(fact, relation, text));
@@ -341,13 +344,48 @@ final class Translation {
         if (name.isPresent()) {
             return name.flatMap(Vocabulary::text);
         }
-        if (expression.getKind() == Kind.SELECT && isTags(expression.select().operand())) {
-            return Optional.of(new TagFact(expression.select().field()));
+        if (expression.getKind() == Kind.SELECT) {
+            return entry(expression.select().operand(), expression.select().field());
         }
-        return expression.getKind() == Kind.CALL && expression.call().function().equals(Operator.INDEX.getFunction())
-                && isTags(expression.call().args().getFirst()) && isConstant(expression.call().args().getLast())
-                        ? fold(expression.call().args().getLast()).map(key -> new TagFact((String) key))
+        return isCall(expression, Operator.INDEX) && isConstant(expression.call().args().getLast())
+                && fact(expression.call().args().getFirst()).isPresent()
+                        ? fold(expression.call().args().getLast())
+                                .flatMap(key -> entry(expression.call().args().getFirst(), (String) key))
                         : Optional.empty();
+    }
+
+    private static Optional<TextFact> entry(CelExpr map, String key) {
+        if (isTags(map)) {
+            return Optional.of(new TagFact(key));
+        }
+        return isMetadata(map) ? Optional.of(new Facts.MetadataFact(key)) : Optional.empty();
+    }
+
+    /** S3 stores these names in lower case and without their prefix, so another spelling would never match. */
+    private void checkMetadataNames(CelExpr expression) {
+        ExpressionPositions.children(expression).forEach(this::checkMetadataNames);
+        Optional<Object> name = Optional.empty();
+        if (expression.getKind() == Kind.SELECT && isMetadata(expression.select().operand())) {
+            name = Optional.of(expression.select().field());
+        } else if ((isCall(expression, Operator.INDEX) || isCall(expression, Operator.IN))
+                && expression.call().args().stream().anyMatch(Translation::isMetadata)) {
+            name = expression.call().args().stream().filter(Translation::isConstant).findFirst().flatMap(this::fold);
+        }
+        name.map(String::valueOf).ifPresent(written -> {
+            String stored = written.toLowerCase(Locale.ROOT).replaceFirst("^x-amz-meta-", "");
+            if (!stored.equals(written)) {
+                report(expression, "names of metadata are in lower case and without x-amz-meta-",
+                        "write " + Facts.quoted(stored));
+            }
+        });
+    }
+
+    private static boolean isCall(CelExpr expression, Operator operator) {
+        return expression.getKind() == Kind.CALL && expression.call().function().equals(operator.getFunction());
+    }
+
+    private static boolean isMetadata(CelExpr expression) {
+        return fact(expression).filter(Facts.METADATA::equals).isPresent();
     }
 
     private static boolean isLocked(CelExpr expression) {

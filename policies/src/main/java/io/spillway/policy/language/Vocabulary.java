@@ -27,6 +27,9 @@ final class Vocabulary {
             Map.entry(SIZE, SimpleType.INT),
             Map.entry(CREATED, SimpleType.TIMESTAMP),
             Map.entry(TAGS, MapType.create(SimpleType.STRING, SimpleType.STRING)),
+            Map.entry(Facts.MTIME, SimpleType.TIMESTAMP),
+            Map.entry(Facts.METADATA, MapType.create(SimpleType.STRING, SimpleType.STRING)),
+            Map.entry(ElapsedFact.FILE_AGE.written(), SimpleType.DURATION),
             Map.entry(Facts.LOCKED, SimpleType.BOOL),
             Map.entry(ElapsedFact.AGE.written(), SimpleType.DURATION),
             Map.entry(ElapsedFact.IDLE.written(), SimpleType.DURATION),
@@ -62,8 +65,7 @@ final class Vocabulary {
 
     static final Set<String> LATER_FACTS = Set.of(
             "object.contentType",
-            "object.storageClass",
-            "object.metadata");
+            "object.storageClass");
 
     private Vocabulary() {}
 

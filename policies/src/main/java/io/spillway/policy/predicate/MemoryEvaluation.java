@@ -65,6 +65,12 @@ public record MemoryEvaluation(Facts facts, Instant now) implements PredicateVis
     }
 
     @Override
+    public Truth mtime(Predicate.MtimeIs node) {
+        return facts.mtimeKnown().map(mtime -> compare(node.relation(), mtime.compareTo(node.instant())))
+                .orElse(Truth.UNKNOWN);
+    }
+
+    @Override
     public Truth keyPrefix(Predicate.KeyStartsWith node) {
         String key = facts.key();
         return key == null ? Truth.UNKNOWN : Truth.of(key.startsWith(node.prefix()));

@@ -67,6 +67,26 @@ public sealed interface Predicate {
         });
     }
 
+    /** Whether it reads the modification time of the file. */
+    default boolean asksForMtime() {
+        return leaves().anyMatch(leaf -> switch (leaf) {
+            case MtimeIs _ -> true;
+            case ElapsedIs(ElapsedFact fact, _, _) -> fact == ElapsedFact.FILE_AGE;
+            case Residual(Condition condition) -> condition.text().contains(Facts.MTIME);
+            default -> false;
+        });
+    }
+
+    /** Whether it reads user metadata, which costs one more lookup for each object. */
+    default boolean asksForMetadata() {
+        return leaves().anyMatch(leaf -> switch (leaf) {
+            case TextIs(TextFact fact, _, _) -> fact instanceof Facts.MetadataFact;
+            case TextIn(TextFact fact, _) -> fact instanceof Facts.MetadataFact;
+            case Residual(Condition condition) -> condition.text().contains(Facts.METADATA);
+            default -> false;
+        });
+    }
+
     /** Its comparisons with time that passes; all else in it is the same at every instant. */
     default Stream<ElapsedIs> timed() {
         return leaves().filter(ElapsedIs.class::isInstance).map(ElapsedIs.class::cast);
@@ -136,6 +156,14 @@ public sealed interface Predicate {
         @Override
         public <R> R accept(PredicateVisitor<R> visitor) {
             return visitor.created(this);
+        }
+    }
+
+    /** When the file was last modified, else when the version was written. */
+    record MtimeIs(Relation relation, Instant instant) implements Stored {
+        @Override
+        public <R> R accept(PredicateVisitor<R> visitor) {
+            return visitor.mtime(this);
         }
     }
 
@@ -295,6 +323,8 @@ public sealed interface Predicate {
         R elapsed(Predicate.ElapsedIs node);
 
         R created(Predicate.CreatedIs node);
+
+        R mtime(Predicate.MtimeIs node);
 
         R keyPrefix(Predicate.KeyStartsWith node);
 

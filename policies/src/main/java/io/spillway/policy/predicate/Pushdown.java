@@ -57,12 +57,20 @@ public record Pushdown(Predicate candidates, boolean exact) {
                 // Unknown of every current version, so neither this nor its negation ever matches one.
                 return new Pushdown(Predicate.never(), true);
             }
+            if (node.fact() == ElapsedFact.FILE_AGE) {
+                return unanswered();
+            }
             return stored(new Predicate.ElapsedIs(node.fact(), signed(node.relation()), node.duration()));
         }
 
         @Override
         public Pushdown created(Predicate.CreatedIs node) {
             return stored(new Predicate.CreatedIs(signed(node.relation()), node.instant()));
+        }
+
+        @Override
+        public Pushdown mtime(Predicate.MtimeIs node) {
+            return unanswered();
         }
 
         @Override

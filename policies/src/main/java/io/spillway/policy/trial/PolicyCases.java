@@ -42,7 +42,6 @@ public final class PolicyCases {
             + " at: 2026-03-01, expect: { rule: films } }\"";
 
     private static final Pattern PAIR = Pattern.compile("([a-z0-9-]+)[+]([a-z0-9-]+)");
-    private static final String TAGS = "write tags as \"tags: { project: apollo }\", or \"tags: {}\" for none";
 
     private final List<Case> cases;
 
@@ -164,7 +163,7 @@ public final class PolicyCases {
         return Fields
                 .of("\"given\"", node,
                         Set.of("key", "size", "created", "read", "bucket", "tags", "versions", "replaced", "marker",
-                                "locked"),
+                                "locked", "mtime", "metadata"),
                         Set.of(), problems)
                 .map(
                         given -> new Facts(policy.applies().account(), text(given, "bucket").orElse(null),
@@ -175,7 +174,10 @@ public final class PolicyCases {
                                         ? given.instant("created").orElse(null)
                                         : null,
                                 given.has("read") ? given.instant("read").orElse(null) : null,
-                                given.optional("tags").map(tags -> tags(tags, problems)).orElse(null))
+                                given.optional("tags").map(tags -> pairs("tags", tags, problems)).orElse(null))
+                                .withMtime(given.has("mtime") ? given.instant("mtime").orElse(null) : null)
+                                .withMetadata(given.optional("metadata").map(all -> pairs("metadata", all, problems))
+                                        .orElse(null))
                                 .withLockedUntil(given.has("locked") ? given.instant("locked").orElse(null) : null)
                                 .withPlace(place(given, problems)));
     }
@@ -196,21 +198,22 @@ public final class PolicyCases {
                 text -> text.text().equals("true")).isPresent());
     }
 
-    private static Map<String, String> tags(Yaml node, Problems problems) {
-        Map<String, String> tags = new HashMap<>();
+    private static Map<String, String> pairs(String what, Yaml node, Problems problems) {
+        String remedy = "write %1$s as \"%1$s: { project: apollo }\", or \"%1$s: {}\" for none".formatted(what);
+        Map<String, String> pairs = new HashMap<>();
         if (node instanceof Yaml.Mapping(_, List<Yaml.Entry> entries)) {
             for (Yaml.Entry entry : entries) {
                 if (entry.value() instanceof Yaml.Scalar value) {
-                    tags.put(entry.key(), value.empty() ? "" : value.text());
+                    pairs.put(entry.key(), value.empty() ? "" : value.text());
                 } else {
-                    problems.add(entry.value().at(), "the value of a tag has to be a text, this is " + entry.value()
-                            .kind(), TAGS);
+                    problems.add(entry.value().at(),
+                            "a value in \"" + what + "\" has to be a text, this is " + entry.value().kind(), remedy);
                 }
             }
         } else {
-            problems.add(node.at(), "\"tags\" has to be a mapping, this is " + node.kind(), TAGS);
+            problems.add(node.at(), "\"" + what + "\" has to be a mapping, this is " + node.kind(), remedy);
         }
-        return tags;
+        return pairs;
     }
 
     /** Listings give bytes, so a plain number is one of those. */

@@ -43,7 +43,12 @@ public final class RandomConditions {
     }
 
     private String leaf() {
-        return switch (random.nextInt(19)) {
+        return switch (random.nextInt(23)) {
+            case 19, 20 -> compared("object.fileAge", "days(" + random.nextInt(4) + ")");
+            case 21 ->
+                compared("object.mtime", "timestamp(\"" + EPOCH.plus(Duration.ofDays(random.nextInt(3))) + "\")");
+            case 22 -> pick(List.of("object.metadata.stage == \"mov\"", "\"project\" in object.metadata",
+                    "object.metadata[\"project\"].startsWith(\"m\")", "object.mtime < object.created"));
             case 18 -> "object.locked";
             case 15 -> compared("object.noncurrentAge", "days(" + random.nextInt(4) + ")");
             case 16 -> compared("object.versions", "" + random.nextInt(5));
@@ -90,7 +95,8 @@ public final class RandomConditions {
                 missing() ? null : pick(List.of(Instant.MIN, Instant.MAX, instant(), instant())),
                 random.nextBoolean()
                         ? Place.CURRENT
-                        : new Place(2 + random.nextInt(3), instant(), random.nextBoolean()));
+                        : new Place(2 + random.nextInt(3), instant(), random.nextBoolean()),
+                random.nextBoolean() ? null : instant(), missing() ? null : tags());
     }
 
     private Map<String, String> tags() {

@@ -87,7 +87,7 @@ final class CandidateCondition implements PredicateVisitor<String> {
         String start = switch (node.fact()) {
             case AGE -> "v.created";
             case IDLE -> "coalesce(v.last_read, v.created)";
-            case NONCURRENT_AGE -> throw unanswered(node);
+            case FILE_AGE, NONCURRENT_AGE -> throw unanswered(node);
         };
         // now - start > duration where start < now - duration.
         return time(start, node.relation().mirrored(), nanos(now).subtract(nanos(node.duration())));
@@ -139,6 +139,11 @@ final class CandidateCondition implements PredicateVisitor<String> {
             case GREATER_OR_EQUAL -> ">=?";
             case GREATER -> ">?";
         };
+    }
+
+    @Override
+    public String mtime(Predicate.MtimeIs node) {
+        throw unanswered(node);
     }
 
     @Override
