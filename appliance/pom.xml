@@ -180,6 +180,9 @@
                 <argument>-XX:+UseSerialGC</argument>
                 <argument>-Xmx512m</argument>
                 <argument>-XX:AOTCacheOutput=${launcher.cache}</argument>
+                <!-- No machine code in the cache: it would crash a processor with fewer features. -->
+                <argument>-XX:+UnlockDiagnosticVMOptions</argument>
+                <argument>-XX:-AOTAdapterCaching</argument>
                 <argument>-Xlog:disable</argument>
                 <argument>-Xlog:all=error:stderr</argument>
                 <argument>--enable-native-access=ALL-UNNAMED</argument>

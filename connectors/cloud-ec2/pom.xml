@@ -26,6 +26,7 @@
         <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>apache-client</artifactId></exclusion>
       </exclusions>
     </dependency>
+    <!-- sts, sso, ssooidc and signin come with cloud-s3: the credential chain, which the appliance loads, has to see them. -->
     <dependency><groupId>software.amazon.awssdk</groupId><artifactId>apache5-client</artifactId></dependency>
     <dependency><groupId>software.amazon.awssdk</groupId><artifactId>http-client-spi</artifactId></dependency>
     <dependency><groupId>software.amazon.awssdk</groupId><artifactId>aws-core</artifactId></dependency>

@@ -23,6 +23,7 @@ install -m 755 "$top/spillway" "$tree/spillway"
 install -m 644 "$sources/spillway.service" "$tree/spillway.service"
 install -m 644 "$top"/{README.md,CHANGELOG.md,LICENSE} "$top"/docs/*.md "$tree/doc"
 "$tree/runtime/bin/java" -XX:+UseSerialGC -Xmx512m "-XX:AOTCacheOutput=$tree/startup.aot" -Xlog:disable -Xlog:all=error:stderr \
+    -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching \
     --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -cp "$tree/lib/*" \
     io.spillway.appliance.training.Training "$work/training" "$tree/commands.aot" >"$target/packages.log" 2>&1
 grep 'there is no AOT cache' "$target/packages.log" >&2 || true

@@ -43,9 +43,22 @@ def has_expired(key):
     return key.expiration_timestamp_or_none is not None and key.expiration_timestamp_or_none <= time.time()
 
 
+def is_of_v4(key):
+    """Whether API v4 made the key with a list of buckets, as the b2 tool does also for a single one."""
+    return bool(getattr(key, "v4_bucket_ids", None))
+
+
+def bucket_ids(key):
+    """The buckets that the key is limited to; empty if it is for all."""
+    if is_of_v4(key):
+        return key.v4_bucket_ids
+    return [] if key.bucket_id_or_none is None else [key.bucket_id_or_none]
+
+
 def check(key, capability, bucket_id=None, name=None):
     """Refuses what the key does not allow in this bucket and, where a name is given, to this file or prefix."""
-    elsewhere = key.bucket_id_or_none is not None and key.bucket_id_or_none != bucket_id
+    limits = bucket_ids(key)
+    elsewhere = bool(limits) and bucket_id not in limits
     outside = name is not None and not name.startswith(key.name_prefix_or_none or "")
     if capability not in key.capabilities or elsewhere or outside:
         # Like the service, it does not tell which of them it was.

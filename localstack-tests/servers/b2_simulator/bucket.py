@@ -52,6 +52,10 @@ class File(FileSimulator):
             result["serverSideEncryption"] = {"mode": None, "algorithm": None}
         return result
 
+    def retained_until(self):
+        """In milliseconds; 0 if the file has no retention."""
+        return (self.file_retention and self.file_retention.retain_until) or 0
+
     def add(self, part):
         if self.action != UNFINISHED:
             raise bad_request(f"The large file {self.file_id} is finished already")
@@ -110,7 +114,10 @@ class Bucket(BucketSimulator):
             encryption["value"] = {"mode": None, "algorithm": None}
         lock = result["fileLockConfiguration"]
         if lock["isClientAuthorizedToRead"]:
-            lock["value"] = {"isFileLockEnabled": False, "defaultRetention": {"mode": None, "period": None}}
+            lock["value"] = {
+                "isFileLockEnabled": self.is_file_lock_enabled,
+                "defaultRetention": {"mode": None, "period": None},
+            }
         return result
 
     def is_empty(self):

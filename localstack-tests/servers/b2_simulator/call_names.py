@@ -25,6 +25,7 @@ CLASS_OF_CALL = {
     "b2_list_unfinished_large_files": "C",
     "b2_start_large_file": "A",
     "b2_update_bucket": "C",
+    "b2_update_file_retention": "A",
     "b2_upload_file": "A",
     "b2_upload_part": "A",
 }

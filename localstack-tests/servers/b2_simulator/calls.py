@@ -9,6 +9,7 @@ from b2sdk.v2 import SSE_B2_AES, SSE_NONE
 from . import names, ranges
 from .bucket import UNFINISHED
 from .errors import bad_request, unauthorized
+from .parameters import Parameters
 
 MOST_COPY_BYTES = 5_000_000_000
 MOST_DOWNLOAD_AUTHORIZATION_SECONDS = 604_800
@@ -16,6 +17,14 @@ _FOLDER = {"action": "folder", "contentLength": 0, "fileId": None, "fileInfo": {
 
 
 def b2_authorize_account(simulator, authorization, _parameters):
+    return simulator.authorize_account_flat(*_basic(authorization))
+
+
+def _authorize_account_v4(simulator, authorization, _parameters):
+    return simulator.authorize_account_v4(*_basic(authorization))
+
+
+def _basic(authorization):
     try:
         kind, encoded = (authorization or "").split(" ", 1)
         key_id, key = base64.b64decode(encoded, validate=True).decode().split(":", 1)
@@ -23,7 +32,18 @@ def b2_authorize_account(simulator, authorization, _parameters):
         raise unauthorized("Basic authorization with a key id and a key is needed") from error
     if kind.lower() != "basic":
         raise unauthorized("Basic authorization with a key id and a key is needed")
-    return simulator.authorize_account_flat(key_id, key)
+    return key_id, key
+
+
+def _create_key_v4(simulator, token, parameters):
+    return simulator.make_key_v4(
+        token,
+        parameters.text("accountId"),
+        parameters.items("capabilities"),
+        parameters.text("keyName"),
+        parameters.items("bucketIds", []),
+        parameters.text("namePrefix", None),
+    )
 
 
 def b2_create_key(simulator, token, parameters):
@@ -62,6 +82,7 @@ def b2_create_bucket(simulator, token, parameters):
         parameters.items("corsRules", []),
         parameters.items("lifecycleRules", []),
         _encryption(parameters.fields("defaultServerSideEncryption", {})) or SSE_NONE,
+        parameters.any("fileLockEnabled", False) is True,
     )
 
 
@@ -209,6 +230,17 @@ def b2_delete_file_version(simulator, token, parameters):
     return simulator.delete_version(token, parameters.text("fileName"), parameters.text("fileId"))
 
 
+def b2_update_file_retention(simulator, token, parameters):
+    retention = Parameters(parameters.fields("fileRetention"))
+    return simulator.retain(
+        token,
+        parameters.text("fileName"),
+        parameters.text("fileId"),
+        retention.text("mode"),
+        retention.number("retainUntilTimestamp"),
+    )
+
+
 def b2_get_download_authorization(simulator, token, parameters):
     seconds = parameters.number("validDurationInSeconds")
     if not 1 <= seconds <= MOST_DOWNLOAD_AUTHORIZATION_SECONDS:
@@ -284,5 +316,8 @@ JSON_CALLS = {
         b2_list_unfinished_large_files,
         b2_start_large_file,
         b2_update_bucket,
+        b2_update_file_retention,
     )
 }
+# The calls of API v4 that the simulator knows: those whose shapes carry a key's list of buckets.
+V4_CALLS = {"b2_authorize_account": _authorize_account_v4, "b2_create_key": _create_key_v4}

@@ -60,7 +60,7 @@ def verified_sha1(claimed, digits, content):
     if claimed == DO_NOT_VERIFY:
         return f"unverified:{content.sha1}"
     if (digits.lower() if claimed == HEX_DIGITS_AT_END else claimed) != content.sha1:
-        raise bad_request("Sha1 did not match data received")
+        raise bad_request("Checksum did not match data received")
     return content.sha1
 
 
@@ -69,6 +69,9 @@ def of_download(file, range_header, query):
     length = len(file.data_bytes)
     asked = ranges.resolve(range_header, length)
     start, end = asked or (0, length)
+    if (start, end) == (0, length):
+        # b2_download_file_by_id: a range that encloses the whole file is answered with 200 and no Content-Range.
+        asked = None
     headers = file.as_download_headers()
     # The length is the sender's to say, which knows of faults.
     del headers["content-length"]

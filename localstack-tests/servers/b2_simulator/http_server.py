@@ -21,6 +21,7 @@ from .simulator import SharedUploadUrl
 from .statistics import DROPPED, Statistics
 
 _API = "/b2api/v2/"
+_API_V4 = "/b2api/v4/"
 _FILES = "/file/"
 _DOOR = "/simulator/"
 
@@ -55,6 +56,7 @@ class Request:
     token: str | None
     name: str | None = None
     parameters: Parameters | None = None
+    v4: bool = False
 
 
 class Handler(Connection):
@@ -101,6 +103,10 @@ class Handler(Connection):
         elif url.path.startswith(_API):
             call, _, place = url.path[len(_API) :].partition("/")
             self._serve_call(self._request(call, place, query))
+        elif url.path.startswith(_API_V4) and url.path[len(_API_V4) :] in calls.V4_CALLS:
+            request = self._request(url.path[len(_API_V4) :], "", query)
+            request.v4 = True
+            self._serve_call(request)
         else:
             raise not_found(f"no such path: {url.path}")
 
@@ -153,8 +159,9 @@ class Handler(Connection):
         elif request.call in DOWNLOADS:
             self._download(request, fault)
         else:
+            call = (calls.V4_CALLS if request.v4 else calls.JSON_CALLS)[request.call]
             with self.server.lock:
-                result = calls.JSON_CALLS[request.call](self.server.simulator, request.token, request.parameters)
+                result = call(self.server.simulator, request.token, request.parameters)
             self._answer(result, fault)
 
     # Answers

@@ -3,7 +3,7 @@
 import secrets
 import time
 
-from b2sdk.v2 import ALL_CAPABILITIES, SSE_NONE, KeySimulator, RawSimulator
+from b2sdk.v2 import ALL_CAPABILITIES, SSE_NONE, FileRetentionSetting, KeySimulator, RawSimulator, RetentionMode
 
 from . import access, file_ids, lifecycle, names
 from .bucket import FINISHED, HIDE_MARKER, UNFINISHED, Bucket, File, Part
@@ -39,6 +39,24 @@ class Simulator(RawSimulator):
 
     def authorize_account_flat(self, key_id, key):
         """The answer in the shape of API v2."""
+        answer = self._authorize(key_id, key)
+        if access.is_of_v4(self.key_id_to_key[key_id]):
+            raise bad_request("This request is not currently supported on API version number 2")
+        return answer
+
+    def authorize_account_v4(self, key_id, key):
+        """The answer in the shape of API v4. Its token also holds for the calls of v2."""
+        flat = self._authorize(key_id, key)
+        buckets = [
+            {"id": limit, "name": getattr(self.bucket_id_to_bucket.get(limit), "bucket_name", None)}
+            for limit in access.bucket_ids(self.key_id_to_key[key_id])
+        ]
+        account = {name: flat.pop(name) for name in ("accountId", "authorizationToken")}
+        allowed = {name: flat["allowed"][name] for name in ("capabilities", "namePrefix")}
+        storage = {**flat, "infoType": "storageApi", "allowed": {**allowed, "buckets": buckets or None}}
+        return {**account, "apiInfo": {"storageApi": storage}, "applicationKeyExpirationTimestamp": None}
+
+    def _authorize(self, key_id, key):
         known = self.key_id_to_key.get(key_id)
         if known and access.has_expired(known):
             raise unauthorized("The application key has expired")
@@ -105,6 +123,14 @@ class Simulator(RawSimulator):
             self.API_URL, token, account_id, capabilities, name, valid_seconds, bucket_id, prefix
         )
 
+    def make_key_v4(self, token, account_id, capabilities, name, bucket_ids, prefix):
+        for bucket_id in bucket_ids:
+            self.bucket(bucket_id)
+        made = self.make_key(token, account_id, capabilities, name, None, next(iter(bucket_ids), None), prefix)
+        self.key_id_to_key[made["applicationKeyId"]].v4_bucket_ids = bucket_ids
+        made.pop("bucketId", None)
+        return {**made, "bucketIds": bucket_ids or None}
+
     def remove_key(self, token, key_id):
         self.check(token, "deleteKeys")
         if key_id == self.key_id:
@@ -119,7 +145,14 @@ class Simulator(RawSimulator):
             raise bad_bucket(bucket_id)
         return bucket
 
-    def make_bucket(self, token, account_id, name, kind, info, cors_rules, rules, encryption):
+    def _spelt(self, name):
+        """A bucket's name as it was made: the service does not tell upper case from lower."""
+        return next((known for known in self.bucket_name_to_bucket if name and known.lower() == name.lower()), name)
+
+    def list_buckets(self, api_url, account_auth_token, account_id, bucket_id=None, bucket_name=None):
+        return super().list_buckets(api_url, account_auth_token, account_id, bucket_id, self._spelt(bucket_name))
+
+    def make_bucket(self, token, account_id, name, kind, info, cors_rules, rules, encryption, file_lock=False):
         self._assert_account_auth(self.API_URL, token, account_id, "writeBuckets")
         names.check_bucket_name(name)
         if name.lower() in (taken.lower() for taken in self.bucket_name_to_bucket):
@@ -134,7 +167,7 @@ class Simulator(RawSimulator):
             cors_rules,
             lifecycle.check(rules),
             default_server_side_encryption=encryption,
-            is_file_lock_enabled=False,
+            is_file_lock_enabled=file_lock,
         )
         self.bucket_name_to_bucket[name] = bucket
         self.bucket_id_to_bucket[bucket.bucket_id] = bucket
@@ -221,8 +254,24 @@ class Simulator(RawSimulator):
         file = self._files.get(file_id)
         if file is None or file.name != name:
             raise ServiceError(400, "file_not_present", f"File not present: {name} {file_id}")
+        if file.retained_until() > time.time() * 1000:
+            # 401, as the live tests of b2sdk expect.
+            raise ServiceError(401, "access_denied", "Access Denied")
         self.remove(file)
         return {"fileId": file_id, "fileName": name}
+
+    def retain(self, token, name, file_id, mode, until):
+        file = self.file(token, file_id, "writeFileRetentions")
+        if file.name != name or file.action != FINISHED:
+            raise ServiceError(400, "file_not_present", f"File not present: {name} {file_id}")
+        if not file.bucket.is_file_lock_enabled:
+            raise ServiceError(400, "bucket_missing_file_lock", "The bucket is not file lock enabled")
+        if mode not in ("compliance", "governance") or until <= time.time() * 1000:
+            raise bad_request("fileRetention needs a mode, and a retainUntilTimestamp in the future")
+        if until < file.retained_until():
+            raise ServiceError(401, "access_denied", "Access Denied")
+        file.file_retention = FileRetentionSetting(RetentionMode(mode), until)
+        return {"fileId": file_id, "fileName": name, "fileRetention": {"mode": mode, "retainUntilTimestamp": until}}
 
     def sequence(self, file_id):
         return self._ids.sequence(file_id)
@@ -313,7 +362,7 @@ class Simulator(RawSimulator):
         return {"bucketId": bucket_id, "fileNamePrefix": prefix, "authorizationToken": made}
 
     def download_by_name(self, token, bucket_name, name):
-        bucket = self.bucket_name_to_bucket.get(bucket_name)
+        bucket = self.bucket_name_to_bucket.get(self._spelt(bucket_name))
         if bucket is None:
             self._check_download(token, None, name)
             raise not_found(f"Bucket does not exist: {bucket_name}")

@@ -34,13 +34,19 @@ class DownloadsTest(SimulatorTest):
                 }
                 self.assertEqual({name: answer.headers[name] for name in headers}, headers)
 
+    def test_a_range_around_the_whole_file_is_answered_as_the_file(self):
+        for way in self.ways():
+            for asked in ("bytes=0-9", "bytes=0-100", "bytes=0-", "bytes=-30"):
+                answer = way(Range=asked)
+                self.assertEqual((answer.status, answer.body), (200, b"0123456789"))
+                self.assertNotIn("Content-Range", answer.headers)
+
     def test_ranges(self):
         cases = {
             "bytes=2-4": (b"234", "bytes 2-4/10"),
             "bytes=8-100": (b"89", "bytes 8-9/10"),
             "bytes=7-": (b"789", "bytes 7-9/10"),
             "bytes=-3": (b"789", "bytes 7-9/10"),
-            "bytes=-30": (b"0123456789", "bytes 0-9/10"),
         }
         for way in self.ways():
             for asked, (body, told) in cases.items():

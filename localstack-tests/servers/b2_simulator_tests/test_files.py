@@ -18,7 +18,7 @@ class UploadsTest(SimulatorTest):
     def test_sha1_in_the_header_is_checked(self):
         wrong = self.account.upload(self.bucket, "file", b"hello", X_Bz_Content_Sha1=sha1(b"other"))
         self.refused(wrong, 400, "bad_request")
-        self.assertEqual(wrong.json["message"], "Sha1 did not match data received")
+        self.assertEqual(wrong.json["message"], "Checksum did not match data received")
         self.refused(self.account.upload(self.bucket, "file", X_Bz_Content_Sha1="abc"), 400, "bad_request")
         self.assertEqual(self.name_list(), [])
 

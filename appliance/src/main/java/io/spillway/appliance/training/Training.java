@@ -80,6 +80,8 @@ public final class Training {
         TrainingClient.run(s3, data.resolve("credentials"), BUCKET);
         Process asking = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:+UseSerialGC", "-XX:AOTCacheOutput=" + commands, "-Xlog:disable", "-Xlog:all=error:stderr",
+                // No machine code in the cache: it would crash a processor with fewer features.
+                "-XX:+UnlockDiagnosticVMOptions", "-XX:-AOTAdapterCaching",
                 // As the launcher gives them, or half of the cache is of no use.
                 "--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow", "-cp",
                 System.getProperty("java.class.path"), TrainingCommands.class.getName(), work.toString(),

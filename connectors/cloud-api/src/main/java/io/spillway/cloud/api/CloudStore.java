@@ -16,7 +16,7 @@ import io.spillway.cloud.api.CloudSource.CorruptSourceException;
  * Retry lives in the adapter's SDK alone, bounded: a caller that gets {@link CloudException.Unavailable} waits as it
  * says and plans the work anew, it does not loop on the call.
  */
-public interface CloudStore extends CloudReader, CloudRemover, CloudArchive, AutoCloseable {
+public interface CloudStore extends CloudReader, CloudRemover, CloudArchive, CloudRetention, AutoCloseable {
     /** What the target is, whatever its settings: two stores with one fingerprint hold the same objects. */
     TargetIdentity identity();
 

@@ -1,6 +1,7 @@
 package io.spillway.cloud.api;
 
 import java.io.IOException;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -91,6 +92,16 @@ public abstract class ForwardingCloudStore implements CloudStore {
     @Override
     public void restore(ExactRef ref, int days, Speed speed) throws CloudException {
         store.restore(ref, days, speed);
+    }
+
+    @Override
+    public ObjectLockSupport objectLock() throws CloudException {
+        return store.objectLock();
+    }
+
+    @Override
+    public void retain(ExactRef ref, Instant until) throws CloudException {
+        store.retain(ref, until);
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.spillway.cloud.api;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.time.Instant;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -141,6 +142,19 @@ public final class MeteredCloudStore extends ForwardingCloudStore {
         });
     }
 
+    @Override
+    public ObjectLockSupport objectLock() throws CloudException {
+        return count(CloudOperation.INSPECT, super::objectLock);
+    }
+
+    @Override
+    public void retain(ExactRef ref, Instant until) throws CloudException {
+        count(CloudOperation.RETAIN, () -> {
+            super.retain(ref, until);
+            return ref;
+        });
+    }
+
     private record MeteredContent(CloudContent content, Meter meter) implements CloudContent {
         @Override
         public long length() {
@@ -187,6 +201,6 @@ public final class MeteredCloudStore extends ForwardingCloudStore {
 
     /** The calls that a target is asked, for counting them and for making them fail. */
     public enum CloudOperation {
-        OPEN, STAT, LIST, UPLOADS, PUT, DELETE, CANCEL, RESTORE, CAPABILITIES, INSPECT
+        OPEN, STAT, LIST, UPLOADS, PUT, DELETE, CANCEL, RESTORE, CAPABILITIES, INSPECT, RETAIN
     }
 }

@@ -5,11 +5,14 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
+
+import io.spillway.cloud.api.CloudRef.ExactRef;
 
 /**
  * Asks, sends and fetches no faster than its pace of the moment. All who use it share the pace. An interrupt ends a wait, and
@@ -131,6 +134,12 @@ public final class PacedCloudStore extends ForwardingCloudStore {
     public List<TargetFinding> inspect() throws CloudException {
         turn();
         return super.inspect();
+    }
+
+    @Override
+    public void retain(ExactRef ref, Instant until) throws CloudException {
+        turn();
+        super.retain(ref, until);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.spillway.cloud.api;
 
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.EnumSet;
 import java.util.List;
@@ -54,12 +55,14 @@ final class MeteredCloudStoreTest {
         store.inspect();
         assertThatThrownBy(() -> store.restore(stored.ref(), 1, CloudArchive.Speed.BULK))
                 .isInstanceOf(CloudException.Refused.class);
+        assertThatThrownBy(() -> store.retain(stored.ref(), Instant.MAX)).isInstanceOf(CloudException.Refused.class);
 
         CloudUsage usage = store.usage();
         for (CloudOperation operation : CloudOperation.values()) {
             long bytes = operation == CloudOperation.PUT ? 700 : operation == CloudOperation.OPEN ? 300 : 0;
             assertThat(usage.of(operation)).as("%s", operation).isEqualTo(
-                    new CloudUsage.Calls(1, operation == CloudOperation.RESTORE ? 1 : 0, bytes));
+                    new CloudUsage.Calls(1,
+                            operation == CloudOperation.RESTORE || operation == CloudOperation.RETAIN ? 1 : 0, bytes));
         }
     }
 

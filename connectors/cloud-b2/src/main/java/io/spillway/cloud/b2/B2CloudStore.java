@@ -1,6 +1,7 @@
 package io.spillway.cloud.b2;
 
 import java.io.IOException;
+import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -26,6 +27,7 @@ import io.spillway.cloud.api.TargetCapabilities;
 import io.spillway.cloud.api.TargetIdentity;
 import io.spillway.cloud.api.UploadJournal;
 import io.spillway.cloud.api.UploadJournal.UploadId;
+import io.spillway.cloud.api.network.Network;
 
 /**
  * A bucket of Backblaze B2 as a target. Every write to a name is a version of its own, named by its file id; there are no
@@ -41,13 +43,20 @@ public final class B2CloudStore implements CloudStore {
     private final B2Listings listings;
     private final B2Removals removals;
     private final B2Inspection inspection;
+    private final B2Retention retention;
 
     /**
      * Opens without a call. The credentials are asked for whenever a token is needed, so that a key of the same account can
      * take the place of another one under way.
      */
     public B2CloudStore(B2Target target, B2Settings settings, Supplier<B2Credentials> credentials) {
-        this.place = new B2Place(B2Clients.open(target, settings.limits(), credentials), target, settings);
+        this(target, settings, Network.DEFAULT, credentials);
+    }
+
+    /** Opens with a proxy or additional certificate authorities. */
+    public B2CloudStore(B2Target target, B2Settings settings, Network network, Supplier<B2Credentials> credentials) {
+        this.place = new B2Place(B2Clients.open(target, settings.limits(), network, credentials), target, settings);
+        this.retention = new B2Retention(place);
         this.reads = new B2Reads(place);
         this.puts = new B2Puts(place);
         this.listings = new B2Listings(place);
@@ -114,6 +123,16 @@ public final class B2CloudStore implements CloudStore {
     @Override
     public void cancel(UploadId upload) throws CloudException {
         puts.cancel(upload);
+    }
+
+    @Override
+    public ObjectLockSupport objectLock() throws CloudException {
+        return retention.support();
+    }
+
+    @Override
+    public void retain(ExactRef ref, Instant until) throws CloudException {
+        retention.retain(ref, until);
     }
 
     @Override

@@ -10,6 +10,7 @@ import com.backblaze.b2.client.exceptions.B2LocalException;
 import com.backblaze.b2.client.exceptions.B2NetworkBaseException;
 import com.backblaze.b2.client.exceptions.B2UnauthorizedException;
 import io.spillway.cloud.api.CloudException;
+import io.spillway.cloud.api.network.Network;
 
 /** What B2's answers and the SDK's failures mean to a caller of the port; classified here and nowhere else. */
 final class B2Exceptions {
@@ -29,7 +30,9 @@ final class B2Exceptions {
     static final Duration RETRY_AFTER = Duration.ofSeconds(30);
     private static final Duration RETRY_AFTER_AT_MOST = Duration.ofHours(1);
     private static final String ABSENT = "file_not_present";
-    private static final Pattern SHA1_MISMATCH = Pattern.compile("(?i)sha1 did not match");
+    private static final Pattern SHA1_MISMATCH = Pattern.compile("(?i)(sha1|checksum) did not match");
+    /** The code of a 401 that is about a file's lock, and not about the key. */
+    static final String LOCKED = "access_denied";
 
     private B2Exceptions() {}
 
@@ -89,13 +92,14 @@ final class B2Exceptions {
 
     /** Whether it is the key that does not allow a call, and not a lock on one file. */
     static boolean isOfTheKey(CloudException.AccessDenied e) {
-        return e.getCause() instanceof B2UnauthorizedException;
+        return e.getCause() instanceof B2UnauthorizedException denied && !denied.getCode().equals(LOCKED);
     }
 
     private static CloudException unauthorized(String doing, B2Exception e) {
         String remedy = switch (e.getCode()) {
             case "bad_auth_token", "expired_auth_token" ->
                 "the application key is wrong, was removed, or has expired; give the target another one";
+            case LOCKED -> "the file is locked";
             default -> "the application key is wrong, or does not allow this; docs/targets.md lists what it needs";
         };
         return new CloudException.AccessDenied(doing + ": " + describe(e) + "; " + remedy, e);
@@ -127,6 +131,10 @@ final class B2Exceptions {
     }
 
     private static CloudException unanswered(String doing, Effect effect, B2Exception e) {
+        if (Network.isUntrusted(e)) {
+            return new CloudException.Unavailable(doing + ": " + Network.untrustedRemedy() + " (" + text(e) + ")",
+                    RETRY_AFTER, e);
+        }
         String what = doing + ": no answer: " + text(e);
         return effect == Effect.VISIBLE && !(e instanceof B2ConnectFailedException)
                 ? new CloudException.OutcomeUnknown(what, e)

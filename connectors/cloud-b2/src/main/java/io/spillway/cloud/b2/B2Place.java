@@ -93,6 +93,11 @@ final class B2Place {
         try {
             return call(doing, B2Exceptions.Effect.NONE, client::getAccountAuthorization);
         } catch (CloudException.NotFound | CloudException.Refused e) {
+            if (e.getCause() instanceof B2Exception said && said.getStatus() != 404
+                    && !said.getCode().equals("unknown")) {
+                // B2 itself has refused, and its text says why.
+                throw e;
+            }
             throw new CloudException.Refused(doing, "what answers at "
                     + target.endpoint().map(URI::toString).orElse("Backblaze's address")
                     + " is no B2 service; correct --endpoint, or leave it out for Backblaze's own", e);
@@ -117,7 +122,7 @@ final class B2Place {
         if (allowed.getBucketName() == null) {
             throw missing();
         }
-        if (!allowed.getBucketName().equals(bucket())) {
+        if (!allowed.getBucketName().equalsIgnoreCase(bucket())) {
             throw new CloudException.Refused("using bucket " + bucket(),
                     "the application key is limited to bucket " + allowed.getBucketName());
         }

@@ -72,13 +72,15 @@ final class B2Reads {
         }
     }
 
-    /** B2 cuts a range that goes past the end. */
+    /** B2 cuts a range that goes past the end, and answers one that encloses the whole file without Content-Range. */
     private static void requireRange(String doing, ReadRange range, B2Content content) throws CloudException {
         if (range instanceof ReadRange.Part part) {
             String expected = "bytes " + part.offset() + "-" + (part.end() - 1) + "/";
             String answered = content.headers().getValueOrNull(B2Headers.CONTENT_RANGE);
-            if (answered == null || !answered.startsWith(expected) || content.length() != part.length()) {
-                throw new CloudException.Corrupt(doing + ": asked for " + expected + ", answered " + answered);
+            boolean begins = answered == null ? part.offset() == 0 : answered.startsWith(expected);
+            if (!begins || content.length() != part.length()) {
+                throw new CloudException.Corrupt(doing + ": asked for " + expected + ", answered "
+                        + (answered == null ? "the whole file of " + content.length() + " bytes" : answered));
             }
         }
     }

@@ -2,13 +2,19 @@ package io.spillway.cloud.b2;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLContext;
 
 import com.backblaze.b2.client.webApiHttpClient.HttpClientFactory;
+import io.spillway.cloud.api.network.Network;
+import io.spillway.cloud.api.network.Route;
 import org.apache.http.HttpEntityEnclosingRequest;
 import org.apache.http.HttpHost;
 import org.apache.http.HttpRequest;
+import org.apache.http.auth.AuthScope;
+import org.apache.http.auth.UsernamePasswordCredentials;
 import org.apache.http.client.config.RequestConfig;
 import org.apache.http.client.methods.CloseableHttpResponse;
 import org.apache.http.client.methods.HttpRequestBase;
@@ -18,7 +24,9 @@ import org.apache.http.conn.ClientConnectionManager;
 import org.apache.http.conn.socket.ConnectionSocketFactory;
 import org.apache.http.conn.socket.PlainConnectionSocketFactory;
 import org.apache.http.conn.ssl.SSLConnectionSocketFactory;
+import org.apache.http.impl.client.BasicCredentialsProvider;
 import org.apache.http.impl.client.CloseableHttpClient;
+import org.apache.http.impl.client.HttpClientBuilder;
 import org.apache.http.impl.client.HttpClients;
 import org.apache.http.impl.conn.PoolingHttpClientConnectionManager;
 import org.apache.http.params.HttpParams;
@@ -29,7 +37,8 @@ import org.apache.http.protocol.HttpContext;
  * would keep other time limits than they are given, and an upload to a service that stops reading would never end.
  */
 final class BoundedHttp implements HttpClientFactory {
-    private static final long IDLE_SECONDS = 30;
+    /** B2 closes a connection that is idle for four seconds, and an upload that meets this has an unknown outcome. */
+    private static final long IDLE_SECONDS = 3;
 
     private final CloseableHttpClient client;
     private final Bounds bounds;
@@ -39,20 +48,46 @@ final class BoundedHttp implements HttpClientFactory {
         HTTPS, HTTP_TOO
     }
 
-    BoundedHttp(B2Settings.Limits limits, Scheme scheme) {
+    BoundedHttp(B2Settings.Limits limits, Scheme scheme, Network network) {
         RegistryBuilder<ConnectionSocketFactory> factories = RegistryBuilder.create();
-        factories.register("https", SSLConnectionSocketFactory.getSocketFactory());
-        if (scheme == Scheme.HTTP_TOO) {
+        factories.register("https", tls(network));
+        // The connection to a proxy is plain; TLS goes through its tunnel.
+        if (scheme == Scheme.HTTP_TOO || network.route() instanceof Route.Proxied) {
             factories.register("http", PlainConnectionSocketFactory.getSocketFactory());
         }
         Registry<ConnectionSocketFactory> registry = factories.build();
         PoolingHttpClientConnectionManager connections = new PoolingHttpClientConnectionManager(registry);
         connections.setMaxTotal(limits.connections());
         connections.setDefaultMaxPerRoute(limits.connections());
-        this.client = HttpClients.custom().setConnectionManager(connections).disableAutomaticRetries()
+        this.client = routed(network.route()).setConnectionManager(connections).disableAutomaticRetries()
+                .setKeepAliveStrategy((_, _) -> TimeUnit.SECONDS.toMillis(IDLE_SECONDS))
                 .disableRedirectHandling().disableCookieManagement().disableAuthCaching().evictExpiredConnections()
                 .evictIdleConnections(IDLE_SECONDS, TimeUnit.SECONDS).build();
-        this.bounds = new Bounds(client, limits);
+        this.bounds = new Bounds(client, limits, scheme);
+    }
+
+    private static SSLConnectionSocketFactory tls(Network network) {
+        if (network.authorities().isEmpty()) {
+            return SSLConnectionSocketFactory.getSocketFactory();
+        }
+        try {
+            SSLContext context = SSLContext.getInstance("TLS");
+            context.init(null, network.trustManagers(), null);
+            return new SSLConnectionSocketFactory(context);
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("every JDK has TLS", e);
+        }
+    }
+
+    private static HttpClientBuilder routed(Route route) {
+        HttpClientBuilder builder = HttpClients.custom();
+        if (route instanceof Route.Proxied proxy) {
+            BasicCredentialsProvider logins = new BasicCredentialsProvider();
+            proxy.login().ifPresent(login -> logins.setCredentials(new AuthScope(proxy.host(), proxy.port()),
+                    new UsernamePasswordCredentials(login.user(), login.password())));
+            builder.setProxy(new HttpHost(proxy.host(), proxy.port())).setDefaultCredentialsProvider(logins);
+        }
+        return builder;
     }
 
     /** One for all calls; the SDK asks for it at each. */
@@ -75,8 +110,10 @@ final class BoundedHttp implements HttpClientFactory {
         private final CloseableHttpClient client;
         private final RequestConfig limits;
         private final Duration silence;
+        private final Scheme scheme;
 
-        private Bounds(CloseableHttpClient client, B2Settings.Limits limits) {
+        private Bounds(CloseableHttpClient client, B2Settings.Limits limits, Scheme scheme) {
+            this.scheme = scheme;
             this.client = client;
             this.silence = limits.silence();
             // Names may have slashes side by side to a proxy, and bodies are wanted as they were stored.
@@ -94,6 +131,9 @@ final class BoundedHttp implements HttpClientFactory {
                 throws IOException {
             if (!(request instanceof HttpRequestBase bounded)) {
                 throw new IllegalArgumentException("a request of another kind than the SDK makes: " + request);
+            }
+            if (scheme == Scheme.HTTPS && !"https".equalsIgnoreCase(host.getSchemeName())) {
+                throw new IOException("the service named an address without TLS: " + host);
             }
             bounded.setConfig(limits);
             if (bounded instanceof HttpEntityEnclosingRequest sending && sending.getEntity() != null) {

@@ -49,6 +49,9 @@ final class BoundedRetry implements B2RetryPolicy {
      */
     @Override
     public boolean gotRetryableImmediately(String operation, int attemptsSoFar, long tookMillis, B2Exception e) {
+        if (B2Exceptions.LOCKED.equals(e.getCode())) {
+            return false;
+        }
         if (e instanceof B2UnauthorizedException denied
                 && denied.getRequestCategory() != B2UnauthorizedException.RequestCategory.UPLOADING
                 && denied.getCode().equals(B2UnauthorizedException.DEFAULT_CODE)) {

@@ -27,6 +27,7 @@ final class B2ExceptionsTest {
             "400,bad_request,No active upload for: 4_z,Refused,No active upload",
             "400,part_sha1_mismatch,x,Corrupt,other bytes", "400,missing_part,x,Unavailable,missing_part",
             "400,auth_token_limit,x,Unavailable,auth_token_limit",
+            "400,bad_request,Checksum did not match data received,Corrupt,other bytes",
             "400,bad_request,Sha1 did not match data received,Corrupt,other bytes",
             "400,bad_request,something else,Refused,something else",
             "401,unauthorized,no,AccessDenied,does not allow this",

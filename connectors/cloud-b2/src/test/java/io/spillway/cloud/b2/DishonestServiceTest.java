@@ -172,9 +172,9 @@ final class DishonestServiceTest {
                 FakeService.answer(exchange, 401, """
                         {"status": 401, "code": "expired_auth_token", "message": "old"}""");
             }).on("b2_authorize_account", FakeService.json("""
-                    {"accountId": "other", "authorizationToken": "t", "apiUrl": "http://127.0.0.1:1",
-                     "downloadUrl": "http://127.0.0.1:1", "recommendedPartSize": 1000, "absoluteMinimumPartSize": 1,
-                     "allowed": {"capabilities": [], "bucketId": "b", "bucketName": "fake-bucket", "namePrefix": null}}
+                    {"accountId": "other", "authorizationToken": "t", "apiInfo": {"storageApi": {
+                     "apiUrl": "http://127.0.0.1:1", "downloadUrl": "http://127.0.0.1:1", "recommendedPartSize": 1000,
+                     "absoluteMinimumPartSize": 1, "allowed": {"capabilities": [], "buckets": null}}}}
                     """));
             CloudRef version = new CloudRef(KEY, new Generation.Version("f"));
             assertThatThrownBy(() -> store.stat(version)).isInstanceOf(CloudException.AccessDenied.class)

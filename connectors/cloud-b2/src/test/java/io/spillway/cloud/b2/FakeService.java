@@ -34,9 +34,9 @@ final class FakeService implements AutoCloseable {
         server.createContext("/", this::answer);
         server.start();
         on("b2_authorize_account", json("""
-                {"accountId": "a", "authorizationToken": "t", "apiUrl": "%1$s", "downloadUrl": "%1$s",
-                 "recommendedPartSize": %2$d, "absoluteMinimumPartSize": 1,
-                 "allowed": {"capabilities": [], "bucketId": "b", "bucketName": "fake-bucket", "namePrefix": null}}
+                {"accountId": "a", "authorizationToken": "t", "apiInfo": {"storageApi": {
+                 "apiUrl": "%1$s", "downloadUrl": "%1$s", "recommendedPartSize": %2$d, "absoluteMinimumPartSize": 1,
+                 "allowed": {"capabilities": [], "buckets": [{"id": "b", "name": "fake-bucket"}], "namePrefix": null}}}}
                 """.formatted(url(), partBytes)));
         on("b2_get_upload_url", json("""
                 {"bucketId": "b", "uploadUrl": "%s/b2api/v2/upload_file", "authorizationToken": "u"}

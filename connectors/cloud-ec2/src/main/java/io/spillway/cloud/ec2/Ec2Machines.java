@@ -1,6 +1,8 @@
 package io.spillway.cloud.ec2;
 
 import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.ProxySelector;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -10,20 +12,20 @@ import java.util.Base64;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cloud.api.machine.RentedMachines;
-import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
-import software.amazon.awssdk.awscore.exception.AwsServiceException;
-import software.amazon.awssdk.core.exception.SdkException;
+import io.spillway.cloud.api.network.Route;
+import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.http.apache5.Apache5HttpClient;
+import software.amazon.awssdk.http.apache5.ProxyConfiguration;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.ec2.Ec2Client;
 import software.amazon.awssdk.services.ec2.model.BlockDeviceMapping;
+import software.amazon.awssdk.services.ec2.model.CreditSpecificationRequest;
 import software.amazon.awssdk.services.ec2.model.Filter;
 import software.amazon.awssdk.services.ec2.model.Image;
 import software.amazon.awssdk.services.ec2.model.Instance;
@@ -36,11 +38,12 @@ import software.amazon.awssdk.services.ec2.model.Tag;
 import software.amazon.awssdk.services.ec2.model.TagSpecification;
 import software.amazon.awssdk.services.ec2.model.VolumeType;
 import software.amazon.awssdk.services.s3.S3Client;
-import software.amazon.awssdk.services.s3.model.BucketLocationConstraint;
-import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.services.s3.model.S3Object;
 import software.amazon.awssdk.services.s3.presigner.S3Presigner;
 
+import static io.spillway.cloud.ec2.Ec2Calls.RETRY_AFTER;
+import static io.spillway.cloud.ec2.Ec2Calls.call;
+import static io.spillway.cloud.ec2.Ec2Calls.eventually;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 /**
@@ -54,12 +57,9 @@ final class Ec2Machines implements RentedMachines {
     private static final String FIRST_SITE = "the first site";
     /** By which the machine fetches its package. It does so in its first minutes. */
     private static final Duration FETCHED_WITHIN = Duration.ofHours(1);
-    private static final Duration RETRY_AFTER = Duration.ofSeconds(30);
     /** Tells who asks from where. */
     private static final URI OWN_ADDRESS = URI.create("https://checkip.amazonaws.com/");
     private static final Duration ANSWER = Duration.ofSeconds(10);
-    private static final Set<String> DENIED = Set.of("UnauthorizedOperation", "AuthFailure", "AccessDenied",
-            "InvalidClientTokenId", "ExpiredToken", "RequestExpired", "SignatureDoesNotMatch");
 
     private final Region region;
     private final String owner;
@@ -69,13 +69,28 @@ final class Ec2Machines implements RentedMachines {
     Ec2Machines(Region region, String owner) {
         this.region = region;
         this.owner = owner;
-        this.ec2 = Ec2Client.builder().region(region).httpClientBuilder(Apache5HttpClient.builder()).build();
-        this.s3 = S3Client.builder().region(region).httpClientBuilder(Apache5HttpClient.builder()).build();
+        this.ec2 = Ec2Client.builder().region(region).httpClientBuilder(http()).build();
+        this.s3 = S3Client.builder().region(region).httpClientBuilder(http()).build();
+    }
+
+    /** By itself the SDK reads HTTP_PROXY only, also for requests over TLS. */
+    private static Apache5HttpClient.Builder http() {
+        Apache5HttpClient.Builder http = Apache5HttpClient.builder();
+        if (Route.fromEnvironment(OWN_ADDRESS) instanceof Route.Proxied proxy) {
+            ProxyConfiguration.Builder through = ProxyConfiguration.builder().endpoint(URI.create(proxy.toString()));
+            proxy.login().ifPresent(login -> through.username(login.user()).password(login.password()));
+            http.proxyConfiguration(through.build());
+        }
+        return http;
     }
 
     @Override
     public String clients() throws CloudException {
-        try (HttpClient client = HttpClient.newBuilder().connectTimeout(ANSWER).build()) {
+        HttpClient.Builder builder = HttpClient.newBuilder().connectTimeout(ANSWER);
+        if (Route.fromEnvironment(OWN_ADDRESS) instanceof Route.Proxied proxy) {
+            builder.proxy(ProxySelector.of(InetSocketAddress.createUnresolved(proxy.host(), proxy.port())));
+        }
+        try (HttpClient client = builder.build()) {
             HttpResponse<String> answer = client.send(HttpRequest.newBuilder(OWN_ADDRESS).timeout(ANSWER).build(),
                     HttpResponse.BodyHandlers.ofString());
             String address = answer.body().strip();
@@ -113,7 +128,7 @@ final class Ec2Machines implements RentedMachines {
     }
 
     private Machine machine(Instance instance) throws CloudException {
-        String data = call("reading how " + instance.instanceId() + " was started", () -> ec2
+        String data = eventually("reading how " + instance.instanceId() + " was started", () -> ec2
                 .describeInstanceAttribute(request -> request.instanceId(instance.instanceId()).attribute("userData"))
                 .userData().value());
         String invitation = new String(Base64.getDecoder().decode(data), UTF_8).lines()
@@ -140,8 +155,8 @@ final class Ec2Machines implements RentedMachines {
         progress.accept("choosing an image");
         Image image = image(contents.processor());
         SecurityGroup group = group(site);
-        admit(site, contents.port(), contents.clients());
-        String address = send(group.ownerId(), contents, progress);
+        admit(group, contents.port(), contents.clients());
+        String address = send(account(), contents, progress);
         progress.accept("starting a machine");
         String data = """
                 #!/usr/bin/env bash
@@ -151,9 +166,10 @@ final class Ec2Machines implements RentedMachines {
                 port='%d'
                 %s""".formatted(address, contents.sha256(), contents.invitation(), contents.port(),
                 Ec2Prices.resource("first-boot.sh"));
-        Instance started = call("starting a " + size.type(), () -> ec2.runInstances(request -> request.minCount(1)
+        Instance started = eventually("starting a " + size.type(), () -> ec2.runInstances(request -> request.minCount(1)
                 .maxCount(1).imageId(image.imageId()).instanceType(size.type()).securityGroupIds(group.groupId())
                 .userData(Base64.getEncoder().encodeToString(data.getBytes(UTF_8)))
+                .creditSpecification(credits(size.type()))
                 // Only the machine's own root reads its user data, and no page that it is tricked to fetch.
                 .metadataOptions(metadata -> metadata.httpTokens("required").httpPutResponseHopLimit(1))
                 .blockDeviceMappings(BlockDeviceMapping.builder().deviceName(image.rootDeviceName())
@@ -163,6 +179,11 @@ final class Ec2Machines implements RentedMachines {
                 .tagSpecifications(tags(ResourceType.INSTANCE, site), tags(ResourceType.VOLUME, site))).instances()
                 .getFirst());
         return machine(started, contents.invitation());
+    }
+
+    /** Burstable types start with unlimited CPU credits, whose surcharge the price that was shown does not include. */
+    private static @Nullable CreditSpecificationRequest credits(String type) {
+        return type.matches("t[2-9].*") ? CreditSpecificationRequest.builder().cpuCredits("standard").build() : null;
     }
 
     private void requireProcessor(String type, String processor) throws CloudException {
@@ -197,22 +218,30 @@ final class Ec2Machines implements RentedMachines {
                         .securityGroups().stream().findFirst());
     }
 
+    /** A new group is known by the id that its creation answered: a search may not find it yet. */
     private SecurityGroup group(String site) throws CloudException {
-        Optional<SecurityGroup> found = findGroup(site);
-        if (found.isPresent()) {
-            return found.get();
-        }
-        String _ = call("making a security group", () -> ec2.createSecurityGroup(
-                request -> request.groupName(groupName(site)).description("Spillway: who may reach site " + site)
-                        .tagSpecifications(tags(ResourceType.SECURITY_GROUP, site)))
-                .groupId());
-        return findGroup(site).orElseThrow(() -> new CloudException.Unavailable(
-                "the new security group is not there yet; run the command again", RETRY_AFTER));
+        return eventually("making the security group of site " + site, () -> ec2
+                .describeSecurityGroups(request -> request.filters(filter("group-name", groupName(site))))
+                .securityGroups().stream().findFirst()
+                .orElseGet(() -> SecurityGroup.builder().groupId(ec2.createSecurityGroup(
+                        request -> request.groupName(groupName(site))
+                                .description("Spillway: who may reach site " + site)
+                                .tagSpecifications(tags(ResourceType.SECURITY_GROUP, site)))
+                        .groupId()).build()));
+    }
+
+    /** The account's number stands in any security group, and each network has one. */
+    private String account() throws CloudException {
+        return call("asking for the account",
+                () -> ec2.describeSecurityGroups().securityGroups().getFirst().ownerId());
     }
 
     @Override
     public void admit(String site, int port, String clients) throws CloudException {
-        SecurityGroup group = group(site);
+        admit(group(site), port, clients);
+    }
+
+    private void admit(SecurityGroup group, int port, String clients) throws CloudException {
         List<IpPermission> former = group.ipPermissions().stream()
                 .flatMap(permission -> permission.ipRanges().stream()
                         .filter(range -> FIRST_SITE.equals(range.description()))
@@ -230,7 +259,7 @@ final class Ec2Machines implements RentedMachines {
             call("closing the port to the former address", () -> ec2.revokeSecurityGroupIngress(
                     request -> request.groupId(group.groupId()).ipPermissions(former)));
         }
-        call("opening the port to " + clients, () -> ec2.authorizeSecurityGroupIngress(
+        eventually("opening the port to " + clients, () -> ec2.authorizeSecurityGroupIngress(
                 request -> request.groupId(group.groupId()).ipPermissions(wanted)));
     }
 
@@ -243,7 +272,7 @@ final class Ec2Machines implements RentedMachines {
                 // The oldest region has no name here.
                 if (!region.equals(Region.US_EAST_1)) {
                     request.createBucketConfiguration(where -> where
-                            .locationConstraint(BucketLocationConstraint.fromValue(region.id())));
+                            .locationConstraint(region.id()));
                 }
             }));
         }
@@ -283,9 +312,7 @@ final class Ec2Machines implements RentedMachines {
 
     @Override
     public void clean() throws CloudException {
-        // The account's number stands in any security group, and each network has one.
-        String account = call("asking for the account", () -> ec2.describeSecurityGroups().securityGroups().getFirst()
-                .ownerId());
+        String account = account();
         String bucket = bucket(account);
         if (!exists(() -> s3.headBucket(request -> request.bucket(bucket).expectedBucketOwner(account)))) {
             return;
@@ -321,7 +348,7 @@ final class Ec2Machines implements RentedMachines {
         Optional<SecurityGroup> group = findGroup(site);
         if (group.isPresent()) {
             awaitEnd(group.get().groupId());
-            call("removing the security group",
+            eventually("removing the security group",
                     () -> ec2.deleteSecurityGroup(request -> request.groupId(group.get().groupId())));
         }
         clean();
@@ -369,27 +396,6 @@ final class Ec2Machines implements RentedMachines {
 
     private static Filter filter(String name, String... values) {
         return Filter.builder().name(name).values(values).build();
-    }
-
-    /** Makes a call and puts its failure into the port's words; the SDK has tried again already. */
-    private static <T> T call(String doing, Supplier<T> call) throws CloudException {
-        try {
-            return call.get();
-        } catch (AwsServiceException e) {
-            if (e instanceof S3Exception && e.statusCode() == 404) {
-                throw new CloudException.NotFound(doing + ": it is not there", e);
-            }
-            // An answer to HEAD has no body, and so no details.
-            Optional<AwsErrorDetails> details = Optional.ofNullable(e.awsErrorDetails());
-            String code = details.map(AwsErrorDetails::errorCode).orElse("status " + e.statusCode());
-            String message = details.map(AwsErrorDetails::errorMessage).orElseGet(e::getMessage);
-            throw DENIED.contains(code) || e.statusCode() == 401 || e.statusCode() == 403
-                    ? new CloudException.AccessDenied(
-                            doing + ": AWS does not allow it with these credentials: " + message, e)
-                    : new CloudException.Refused(doing, message + " (" + code + ")", e);
-        } catch (SdkException e) {
-            throw new CloudException.Unavailable(doing + ": " + e.getMessage(), RETRY_AFTER, e);
-        }
     }
 
     @Override

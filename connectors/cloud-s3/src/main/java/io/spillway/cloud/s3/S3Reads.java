@@ -56,7 +56,8 @@ final class S3Reads {
         if (range instanceof ReadRange.Part part) {
             String expected = "bytes " + part.offset() + "-" + (part.end() - 1) + "/";
             String answered = answer.contentRange();
-            if (answered == null || !answered.startsWith(expected) || answer.contentLength() != part.length()) {
+            boolean begins = answered == null ? part.offset() == 0 : answered.startsWith(expected);
+            if (!begins || answer.contentLength() != part.length()) {
                 throw new CloudException.Corrupt(doing + ": asked for " + expected + ", answered " + answered);
             }
         }

@@ -1,0 +1,35 @@
+package io.spillway.cloud.api;
+
+import java.time.Instant;
+
+import io.spillway.cloud.api.CloudRef.ExactRef;
+
+/** Locks objects in compliance mode, so that not even the target's credentials can remove them. */
+public interface CloudRetention {
+    /** Whether objects in a target can be locked. */
+    enum ObjectLockSupport {
+        /** The bucket has object lock. */
+        AVAILABLE,
+        /** The bucket has none, or the target is no bucket. */
+        NOT_ENABLED,
+        /** The credentials may not read the bucket's lock configuration, or may not lock objects. */
+        NOT_PERMITTED
+    }
+
+    /** Asks the target at each call: object lock can be enabled on a bucket at any time. */
+    default ObjectLockSupport objectLock() throws CloudException {
+        return ObjectLockSupport.NOT_ENABLED;
+    }
+
+    /**
+     * Makes sure that the object is under compliance retention until this instant at least. A longer one stays as it is. This cannot be
+     * undone.
+     *
+     * @param until in the future by the target's clock
+     * @throws CloudException.NotFound if there is no such object
+     * @throws CloudException.Refused if the bucket has no object lock
+     */
+    default void retain(ExactRef ref, Instant until) throws CloudException {
+        throw new CloudException.Refused("locking \"" + ref.key() + "\"", "the target has no object lock");
+    }
+}
