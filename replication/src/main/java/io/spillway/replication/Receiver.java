@@ -270,8 +270,9 @@ final class Receiver {
                     .orElseThrow(() -> new ObjectStoreException.Damaged("container " + piece.container()
                             + " is not here"));
             Arrival arrival = stream.arrival(piece.container(), piece.version());
-            return new Message.Here(chunks.take(container, arrival.write(), !arrival.begun(), piece.piece(),
-                    piece.bytes()));
+            return new Message.Here(
+                    chunks.take(container, piece.version(), arrival.write(), !arrival.begun(), piece.piece(),
+                            piece.bytes()));
         } catch (ObjectStoreException e) {
             return failed(e);
         }

@@ -64,7 +64,7 @@ class StoreErrors {
                 HttpStatus.FORBIDDEN;
             case Unavailable _,OutcomeUnknown _,Damaged _ -> HttpStatus.SERVICE_UNAVAILABLE;
             case InsufficientStorage _ -> HttpStatus.INSUFFICIENT_STORAGE;
-            case ContainerExists _,ContainerNotEmpty _,PreconditionFailed _,Archived _,NotArchived _,WrongVersioning _ ->
+            case ContainerExists _,ContainerNotEmpty _,PreconditionFailed _,Archived _,NotArchived _,WrongVersioning _,ObjectStoreException.UpgradeUnfinished _ ->
                 HttpStatus.CONFLICT;
             case ChecksumMismatch _,WrongLength _,WrongClaim _,InvalidPart _,InvalidPartOrder _,PartTooSmall _,RangeOutsideObject _,TooLarge _,UnknownStoragePolicy _,NotLocking _,RetentionOver _,RetentionTooLong _,ChecksumMissing _,NoSuchWebhook _ ->
                 HttpStatus.BAD_REQUEST;

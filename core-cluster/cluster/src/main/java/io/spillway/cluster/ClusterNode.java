@@ -26,6 +26,7 @@ import io.spillway.cluster.api.location.RemoteChunks;
 import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.name.VolumeId;
 import io.spillway.cluster.api.object.Authoriser;
+import io.spillway.cluster.api.object.ObjectImports;
 import io.spillway.cluster.api.object.ObjectReader;
 import io.spillway.cluster.api.object.ObjectStore;
 import io.spillway.cluster.api.object.ObjectStoreException;
@@ -85,7 +86,7 @@ public final class ClusterNode implements AutoCloseable {
     private final Conscience conscience;
     private final DirectoryEngine directory;
     private final ClientUse clients;
-    private final ObjectStore store;
+    private final ClusterObjectStore store;
     private final Function<RemoteChunks, ObjectReader> readers;
     private final LocalChunks localChunks;
     private final LocalCollector collector;
@@ -265,6 +266,11 @@ public final class ClusterNode implements AutoCloseable {
 
     /** The store's door. */
     public ObjectStore store() {
+        return store;
+    }
+
+    /** Writes that keep the history of another system; they pass the same checks as those of {@link #store}. */
+    public ObjectImports imports() {
         return store;
     }
 

@@ -75,6 +75,11 @@ class PolicyRunTest {
     /** The directory that leaves nothing out. */
     private record Unfiltered(Candidates directory) implements Candidates {
         @Override
+        public List<Outlines> outlinesWithMetadata(ContainerRef container) throws ObjectStoreException {
+            return directory.outlinesWithMetadata(container);
+        }
+
+        @Override
         public List<ContainerEntry> withLifecycle() {
             return directory.withLifecycle();
         }

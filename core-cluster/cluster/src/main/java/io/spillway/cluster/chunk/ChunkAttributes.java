@@ -5,6 +5,9 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.AccountName;
@@ -29,18 +32,24 @@ final class ChunkAttributes {
     private static final String FORMAT = "1";
     private static final String FRAGMENT = "fragment";
     private static final String KEY = "key=";
+    /** The lines that are not {@link ChunkDescription.Provenance}. */
+    private static final Set<String> OWN = Set.of("format", "account", "container", "reference", "write", "part",
+            "metachunk", FRAGMENT, "policy", "length");
 
     private ChunkAttributes() {}
 
     static byte[] encode(ChunkDescription chunk) {
         ChunkOwner owner = chunk.owner();
         OptionalInt fragment = chunk.position().fragment();
+        StringBuilder provenance = new StringBuilder();
+        chunk.provenance().lines()
+                .forEach((name, value) -> provenance.append(name).append('=').append(value).append('\n'));
         String text = "format=" + FORMAT + "\naccount=" + owner.account() + "\ncontainer=" + owner.container()
                 + "\nreference=" + owner.reference() + "\nwrite=" + owner.write() + "\npart="
                 + chunk.position().part() + "\nmetachunk=" + chunk.position().metachunk()
                 + (fragment.isPresent() ? "\n" + FRAGMENT + "=" + fragment.getAsInt() : "") + "\npolicy="
                 + chunk.policy() + "\nlength=" + chunk.digest().length() + "\n"
-                + KEY + owner.key();
+                + provenance + KEY + owner.key();
         return text.getBytes(StandardCharsets.UTF_8);
     }
 
@@ -59,10 +68,13 @@ final class ChunkAttributes {
         ChunkOwner owner = new ChunkOwner(new AccountName(field(fields, "account")),
                 new ContainerName(field(fields, "container")), new ContainerRef(field(fields, "reference")),
                 new ObjectKey(text.substring(key + 1 + KEY.length())), new WriteId(field(fields, "write")));
+        SortedMap<String, String> provenance = new TreeMap<>(fields);
+        provenance.keySet().removeAll(OWN);
         return new ChunkDescription(owner, new ChunkPosition(number(fields, "part"), number(fields, "metachunk"),
                 fields.containsKey(FRAGMENT) ? OptionalInt.of(number(fields, FRAGMENT)) : OptionalInt.empty()),
                 new StoragePolicyName(field(fields, "policy")),
-                new ChunkDigest(number(fields, "length"), BlockChecksums.fromBytes(blocks)));
+                new ChunkDigest(number(fields, "length"), BlockChecksums.fromBytes(blocks)),
+                new ChunkDescription.Provenance(provenance));
     }
 
     private static Map<String, String> fields(String lines) {

@@ -1,17 +1,56 @@
 package io.spillway.cluster.chunk;
 
+import java.util.Collections;
 import java.util.OptionalInt;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.StoragePolicyName;
+import io.spillway.cluster.api.name.VersionId;
+import io.spillway.cluster.api.object.MultipartUploads.UploadId;
 import io.spillway.cluster.directory.WriteId;
 
 /** What a chunk says of itself, beside its bytes, so that a volume can be understood without the directory. */
 public record ChunkDescription(ChunkOwner owner, ChunkPosition position, StoragePolicyName policy,
-        ChunkDigest digest) {
+        ChunkDigest digest, Provenance provenance) {
+    public ChunkDescription(ChunkOwner owner, ChunkPosition position, StoragePolicyName policy, ChunkDigest digest) {
+        this(owner, position, policy, digest, Provenance.NONE);
+    }
+
+    /**
+     * What salvage needs to put an object together without the directory, as far as the writer knew it. Lines that a later release
+     * adds are kept here too, so that a copy of the chunk has them.
+     */
+    public record Provenance(SortedMap<String, String> lines) {
+        public static final Provenance NONE = new Provenance(new TreeMap<>());
+
+        public Provenance {
+            lines = Collections.unmodifiableSortedMap(new TreeMap<>(lines));
+        }
+
+        public static Provenance of(VersionId version) {
+            return NONE.with("version", version.value());
+        }
+
+        public static Provenance of(UploadId upload) {
+            return NONE.with("upload", upload.value());
+        }
+
+        /** @param bytes of the whole object, or of the whole part */
+        public Provenance withSize(long bytes) {
+            return with("size", Long.toString(bytes));
+        }
+
+        private Provenance with(String name, String value) {
+            SortedMap<String, String> more = new TreeMap<>(lines);
+            more.put(name, value);
+            return new Provenance(more);
+        }
+    }
 
     /**
      * What a chunk was written for.

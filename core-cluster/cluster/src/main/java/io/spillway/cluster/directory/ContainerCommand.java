@@ -8,6 +8,7 @@ import java.util.Optional;
 import io.spillway.cluster.api.account.Usage;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.event.NotificationRule;
+import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.location.Location.ChunkReplica;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ClusterId;
@@ -461,6 +462,11 @@ public sealed interface ContainerCommand extends Command {
         public TakeSection {
             arrived = List.copyOf(arrived);
         }
+
+        @Override
+        public FormatLevel minimumLevel() {
+            return section.minimumLevel();
+        }
     }
 
     /**
@@ -510,4 +516,42 @@ public sealed interface ContainerCommand extends Command {
             Optional<Long> bytes) implements ContainerCommand {}
 
     record RecordBackup(ContainerRef container, RemoteObject backup, long sequence) implements ContainerCommand {}
+
+    /** A commit whose version has the time that it had in another system. Answers {@link Outcome.Written}. */
+    record ImportObject(CommitObject commit, Instant modified) implements ContainerCommand {
+        @Override
+        public ContainerRef container() {
+            return commit.container();
+        }
+
+        @Override
+        public FormatLevel minimumLevel() {
+            return FormatLevel.V24;
+        }
+    }
+
+    /** Makes a delete marker with the time that it had in another system. Answers {@link Outcome.Marked}. */
+    record ImportMarker(ContainerRef container, ObjectKey key, VersionId marker, Instant modified,
+            Graces graces) implements ContainerCommand {
+        @Override
+        public FormatLevel minimumLevel() {
+            return FormatLevel.V24;
+        }
+    }
+
+    /** Replaces the container's settings document of one kind; without a document it is removed. */
+    record SetDocument(ContainerRef container, String kind, Optional<String> document) implements ContainerCommand {
+        @Override
+        public FormatLevel minimumLevel() {
+            return FormatLevel.V24;
+        }
+    }
+
+    /** Indexes the file times of the next page of versions that were written before the index existed. */
+    record IndexFileTimes(ContainerRef container) implements ContainerCommand {
+        @Override
+        public FormatLevel minimumLevel() {
+            return FormatLevel.V24;
+        }
+    }
 }

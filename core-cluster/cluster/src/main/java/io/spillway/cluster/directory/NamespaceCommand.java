@@ -129,4 +129,7 @@ public sealed interface NamespaceCommand extends Command {
 
     /** Draws the next term, which orders the owners of transitions. Answers {@link Outcome.Drawn}. */
     record DrawTerm() implements NamespaceCommand {}
+
+    /** Raises the format level, for good. Only proposed once every member has said that it supports the level. */
+    record RaiseLevel(int level) implements NamespaceCommand {}
 }

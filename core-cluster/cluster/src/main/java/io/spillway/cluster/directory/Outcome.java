@@ -96,6 +96,8 @@ public sealed interface Outcome {
         return switch (this) {
             case Applied applied -> applied;
             case Unknown(String reason) -> throw new ObjectStoreException.OutcomeUnknown(reason);
+            case Refused(Refusal.LevelTooLow(int level)) ->
+                throw new ObjectStoreException.UpgradeUnfinished("this change", level);
             case Refused(Refusal.Damaged(String reason)) -> throw new ObjectStoreException.Damaged(reason);
             case Refused(Refusal refusal) -> throw new ObjectStoreException.Unavailable(
                     "the directory refused: " + refusal.reason(), Duration.ofSeconds(5));

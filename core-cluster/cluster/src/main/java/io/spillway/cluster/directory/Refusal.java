@@ -24,6 +24,8 @@ public sealed interface Refusal {
                     + " are possible";
             case Busy(String reason) -> reason + "; try again";
             case NoRoom(String reason) -> reason;
+            case LevelTooLow(int level) ->
+                "it needs format level " + level + "; upgrade all nodes, then run: spillway upgrade finish";
             case Locked(String reason) -> reason;
             case WrongVersioning(String reason) -> reason;
             case Damaged(String reason) -> reason;
@@ -106,6 +108,9 @@ public sealed interface Refusal {
 
     /** The directory's disk is nearly full. Deletes go on for longer than what needs more room. */
     record NoRoom(String reason) implements Refusal {}
+
+    /** The command needs this format level, and the directory's is lower. No proposal was made. */
+    record LevelTooLow(int level) implements Refusal {}
 
     /** The log took no proposal all the while; none was made. */
     record Busy(String reason) implements Refusal {}

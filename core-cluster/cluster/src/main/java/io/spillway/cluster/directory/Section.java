@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 
 import io.spillway.cluster.api.change.ChangeLog.Mark;
 import io.spillway.cluster.api.event.NotificationRule;
+import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
@@ -53,6 +54,13 @@ public record Section(List<Epoch> epochs, long from, long to, Instant complete, 
         items = List.copyOf(items);
     }
 
+    /** The lowest format level at which a site can store all of it. */
+    public FormatLevel minimumLevel() {
+        return settings.flatMap(Settings::documents).isPresent()
+                ? FormatLevel.V24
+                : FormatLevel.BASE;
+    }
+
     /** Which site has given the positions from {@code first} on. Where two lists differ, two sites have both written. */
     public record Epoch(long number, ClusterId site, long first) {}
 
@@ -74,10 +82,14 @@ public record Section(List<Epoch> epochs, long from, long to, Instant complete, 
      */
     public record Stretch(Optional<Mark> after, Optional<Mark> last) {}
 
-    /** What belongs to the container itself. Webhooks are told of events only where clients write. */
+    /**
+     * What belongs to the container itself. Webhooks are told of events only where clients write.
+     *
+     * @param documents by kind; absent if there are none
+     */
     public record Settings(Versioning versioning, Optional<ObjectLock.Settings> locking, Tags tags,
             Optional<StoredLifecycle> lifecycle, List<NotificationRule> notifications, Optional<Long> mostObjects,
-            Optional<Long> mostBytes) {
+            Optional<Long> mostBytes, Optional<Map<String, String>> documents) {
         public Settings {
             notifications = List.copyOf(notifications);
         }

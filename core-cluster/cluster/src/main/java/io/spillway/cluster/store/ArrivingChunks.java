@@ -10,12 +10,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.StoragePolicyName;
+import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.object.ObjectWriter.WriteCondition;
 import io.spillway.cluster.api.object.RequestContext;
 import io.spillway.cluster.api.object.RequestContext.Principal;
 import io.spillway.cluster.chunk.ChunkDescription.ChunkOwner;
 import io.spillway.cluster.chunk.ChunkDescription.ChunkPosition;
+import io.spillway.cluster.chunk.ChunkDescription.Provenance;
 import io.spillway.cluster.directory.BlockCrcs;
 import io.spillway.cluster.directory.ContainerCommand.BeginWrite;
 import io.spillway.cluster.directory.ContainerCommand.StageMetachunks;
@@ -65,7 +67,8 @@ public final class ArrivingChunks implements AutoCloseable {
      * @param begin whether the write has to be begun first
      * @return how much of the metachunk is here now; 0 if the piece does not go on where the last one ended
      */
-    public long take(ContainerEntry container, WriteId write, boolean begin, Piece piece, ByteBuffer bytes)
+    public long take(ContainerEntry container, VersionId version, WriteId write, boolean begin, Piece piece,
+            ByteBuffer bytes)
             throws ObjectStoreException {
         Place place = new Place(container.ref(), write, piece.index());
         StoragePolicies.Chosen policy = node.settings().policies().adopt(piece.policy(), container.storagePolicy(),
@@ -94,7 +97,8 @@ public final class ArrivingChunks implements AutoCloseable {
             try (writer) {
                 keep(container, place, begin, piece, writer.seal(new MetachunkWriter.Place(
                         new ChunkOwner(container.account(), container.name(), container.ref(), piece.key(), write),
-                        new ChunkPosition(0, piece.index()), policy.name(), piece.offset())));
+                        new ChunkPosition(0, piece.index()), policy.name(), piece.offset(),
+                        Provenance.of(version).withSize(piece.size()))));
             }
         }
         return end;

@@ -19,6 +19,7 @@ import io.spillway.cluster.api.object.ObjectSource;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.object.RequestContext;
 import io.spillway.cluster.chunk.BlockChecksums;
+import io.spillway.cluster.chunk.ChunkDescription.Provenance;
 import io.spillway.cluster.directory.Metachunk;
 import io.spillway.cluster.placement.StoragePolicies;
 
@@ -39,7 +40,8 @@ final class BodyWriter {
      * @param part number, or 0
      * @param limit most bytes
      */
-    record Order(StoragePolicies.Chosen policy, int part, Set<ChecksumAlgorithm> checksums, long limit) {
+    record Order(StoragePolicies.Chosen policy, int part, Set<ChecksumAlgorithm> checksums, long limit,
+            Provenance provenance) {
         Order {
             checksums = Set.copyOf(checksums);
         }
@@ -77,7 +79,8 @@ final class BodyWriter {
         }
         ByteBuffer buffer = node.writeBuffer();
         RunningChecksums checksums = new RunningChecksums(order.checksums());
-        try (MetachunkSequence metachunks = new MetachunkSequence(node, order, write)) {
+        try (MetachunkSequence metachunks = new MetachunkSequence(node, order, write,
+                source.length().isPresent() ? order.provenance().withSize(announced) : order.provenance())) {
             while (fill(source, buffer, metachunks.room())) {
                 requireLength(source, metachunks.length() + buffer.remaining(), order.limit());
                 if (metachunks.length() == 0 && isInline(order, buffer.remaining())) {

@@ -2,6 +2,7 @@ package io.spillway.cluster.store;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -9,6 +10,7 @@ import io.spillway.cluster.api.change.Origin;
 import io.spillway.cluster.api.location.Location;
 import io.spillway.cluster.api.location.Location.RemoteCopy;
 import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.Authoriser;
 import io.spillway.cluster.api.object.Authoriser.Action;
@@ -22,6 +24,7 @@ import io.spillway.cluster.api.object.MultipartUploads.UploadListing;
 import io.spillway.cluster.api.object.MultipartUploads.UploadRef;
 import io.spillway.cluster.api.object.ObjectContent;
 import io.spillway.cluster.api.object.ObjectContent.ByteRange;
+import io.spillway.cluster.api.object.ObjectImports;
 import io.spillway.cluster.api.object.ObjectLock;
 import io.spillway.cluster.api.object.ObjectLock.Bypass;
 import io.spillway.cluster.api.object.ObjectReader.ListRequest;
@@ -37,7 +40,9 @@ import io.spillway.cluster.api.object.ObjectWriter.PutRequest;
 import io.spillway.cluster.api.object.ObjectWriter.WriteCondition;
 import io.spillway.cluster.api.object.RequestContext;
 import io.spillway.cluster.api.object.RequestContext.Principal.SystemPrincipal;
+import io.spillway.cluster.api.object.SourceHistory;
 import io.spillway.cluster.api.object.Tags;
+import io.spillway.cluster.chunk.ChunkDescription.Provenance;
 import io.spillway.cluster.directory.ContainerCommand;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
 import io.spillway.cluster.directory.ContainerRows;
@@ -58,7 +63,7 @@ import org.slf4j.LoggerFactory;
  * The store's port on one node. A write streams its body to chunk files or keeps it for the directory, then commits it by
  * one command; a read asks the directory where the bytes are.
  */
-public final class ClusterObjectStore extends ClusterContainers implements ObjectStore {
+public final class ClusterObjectStore extends ClusterContainers implements ObjectStore, ObjectImports {
     /** A key that is overwritten between two reads of the directory this often in a row is very busy. */
     private static final int ATTEMPTS = 10;
 
@@ -195,11 +200,59 @@ public final class ClusterObjectStore extends ClusterContainers implements Objec
         VersionId version = node.newVersion();
         try (PendingWrite write = new PendingWrite(node, context, container, WriteId.of(version), request.key())) {
             BodyWriter.Body body = bodies.write(context, source,
-                    new BodyWriter.Order(policy, 0, request.checksums(), MAX_PUT_BYTES), write);
+                    new BodyWriter.Order(policy, 0, request.checksums(), MAX_PUT_BYTES, Provenance.of(version)), write);
             ObjectHead head = new ObjectHead(request.key(), body.length(), body.etag(), request.attributes(),
                     request.tags(), body.checksums(), policy.name(), List.of(), request.lock());
             return commit(write, Origin.Way.DIRECT, version, head, request.condition());
         }
+    }
+
+    @Override
+    public ObjectStat importObject(RequestContext context, PutRequest request, SourceHistory history,
+            ObjectSource source) throws ObjectStoreException, IOException {
+        ContainerEntry container = access.enter(context, Action.WRITE_OBJECT, request.container(), request.key());
+        StoragePolicies.Chosen policy = node.settings().policies().choose(request.storagePolicy(),
+                container.storagePolicy(), node.conscience().nodes());
+        if (!request.lock().equals(ObjectLock.NONE) && directory.locking(container.ref()).isEmpty()) {
+            throw new ObjectStoreException.NotLocking();
+        }
+        node.requireAllowed(request.lock().retention());
+        VersionId version = node.newVersion();
+        try (PendingWrite write = new PendingWrite(node, context, container, WriteId.of(version), request.key())) {
+            BodyWriter.Body body = bodies.write(context, source,
+                    new BodyWriter.Order(policy, 0, request.checksums(), SourceHistory.MAX_BYTES,
+                            Provenance.of(version)),
+                    write);
+            long inParts = history.partSizes().stream().mapToLong(Long::longValue).sum();
+            if (!history.partSizes().isEmpty() && inParts != body.length()) {
+                throw new ObjectStoreException.WrongLength(inParts, body.length());
+            }
+            ObjectHead head = new ObjectHead(request.key(), body.length(), history.etag().orElse(body.etag()),
+                    request.attributes(), request.tags(), body.checksums(), policy.name(), history.partSizes(),
+                    request.lock());
+            Outcome.Applied written = write.commit(Origin.Way.DIRECT,
+                    new ContainerCommand.ImportObject(new ContainerCommand.CommitObject(container.ref(), write.id(),
+                            version, head, write.unstaged(), request.condition(), node.settings().graces()),
+                            importable(history.lastModified())),
+                    Subject.of(container.name(), head.key(), request.condition()));
+            return head.stat(container.name(), Proposals.written(written));
+        }
+    }
+
+    @Override
+    public VersionId importMarker(RequestContext context, ContainerName name, ObjectKey key, Instant lastModified)
+            throws ObjectStoreException {
+        ContainerEntry container = access.enter(context, Action.DELETE_OBJECT, name, key);
+        VersionId marker = node.newVersion();
+        node.proposals().apply(context, new ContainerCommand.ImportMarker(container.ref(), key, marker,
+                importable(lastModified), node.settings().graces()), Subject.of(name, key, WriteCondition.ALWAYS));
+        return marker;
+    }
+
+    /** File systems hold times that milliseconds in a long do not. */
+    private Instant importable(Instant time) {
+        Instant now = node.clock().instant();
+        return time.isAfter(now) ? now : time.isBefore(Instant.EPOCH) ? Instant.EPOCH : time;
     }
 
     /** Refuses before the bytes come what the commit would refuse, and what S3 does not lock: bytes without a checksum. */
@@ -267,7 +320,8 @@ public final class ClusterObjectStore extends ClusterContainers implements Objec
                 new ObjectRef(request.source().container(), source.key(), Optional.of(source.version())));
                 PendingWrite write = new PendingWrite(node, context, to, WriteId.of(version), request.key())) {
             BodyWriter.Body body = bodies.copy(context, content, new ByteRange(0, content.stat().size()),
-                    new BodyWriter.Order(policy, 0, request.checksums(), Long.MAX_VALUE), write);
+                    new BodyWriter.Order(policy, 0, request.checksums(), Long.MAX_VALUE, Provenance.of(version)),
+                    write);
             ObjectHead head = new ObjectHead(request.key(), body.length(), source.head().etag(),
                     request.replacement().orElse(source.head().attributes()),
                     request.tags().orElse(source.head().tags()),

@@ -11,6 +11,7 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.chunk.ChunkDescription.ChunkDigest;
 import io.spillway.cluster.chunk.ChunkDescription.ChunkOwner;
 import io.spillway.cluster.chunk.ChunkDescription.ChunkPosition;
+import io.spillway.cluster.chunk.ChunkDescription.Provenance;
 import io.spillway.cluster.chunk.ChunkDigester;
 import io.spillway.cluster.directory.BlockCrcs;
 import io.spillway.cluster.directory.Metachunk;
@@ -25,12 +26,14 @@ final class MetachunkSequence implements AutoCloseable {
     private final int metachunkBytes;
     private final BodyWriter.Order order;
     private final PendingWrite write;
+    private final Provenance provenance;
     private @Nullable MetachunkWriter current;
     private @Nullable CompletableFuture<Metachunk> sealing;
     private int index;
     private long offset;
 
-    MetachunkSequence(LocalNode node, BodyWriter.Order order, PendingWrite write) {
+    MetachunkSequence(LocalNode node, BodyWriter.Order order, PendingWrite write, Provenance provenance) {
+        this.provenance = provenance;
         this.node = node;
         metachunkBytes = node.settings().metachunkBytes();
         this.order = order;
@@ -102,7 +105,7 @@ final class MetachunkSequence implements AutoCloseable {
         ChunkOwner owner = new ChunkOwner(write.container().account(), write.container().name(),
                 write.container().ref(), write.key(), write.id());
         MetachunkWriter.Place place = new MetachunkWriter.Place(owner, new ChunkPosition(order.part(), index),
-                order.policy().name(), offset);
+                order.policy().name(), offset, provenance);
         index++;
         offset += metachunk.length();
         return place;

@@ -19,6 +19,7 @@ import io.spillway.cluster.chunk.ChunkDescription;
 import io.spillway.cluster.chunk.ChunkDescription.ChunkDigest;
 import io.spillway.cluster.chunk.ChunkDescription.ChunkOwner;
 import io.spillway.cluster.chunk.ChunkDescription.ChunkPosition;
+import io.spillway.cluster.chunk.ChunkDescription.Provenance;
 import io.spillway.cluster.chunk.ChunkDigester;
 import io.spillway.cluster.chunk.ChunkException;
 import io.spillway.cluster.chunk.ChunkVolume;
@@ -40,7 +41,8 @@ final class MetachunkWriter implements AutoCloseable {
     private record Copy(ChunkVolume volume, ChunkId chunk, ChunkWriter writer) {}
 
     /** What one metachunk is of. */
-    record Place(ChunkOwner owner, ChunkPosition position, StoragePolicyName policy, long offset) {}
+    record Place(ChunkOwner owner, ChunkPosition position, StoragePolicyName policy, long offset,
+            Provenance provenance) {}
 
     /** Chooses volumes and begins a chunk on each; a volume that refuses is replaced by another. */
     static MetachunkWriter open(LocalNode node, StoragePolicy policy) throws ObjectStoreException {
@@ -93,8 +95,8 @@ final class MetachunkWriter implements AutoCloseable {
     /** Makes all copies durable, side by side. If too many fail, none is kept. */
     Metachunk seal(Place place) throws ObjectStoreException {
         ChunkDigest digest = digester.finish();
-        ChunkDescription description = new ChunkDescription(place.owner(), place.position(), place.policy(),
-                digest);
+        ChunkDescription description = new ChunkDescription(place.owner(), place.position(), place.policy(), digest,
+                place.provenance());
         List<Copy> all = List.copyOf(copies);
         try {
             each(copy -> copy.writer().seal(description));

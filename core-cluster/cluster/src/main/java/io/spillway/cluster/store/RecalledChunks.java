@@ -22,6 +22,7 @@ import io.spillway.cluster.api.transition.Intent.Generation;
 import io.spillway.cluster.api.transition.LocalChunks;
 import io.spillway.cluster.chunk.ChunkDescription.ChunkOwner;
 import io.spillway.cluster.chunk.ChunkDescription.ChunkPosition;
+import io.spillway.cluster.chunk.ChunkDescription.Provenance;
 import io.spillway.cluster.chunk.ChunkVolume;
 import io.spillway.cluster.directory.ContainerCommand;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
@@ -141,7 +142,8 @@ public final class RecalledChunks implements LocalChunks {
         try (MetachunkWriter writer = MetachunkWriter.open(node, policy.policy())) {
             copy(bytes, writer, known.length());
             Metachunk stored = writer.seal(
-                    new MetachunkWriter.Place(owner, new ChunkPosition(0, metachunk), policy.name(), known.offset()));
+                    new MetachunkWriter.Place(owner, new ChunkPosition(0, metachunk), policy.name(), known.offset(),
+                            Provenance.of(generation.version()).withSize(generation.length())));
             if (stored.length() != known.length() || !stored.blocks().equals(known.blocks())) {
                 new LocalReplicas(node.conscience()).delete(LocalReplicas.of(stored.location()));
                 throw new ObjectStoreException.Damaged("the bytes brought back for metachunk " + metachunk + " of "

@@ -68,6 +68,8 @@ record Subject(ContainerName container, Optional<ObjectKey> key, Optional<Versio
                     "the record of " + large.bytes() + " bytes that " + container + " would keep", large.limit());
             case Refusal.TooManyContainers many -> new ObjectStoreException.TooManyContainers(many.most());
             case Refusal.QuotaExceeded exceeded -> new ObjectStoreException.QuotaExceeded(exceeded.reason());
+            case Refusal.LevelTooLow low ->
+                new ObjectStoreException.UpgradeUnfinished("this write to " + container, low.level());
             case Refusal.NoRoom full -> new ObjectStoreException.InsufficientStorage(full.reason());
             case Refusal.Busy busy -> new ObjectStoreException.Unavailable(busy.reason(), SOON);
             case Refusal.Damaged damaged -> new ObjectStoreException.Damaged(

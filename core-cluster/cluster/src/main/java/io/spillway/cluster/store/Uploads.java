@@ -32,6 +32,7 @@ import io.spillway.cluster.api.object.ObjectWriter;
 import io.spillway.cluster.api.object.ObjectWriter.PutRequest;
 import io.spillway.cluster.api.object.ObjectWriter.WriteCondition;
 import io.spillway.cluster.api.object.RequestContext;
+import io.spillway.cluster.chunk.ChunkDescription.Provenance;
 import io.spillway.cluster.directory.ContainerCommand;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
 import io.spillway.cluster.directory.ContainerRows;
@@ -120,7 +121,7 @@ final class Uploads implements MultipartUploads {
         head.checksum().ifPresent(checksums::add);
         BodyWriter.Order order = new BodyWriter.Order(node.settings().policies().get(head.storagePolicy()), number,
                 checksums,
-                ObjectWriter.MAX_PUT_BYTES);
+                ObjectWriter.MAX_PUT_BYTES, Provenance.of(ref.id()));
         return new PendingPart(ref, order, head.lock(),
                 new PendingWrite(node, context, container, WriteId.of(node.newVersion()), ref.key()));
     }

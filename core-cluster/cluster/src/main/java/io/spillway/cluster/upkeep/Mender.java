@@ -158,7 +158,8 @@ final class Mender implements AutoCloseable {
                     .toList();
             now.addAll(places.staying());
             now.addAll(fresh);
-            description = new ChunkDescription(old.owner(), old.position(), name, digest(wish.copies));
+            description = new ChunkDescription(old.owner(), old.position(), name, digest(wish.copies),
+                    old.provenance());
         }
 
         private void fail(ChunkException e) {

@@ -42,6 +42,7 @@ public final class StoreErrors {
             case ObjectStoreException.RetentionOver _,ObjectStoreException.RetentionTooLong _ ->
                 error(S3ErrorCode.INVALID_ARGUMENT, e);
             case ObjectStoreException.WrongVersioning _ -> error(S3ErrorCode.INVALID_BUCKET_STATE, e);
+            case ObjectStoreException.UpgradeUnfinished _ -> error(S3ErrorCode.INVALID_BUCKET_STATE, e);
             case ObjectStoreException.TooManyContainers _ -> error(S3ErrorCode.TOO_MANY_BUCKETS, e);
             case ObjectStoreException.QuotaExceeded _ -> error(S3ErrorCode.QUOTA_EXCEEDED, e);
             case ObjectStoreException.ChecksumMismatch _ -> error(S3ErrorCode.BAD_DIGEST, e);

@@ -269,6 +269,13 @@ public abstract sealed class ObjectStoreException extends Exception {
         }
     }
 
+    /** The appliance still writes the format of an earlier release, which has no place for this. */
+    public static final class UpgradeUnfinished extends ObjectStoreException {
+        public UpgradeUnfinished(String feature, int level) {
+            super(feature + " needs format level " + level + ". Upgrade all nodes, then run: spillway upgrade finish");
+        }
+    }
+
     /** What is locked has to come with a checksum of its bytes. */
     public static final class ChecksumMissing extends ObjectStoreException {
         public ChecksumMissing() {

@@ -3,6 +3,7 @@ package io.spillway.cluster.api.transition;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 import io.spillway.cluster.api.change.ContainerRef;
@@ -41,6 +42,9 @@ public interface Candidates {
      * give each version once; each part is for one thread, and reads when it is asked.
      */
     List<Outlines> outlines(ContainerRef container) throws ObjectStoreException;
+
+    /** As {@link #outlines}, with each version's metadata, which takes several times as long to read. */
+    List<Outlines> outlinesWithMetadata(ContainerRef container) throws ObjectStoreException;
 
     /** What the container holds now, and how far a policy has looked at it. */
     Standing standing(ContainerRef container) throws ObjectStoreException;
@@ -157,19 +161,20 @@ public interface Candidates {
      * @param touched when something that a policy may ask for last changed; empty if nothing has since it was written
      * @param lockedUntil as {@link ObjectLock#until}
      * @param storagePolicy by which its local bytes are kept; empty for a delete marker
+    * @param metadata the user's, in which {@link io.spillway.cluster.api.object.FileTimes} finds the time of the file
      */
     record Candidate(Generation generation, Instant created, Optional<Instant> lastRead, Optional<String> target,
             boolean local, boolean intended, Optional<Instant> stays, Tags tags, Optional<Instant> touched,
-            Instant lockedUntil, Optional<StoragePolicyName> storagePolicy) {}
+            Instant lockedUntil, Optional<StoragePolicyName> storagePolicy, Map<String, String> metadata) {}
 
     /** A part of a container's versions, page by page; an empty page is the end. */
     interface Outlines {
         List<Outline> next() throws ObjectStoreException;
     }
 
-    /** As much of one object version as an estimate needs; each part means what it does in {@link Candidate}. */
+    /** As much of one object version as an estimate needs; each part means what it does in {@link Candidate}. The metadata is empty unless it was asked for. */
     record Outline(String key, long size, Instant created, Optional<Instant> lastRead, Optional<String> target,
-            Optional<Instant> stays, Tags tags, Instant lockedUntil) {}
+            Optional<Instant> stays, Tags tags, Instant lockedUntil, Map<String, String> metadata) {}
 
     /**
      * What the directory may leave out of a page of candidates. It may always let more through; whoever asks checks each

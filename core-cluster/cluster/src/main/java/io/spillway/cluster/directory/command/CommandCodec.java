@@ -1,27 +1,57 @@
 package io.spillway.cluster.directory.command;
 
 import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
 
+import io.spillway.cluster.api.change.Origin;
+import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.directory.Command;
 import io.spillway.cluster.directory.ContainerCommand;
+import io.spillway.cluster.directory.Directory.OperationId;
 import io.spillway.cluster.directory.Outcome;
 
-/** Operations and outcomes as bytes. The first byte is the format; a release reads its own and the one before. */
+/** Operations and outcomes as bytes. The first byte is the format; a release reads those of all earlier releases. */
 public final class CommandCodec {
     /** Format 1: CBOR of the records of this package's types, names as in {@link TypeNames}. */
     static final byte FORMAT = 1;
 
+    /** Stands, with the level's number, before an operation above the base level. Releases that know no levels refuse it. */
+    private static final byte LEVELLED = 0x7f;
+
+    /** An operation as its CBOR has it; the level stands outside, where it is read before anything that it governs. */
+    private record Body(OperationId id, Instant time, Command command, Optional<Duration> lag, Optional<Duration> ahead,
+            Optional<Origin> origin) {}
+
     private CommandCodec() {}
 
     public static byte[] encode(Operation operation) {
-        return operation.command() instanceof ContainerCommand.CommitObject commit
+        byte[] body = operation.command() instanceof ContainerCommand.CommitObject commit
                 ? CommitCodec.encode(operation, commit)
-                : framed(Cbor.encode(operation));
+                : framed(Cbor.encode(new Body(operation.id(), operation.time(), operation.command(), operation.lag(),
+                        operation.ahead(), operation.origin())));
+        return operation.level() == FormatLevel.BASE
+                ? body
+                : ByteBuffer.allocate(2 + body.length).put(LEVELLED).put((byte) operation.level().number()).put(body)
+                        .array();
     }
 
+    /** @throws io.spillway.cluster.api.format.FormatTooNewException if it was proposed at a level that this release lacks */
     public static Operation decodeOperation(byte[] bytes) {
-        return bytes.length > 0 && bytes[0] == CommitCodec.FORMAT
-                ? CommitCodec.decode(bytes)
-                : Cbor.decode(content(bytes), Operation.class);
+        if (bytes.length > 2 && bytes[0] == LEVELLED) {
+            FormatLevel level = FormatLevel.of(Byte.toUnsignedInt(bytes[1]), "an entry of the directory's log");
+            return decodeBody(bytes, 2).at(level);
+        }
+        return decodeBody(bytes, 0).at(FormatLevel.BASE);
+    }
+
+    private static Operation decodeBody(byte[] bytes, int offset) {
+        if (bytes.length > offset && bytes[offset] == CommitCodec.FORMAT) {
+            return CommitCodec.decode(bytes, offset);
+        }
+        Body body = Cbor.decode(content(bytes, offset), Body.class);
+        return new Operation(body.id, body.time, body.command, body.lag, body.ahead, body.origin);
     }
 
     public static byte[] encode(Outcome outcome) {
@@ -29,7 +59,7 @@ public final class CommandCodec {
     }
 
     public static Outcome decodeOutcome(byte[] bytes) {
-        return Cbor.decode(content(bytes), Outcome.class);
+        return Cbor.decode(content(bytes, 0), Outcome.class);
     }
 
     private static byte[] framed(byte[] content) {
@@ -39,11 +69,11 @@ public final class CommandCodec {
         return framed;
     }
 
-    private static ByteBuffer content(byte[] bytes) {
-        if (bytes.length == 0 || bytes[0] != FORMAT) {
-            throw new IllegalArgumentException("a command of format " + (bytes.length == 0 ? "none" : bytes[0])
+    private static ByteBuffer content(byte[] bytes, int offset) {
+        if (bytes.length == 0 || bytes[offset] != FORMAT) {
+            throw new IllegalArgumentException("a command of format " + (bytes.length == 0 ? "none" : bytes[offset])
                     + "; this release reads formats " + FORMAT + " and " + CommitCodec.FORMAT);
         }
-        return ByteBuffer.wrap(bytes, 1, bytes.length - 1);
+        return ByteBuffer.wrap(bytes, offset + 1, bytes.length - offset - 1);
     }
 }

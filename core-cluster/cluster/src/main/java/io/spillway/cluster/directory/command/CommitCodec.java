@@ -93,8 +93,9 @@ final class CommitCodec {
         return bytes.toByteArray();
     }
 
-    static Operation decode(byte[] bytes) {
-        try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes, 1, bytes.length - 1))) {
+    static Operation decode(byte[] bytes, int offset) {
+        try (DataInputStream in = new DataInputStream(
+                new ByteArrayInputStream(bytes, offset + 1, bytes.length - offset - 1))) {
             OperationId id = new OperationId(readId(in, 16));
             Instant time = Instant.ofEpochSecond(in.readLong(), in.readInt());
             Optional<Duration> lag = readDuration(in);

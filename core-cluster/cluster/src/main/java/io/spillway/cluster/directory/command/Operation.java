@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.Optional;
 
 import io.spillway.cluster.api.change.Origin;
+import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.directory.Command;
 import io.spillway.cluster.directory.Directory.OperationId;
 
@@ -15,12 +16,23 @@ import io.spillway.cluster.directory.Directory.OperationId;
  * @param lag how much less time than that has certainly passed, if any: what the clock says beyond it ends no lock
  * @param ahead how much later that is than the proposer's clock, if any: the clock was ahead once
  * @param origin empty for {@link Origin#APPLIANCE}
+ * @param level of the directory when it was proposed; a file is migrated by its first operation of a higher level
  */
 public record Operation(OperationId id, Instant time, Command command, Optional<Duration> lag,
-        Optional<Duration> ahead, Optional<Origin> origin) {
+        Optional<Duration> ahead, Optional<Origin> origin, FormatLevel level) {
+    /** One of the lowest level that its command allows. */
+    public Operation(OperationId id, Instant time, Command command, Optional<Duration> lag, Optional<Duration> ahead,
+            Optional<Origin> origin) {
+        this(id, time, command, lag, ahead, origin, command.minimumLevel());
+    }
+
     /** One of the appliance's own, by a clock that was never set. */
     public Operation(OperationId id, Instant time, Command command) {
         this(id, time, command, Optional.empty(), Optional.empty(), Optional.empty());
+    }
+
+    public Operation at(FormatLevel other) {
+        return new Operation(id, time, command, lag, ahead, origin, other);
     }
 
     /** The time by which locks end. */

@@ -6,6 +6,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
+import io.spillway.policy.fact.Facts.ElapsedFact;
 import io.spillway.policy.predicate.Predicate;
 import io.spillway.policy.predicate.Predicate.PredicateVisitor;
 import io.spillway.policy.predicate.Relation;
@@ -26,9 +27,11 @@ final class CandidateCondition implements PredicateVisitor<String> {
     private static final String ALWAYS = "1";
 
     private final Instant now;
+    private final boolean fileTimes;
     private final List<Object> values = new ArrayList<>();
 
-    private CandidateCondition(Instant now) {
+    private CandidateCondition(Instant now, boolean fileTimes) {
+        this.fileTimes = fileTimes;
         this.now = now;
     }
 
@@ -39,8 +42,9 @@ final class CandidateCondition implements PredicateVisitor<String> {
      */
     record Text(String sql, List<Object> values) {}
 
-    static Text of(Predicate candidates, Instant now) {
-        var condition = new CandidateCondition(now);
+    /** @param fileTimes whether their index is complete; without it, a comparison with a file's age lets every version through */
+    static Text of(Predicate candidates, Instant now, boolean fileTimes) {
+        var condition = new CandidateCondition(now, fileTimes);
         String sql = candidates.accept(condition);
         return condition.values.size() <= MOST_VALUES
                 ? new Text(sql, List.copyOf(condition.values))
@@ -84,10 +88,14 @@ final class CandidateCondition implements PredicateVisitor<String> {
 
     @Override
     public String elapsed(Predicate.ElapsedIs node) {
+        if (node.fact() == ElapsedFact.FILE_AGE && !fileTimes) {
+            return ALWAYS;
+        }
         String start = switch (node.fact()) {
+            case FILE_AGE -> FileTimeTable.TIME;
             case AGE -> "v.created";
             case IDLE -> "coalesce(v.last_read, v.created)";
-            case FILE_AGE, NONCURRENT_AGE -> throw unanswered(node);
+            case NONCURRENT_AGE -> throw unanswered(node);
         };
         // now - start > duration where start < now - duration.
         return time(start, node.relation().mirrored(), nanos(now).subtract(nanos(node.duration())));

@@ -26,7 +26,7 @@ final class CandidatePage {
     private CandidatePage() {}
 
     static List<Candidate> after(Database file, byte[] after, int limit) {
-        return file.all(QUERY + "WHERE v.key>? ORDER BY v.key LIMIT ?", CandidatePage::read, after, limit);
+        return file.all(QUERY + "WHERE v.key>? ORDER BY v.key LIMIT ?", row -> read(file, row), after, limit);
     }
 
     /** Versions in the range for which the condition holds; the plus keeps SQLite from planning by its parts. */
@@ -35,44 +35,44 @@ final class CandidatePage {
         bound.addAll(values);
         bound.add(limit);
         return file.allOnce(QUERY + "WHERE v.key>=? AND v.key<? AND +(" + condition + ") ORDER BY v.key LIMIT ?",
-                CandidatePage::read, bound);
+                row -> read(file, row), bound);
     }
 
     /** Versions {@code v}, by an index that the query names. */
     static List<Candidate> select(Database file, String from, String condition, List<Object> values) {
-        return file.allOnce(COLUMNS + from + INTENT + condition, CandidatePage::read, values);
+        return file.allOnce(COLUMNS + from + INTENT + condition, row -> read(file, row), values);
     }
 
     static Optional<Candidate> current(Database file, ObjectKey key) {
-        return file.one(QUERY + "WHERE v.key=? ORDER BY v.version DESC LIMIT 1", CandidatePage::read, key.utf8());
+        return file.one(QUERY + "WHERE v.key=? ORDER BY v.version DESC LIMIT 1", row -> read(file, row), key.utf8());
     }
 
     /** A version whether it is current or not, or has expired. */
     static Optional<Candidate> exact(Database file, ObjectKey key, VersionId version) {
         return VersionTable.kept(file, key, version).filter(found -> !found.isMarker())
-                .map(found -> candidate(found, IntentTable.hasOpen(file, found.version())));
+                .map(found -> candidate(file, found, IntentTable.hasOpen(file, found.version())));
     }
 
     /** Versions that are not current, behind an id; delete markers have no bytes that anybody could look for. */
     static List<Candidate> former(Database file, byte[] after, int limit) {
         List<Candidate> found = new ArrayList<>(file.all(FORMER + "WHERE v.version>? AND v.size>0 ORDER BY v.version"
-                + " LIMIT ?", CandidatePage::readFormer, after, limit));
-        ExpiredTable.behind(file, after, limit).forEach(version -> found.add(candidate(version,
+                + " LIMIT ?", row -> readFormer(file, row), after, limit));
+        ExpiredTable.behind(file, after, limit).forEach(version -> found.add(candidate(file, version,
                 IntentTable.hasOpen(file, version.version()))));
         found.sort(Comparator.comparing(version -> version.generation().version().value()));
         return found.subList(0, Math.min(limit, found.size()));
     }
 
-    private static Candidate readFormer(Row row) throws SQLException {
-        return candidate(FormerTable.read(row), row.bytesOrNull(12) != null);
+    private static Candidate readFormer(Database file, Row row) throws SQLException {
+        return candidate(file, FormerTable.read(row), row.bytesOrNull(12) != null);
     }
 
-    private static Candidate read(Row row) throws SQLException {
+    private static Candidate read(Database file, Row row) throws SQLException {
         VersionRow version = VersionRow.read(row);
-        return candidate(version, row.bytesOrNull(10) != null);
+        return candidate(file, version, row.bytesOrNull(10) != null);
     }
 
-    static Candidate candidate(VersionRow version, boolean intended) {
+    static Candidate candidate(Database file, VersionRow version, boolean intended) {
         return new Candidate(new Generation(version.key(), version.version(), version.size(), version.digest()),
                 Instant.ofEpochMilli(version.created()),
                 Optional.ofNullable(version.lastRead()).map(Instant::ofEpochMilli),
@@ -83,6 +83,7 @@ final class CandidatePage {
                 version.value().lock().terms().until(),
                 version.isMarker()
                         ? Optional.empty()
-                        : Optional.of(new StoragePolicyName(version.value().policy())));
+                        : Optional.of(new StoragePolicyName(version.value().policy())),
+                VersionTable.metadata(file, version));
     }
 }

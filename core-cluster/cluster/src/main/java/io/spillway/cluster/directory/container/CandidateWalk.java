@@ -25,9 +25,9 @@ public final class CandidateWalk {
     /** What is not walked yet. */
     private final Deque<KeyRange> left = new ArrayDeque<>();
 
-    public CandidateWalk(CandidateFilter.Matching filter, Optional<ObjectKey> after) {
+    public CandidateWalk(CandidateFilter.Matching filter, Optional<ObjectKey> after, boolean fileTimes) {
         Predicate candidates = Pushdown.of(filter.condition()).candidates();
-        condition = CandidateCondition.of(candidates, filter.instant());
+        condition = CandidateCondition.of(candidates, filter.instant(), fileTimes);
         for (KeyRange range : KeyRange.of(candidates)) {
             after.map(key -> range.behind(key.utf8())).orElse(Optional.of(range)).ifPresent(left::add);
         }

@@ -26,6 +26,7 @@ import io.spillway.policy.predicate.Relation;
  * <ul>
  * <li>{@code created} and {@code last_read}: a comparison with the time since then has another answer than at the review,
  * if that time lies between "as long ago as the rule says, seen from then" and the same seen from now;
+ * <li>the time in {@link FileTimeTable}: likewise, for the age of the file;
  * <li>{@code created}: it was written since;
  * <li>{@code stays}: rules had to leave it here, and may move it now;
  * <li>{@code touched}: it was read, moved, recalled or given other attributes since, or a move of it was given up.
@@ -39,12 +40,32 @@ public final class ChangedWalk {
     private final CandidateCondition.Text condition;
     private final Deque<Stretch> left = new ArrayDeque<>();
 
-    /** A column that has an index, which is called after it. */
+    /** A time that has an index. */
     private enum Time {
-        CREATED, LAST_READ, STAYS, TOUCHED;
+        CREATED, LAST_READ, STAYS, TOUCHED, FILE;
+
+        /** The table whose index is walked. */
+        String table() {
+            return this == FILE ? "f" : "v";
+        }
 
         String column() {
-            return name().toLowerCase(Locale.ROOT);
+            return this == FILE ? "f.time" : "v." + name().toLowerCase(Locale.ROOT);
+        }
+
+        String from() {
+            return this == FILE
+                    ? "FROM file_time f INDEXED BY file_time_order CROSS JOIN version v ON v.key=f.key AND v.version=f.version"
+                    : "FROM version v INDEXED BY version_" + name().toLowerCase(Locale.ROOT);
+        }
+
+        /** The order of the index. */
+        String order() {
+            return column() + ", " + table() + ".key";
+        }
+
+        String behind() {
+            return " WHERE " + column() + " IS NOT NULL AND (" + order() + ")>(?,?) AND ";
         }
     }
 
@@ -60,19 +81,25 @@ public final class ChangedWalk {
     @SuppressWarnings("ArrayRecordComponent") // never compared, and the array never leaves this class
     private record Stretch(Time time, Span span, byte[] after, String found) {}
 
-    public ChangedWalk(Changed changed) {
+    /** @param fileTimes whether their index is complete; without it, a policy that asks for them sees every version */
+    public ChangedWalk(Changed changed, boolean fileTimes) {
         Predicate candidates = Pushdown.of(changed.condition()).candidates();
-        condition = CandidateCondition.of(candidates, changed.instant());
+        condition = CandidateCondition.of(candidates, changed.instant(), fileTimes);
         Review since = changed.since();
         long latest = latest(candidates, changed.instant());
         List<Span> created = new ArrayList<>();
         List<Span> read = new ArrayList<>();
+        List<Span> modified = new ArrayList<>();
         created.add(new Span(since.time().toEpochMilli(), Long.MAX_VALUE));
         for (Predicate.ElapsedIs timed : changed.timed()) {
             Span slid = slid(since.instant(), changed.instant(), timed.duration());
             created.add(slid);
             if (timed.fact() == ElapsedFact.IDLE) {
                 read.add(slid);
+            } else if (timed.fact() == ElapsedFact.FILE_AGE && fileTimes) {
+                modified.add(slid);
+            } else if (timed.fact() == ElapsedFact.FILE_AGE) {
+                created.add(new Span(0, Long.MAX_VALUE));
             }
         }
         StringBuilder found = new StringBuilder("0");
@@ -81,6 +108,8 @@ public final class ChangedWalk {
         add(Time.LAST_READ, read, found);
         add(Time.STAYS, List.of(slid(since.instant(), changed.instant(), Duration.ZERO)), found);
         add(Time.TOUCHED, List.of(new Span(since.time().toEpochMilli(), Long.MAX_VALUE)), found);
+        // Last, since the conditions of later stretches could not name its column.
+        add(Time.FILE, modified, found);
     }
 
     /** The times from which on the duration ended between the two instants, whichever is the earlier. */
@@ -98,6 +127,7 @@ public final class ChangedWalk {
             case Predicate.Or(List<Predicate> parts) ->
                 parts.stream().mapToLong(part -> latest(part, now)).max().orElse(Long.MIN_VALUE);
             case Predicate.Constant(boolean value) -> value ? Long.MAX_VALUE : Long.MIN_VALUE;
+            case Predicate.ElapsedIs(ElapsedFact fact, _, _) when fact == ElapsedFact.FILE_AGE -> Long.MAX_VALUE;
             case Predicate.ElapsedIs(var _, Relation relation, Duration duration) when relation == Relation.GREATER
                     || relation == Relation.GREATER_OR_EQUAL || relation == Relation.EQUAL ->
                 CandidateCondition.millis(now, duration);
@@ -114,7 +144,7 @@ public final class ChangedWalk {
         String before = found.toString();
         for (Span span : joined) {
             left.add(new Stretch(time, span, BEFORE_ALL, before));
-            found.append(" OR coalesce(v.%s BETWEEN %d AND %d,0)".formatted(time.column(), span.from, span.to));
+            found.append(" OR coalesce(%s BETWEEN %d AND %d,0)".formatted(time.column(), span.from, span.to));
         }
     }
 
@@ -152,26 +182,18 @@ public final class ChangedWalk {
                 rest.map(next -> next.span.from).orElse(stretch.span.to),
                 rest.map(Stretch::after).orElse(KeyRange.BEHIND_ALL)));
         values.addAll(condition.values());
-        String column = stretch.time.column();
-        return CandidatePage.select(file, from(column), where(column) + "(v." + column + ", v.key)<=(?,?) AND +("
-                + condition.sql() + ") AND NOT (" + stretch.found + ") ORDER BY v." + column + ", v.key", values);
+        Time time = stretch.time;
+        return CandidatePage.select(file, time.from(), time.behind() + "(" + time.order() + ")<=(?,?) AND +("
+                + condition.sql() + ") AND NOT (" + stretch.found + ") ORDER BY " + time.order(), values);
     }
 
     /** What is left of a stretch behind its next entry but {@code skipped}; empty if it has no such entry. */
     private static Optional<Stretch> behind(Database file, Stretch stretch, int skipped) {
-        String column = stretch.time.column();
-        return file.one(
-                "SELECT v." + column + ", v.key " + from(column) + where(column) + "v." + column + "<=? ORDER BY v."
-                        + column + ", v.key LIMIT 1 OFFSET ?",
+        Time time = stretch.time;
+        return file.one("SELECT " + time.order() + " " + time.from() + time.behind() + time.column() + "<=? ORDER BY "
+                + time.order() + " LIMIT 1 OFFSET ?",
                 row -> new Stretch(stretch.time, new Span(row.number(1), stretch.span.to), row.bytes(2), stretch.found),
                 stretch.span.from, stretch.after, stretch.span.to, skipped);
     }
 
-    private static String from(String column) {
-        return "FROM version v INDEXED BY version_" + column;
-    }
-
-    private static String where(String column) {
-        return " WHERE v." + column + " IS NOT NULL AND (v." + column + ", v.key)>(?,?) AND ";
-    }
 }

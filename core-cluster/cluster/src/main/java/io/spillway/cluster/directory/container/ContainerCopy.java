@@ -1,8 +1,11 @@
 package io.spillway.cluster.directory.container;
 
+import java.io.IOException;
 import java.nio.file.Path;
 
+import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.directory.sqlite.Database;
+import io.spillway.cluster.directory.sqlite.VolumeFailedException;
 
 /**
  * Copies a container's file for other places. Bytes that are inline stay here: a rule moves an object's bytes to a target,
@@ -16,8 +19,27 @@ final class ContainerCopy {
 
     /** Writes a consistent copy, synced, to a path where nothing is. Writers and readers of the file go on. */
     static void write(Path file, Path copy, long most) {
-        Database.create(copy, ContainerSchema.FORMAT, _ -> {});
+        while (!tryWrite(file, copy, most)) {
+            // At most once for each level.
+            delete(copy);
+        }
+        Database.sync(copy);
+        Database.syncFolderOf(copy);
+    }
+
+    private static void delete(Path copy) {
+        try {
+            Database.deleteWithCompanions(copy);
+        } catch (IOException e) {
+            throw VolumeFailedException.making(copy, e);
+        }
+    }
+
+    /** Answers false if the file was migrated meanwhile, so that the copy has the wrong tables. */
+    private static boolean tryWrite(Path file, Path copy, long most) {
         try (Database beside = Database.open(file, ContainerSchema.FORMAT)) {
+            FormatLevel level = ContainerSchema.FORMAT.levelOf(beside);
+            Database.create(copy, ContainerSchema.FORMAT, made -> ContainerSchema.FORMAT.migrate(made, level));
             beside.update("ATTACH ? AS copy", copy.toString());
             // It is worth nothing before it is whole, and is synced then.
             beside.execute("PRAGMA copy.journal_mode=OFF");
@@ -25,6 +47,9 @@ final class ContainerCopy {
             beside.one("PRAGMA copy.max_page_count=" + Math.clamp(most / PAGE_BYTES, 1, Integer.MAX_VALUE),
                     row -> row.number(1));
             beside.update("BEGIN");
+            if (ContainerSchema.FORMAT.levelOf(beside) != level) {
+                return false;
+            }
             beside.execute("DROP INDEX copy.version_created");
             // Answers are remembered for callers who repeat an operation, and changes for those who follow; a restored node has
             // neither.
@@ -35,8 +60,7 @@ final class ContainerCopy {
                 beside.execute("INSERT INTO copy." + table + " SELECT " + columns + " FROM main." + table);
             }
             beside.update("COMMIT");
+            return true;
         }
-        Database.sync(copy);
-        Database.syncFolderOf(copy);
     }
 }

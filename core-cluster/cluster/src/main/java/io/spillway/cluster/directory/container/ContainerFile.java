@@ -125,6 +125,11 @@ public final class ContainerFile implements AutoCloseable {
             List<byte[]> outcomes = new ArrayList<>(operations.size());
             long before = header.time;
             for (Operation operation : operations) {
+                if (!header.level.isAtLeast(operation.level())) {
+                    // Outside the operation's savepoint, so that every member migrates at this entry, whatever the outcome.
+                    ContainerSchema.FORMAT.migrate(database, operation.level());
+                    header.level = operation.level();
+                }
                 header.time = Math.max(header.time, operation.time().toEpochMilli());
                 outcomes.add(apply(database, header, operation));
             }

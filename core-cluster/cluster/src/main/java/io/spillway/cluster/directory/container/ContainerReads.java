@@ -377,6 +377,19 @@ public final class ContainerReads {
         return part.next(file);
     }
 
+    public List<Outline> outlinesWithMetadata(OutlinePart part) {
+        return part.nextWithMetadata(file);
+    }
+
+    /** Whether the index of file times covers every current version. */
+    public boolean hasFileTimeIndex() {
+        return FileTimeTable.isComplete(file);
+    }
+
+    public Map<String, String> documents() {
+        return SettingTable.load(file);
+    }
+
     public Standing standing() {
         Header header = Header.load(file);
         return new Standing(header.current, Instant.ofEpochMilli(header.time), ReviewTable.all(file));

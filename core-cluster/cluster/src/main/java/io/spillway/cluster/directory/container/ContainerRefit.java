@@ -10,6 +10,7 @@ import java.util.function.Supplier;
 import io.spillway.cluster.api.account.Usage;
 import io.spillway.cluster.api.change.ChangeLog.Change;
 import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.object.MultipartUploads.UploadId;
@@ -41,7 +42,7 @@ public final class ContainerRefit {
      * @param latest time of an operation
      */
     public record Facts(ContainerRef ref, AccountName account, ContainerName name, boolean open, Instant earliest,
-            Instant latest) {}
+            Instant latest, FormatLevel level) {}
 
     /** Reads a copy through and makes sure that it is whole, and that container's. */
     public static Facts check(Path copy, ContainerRef expected) throws UnusableCopyException {
@@ -59,7 +60,7 @@ public final class ContainerRefit {
                     row -> row.number(1), header.time)
                     .orElse(header.time);
             return new Facts(header.ref, header.account, header.name, header.isInUse(),
-                    Instant.ofEpochMilli(earliest), Instant.ofEpochMilli(header.time));
+                    Instant.ofEpochMilli(earliest), Instant.ofEpochMilli(header.time), header.level);
         } catch (DamagedFileException e) {
             throw new UnusableCopyException(String.valueOf(e.getMessage()), e);
         }

@@ -2,6 +2,7 @@ package io.spillway.cluster.directory.container;
 
 import java.util.List;
 
+import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.directory.sqlite.FileFormat;
 
 /**
@@ -15,7 +16,7 @@ final class ContainerSchema {
     /** Copies do without it: they are sent to targets again and again, and it can be made anew. */
     static final String BY_CREATED = "CREATE INDEX version_created ON version (created, key, version)";
 
-    static final FileFormat FORMAT = new FileFormat("container file", APPLICATION_ID, 21, 21, List.of(
+    static final FileFormat FORMAT = new FileFormat("container file", APPLICATION_ID, 21, List.of(
             """
                     CREATE TABLE container (
                       id INTEGER PRIMARY KEY CHECK (id = 1), ref TEXT NOT NULL, account TEXT NOT NULL, name TEXT NOT NULL,
@@ -149,7 +150,16 @@ final class ContainerSchema {
                       pack INTEGER PRIMARY KEY, kind TEXT NOT NULL, value TEXT NOT NULL, first INTEGER NOT NULL,
                       grade INTEGER NOT NULL, at INTEGER NOT NULL, doubt INTEGER, since INTEGER, crc INTEGER NOT NULL) STRICT""",
             """
-                    CREATE INDEX proof_doubt ON proof (pack) WHERE doubt IS NOT NULL"""));
+                    CREATE INDEX proof_doubt ON proof (pack) WHERE doubt IS NOT NULL"""),
+            List.of(new FileFormat.Migration(FormatLevel.V24, List.of("""
+                    CREATE TABLE setting (
+                      kind TEXT PRIMARY KEY, document TEXT NOT NULL, crc INTEGER NOT NULL) STRICT""", """
+                    CREATE TABLE file_time (
+                      version BLOB PRIMARY KEY, key BLOB NOT NULL, time INTEGER NOT NULL) STRICT, WITHOUT ROWID""", """
+                    CREATE INDEX file_time_order ON file_time (time, key)""", """
+                    CREATE TABLE fill (
+                      name TEXT PRIMARY KEY, position BLOB NOT NULL) STRICT, WITHOUT ROWID""", """
+                    INSERT INTO fill SELECT 'file_time', x'' WHERE EXISTS (SELECT 1 FROM attributes)"""))));
 
     private ContainerSchema() {}
 }

@@ -6,6 +6,7 @@ import java.util.Optional;
 
 import io.spillway.cluster.api.account.Usage;
 import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.object.Containers.Versioning;
@@ -29,6 +30,8 @@ final class Header {
     final ContainerRef ref;
     final AccountName account;
     final ContainerName name;
+    /** Whose shape the file has; kept by SQLite's user_version, not in the row. */
+    FormatLevel level = FormatLevel.BASE;
     LogPosition applied;
     /** The latest time of an operation, in milliseconds. */
     long time;
@@ -98,7 +101,7 @@ final class Header {
     }
 
     static Header load(Database file) {
-        return file
+        Header header = file
                 .one("""
                         SELECT ref, account, name, applied_term, applied_index, log_time, state, versioning, objects, bytes,
                           last_change, open_uploads, part_bytes, open_intents, garbage_notes, last_note, last_body, backup_sequence, current,
@@ -106,6 +109,8 @@ final class Header {
                         FROM container""",
                         Header::read)
                 .orElseThrow(() -> new DamagedFileException(file.file() + " has lost the row about itself"));
+        header.level = ContainerSchema.FORMAT.levelOf(file);
+        return header;
     }
 
     private static Header read(Row row) throws SQLException {

@@ -10,6 +10,7 @@ import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.Containers.Versioning;
 import io.spillway.cluster.api.object.ObjectWriter.WriteCondition;
 import io.spillway.cluster.api.object.Tags;
+import io.spillway.cluster.directory.ContainerCommand;
 import io.spillway.cluster.directory.ContainerCommand.CommitObject;
 import io.spillway.cluster.directory.ContainerCommand.DeleteObject;
 import io.spillway.cluster.directory.ContainerCommand.Graces;
@@ -119,6 +120,15 @@ final class ObjectCommands {
             ChangeTable.miss(tx, command.key(), command.marker());
         }
         return new Outcome.Deleted(target.map(VersionRow::version), target.filter(VersionRow::isMarker).isPresent());
+    }
+
+    static Outcome importMarker(Transaction tx, ContainerCommand.ImportMarker command) {
+        if (tx.header().versioning != Versioning.ENABLED) {
+            return new Outcome.Refused(new Refusal.WrongVersioning(
+                    "bucket " + tx.header().name + " takes delete markers only with versioning enabled"));
+        }
+        return delete(tx.importing(command.modified()), new DeleteObject(command.container(), command.key(),
+                Optional.empty(), WriteCondition.ALWAYS, command.marker(), command.graces()));
     }
 
     /** The version id stays: the bytes do, and pointers to them. */

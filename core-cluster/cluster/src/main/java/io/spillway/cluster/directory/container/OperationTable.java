@@ -5,6 +5,7 @@ import java.util.HexFormat;
 import java.util.Optional;
 import java.util.function.Supplier;
 
+import io.spillway.cluster.api.format.FormatTooNewException;
 import io.spillway.cluster.directory.Directory.OperationId;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.Refusal;
@@ -65,7 +66,7 @@ public final class OperationTable {
             return command.get();
         } catch (RuleBrokenException e) {
             return new Outcome.Refused(new Refusal.WriteMismatch("an id of the command is in use already"));
-        } catch (DamagedFileException | VolumeFailedException e) {
+        } catch (DamagedFileException | VolumeFailedException | FormatTooNewException e) {
             throw e;
         } catch (RuntimeException e) {
             String name = operation.command().getClass().getSimpleName();

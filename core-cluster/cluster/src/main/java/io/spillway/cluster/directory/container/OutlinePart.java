@@ -5,6 +5,7 @@ import java.sql.SQLException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.LongStream;
@@ -22,7 +23,7 @@ import io.spillway.cluster.directory.sqlite.Row;
 public final class OutlinePart {
     /** To read a column takes as long as to find its row. So a time below 0 says that there is more to be read. */
     private static final String PAGE_OF = """
-            SELECT key, size, iif(touched IS NULL, created, -created), last_read, stays,
+            SELECT key, size, iif(touched IS NULL, created, -1 - created), last_read, stays,
               iif(touched IS NULL, NULL, value)
             FROM version WHERE key>? AND key<=? ORDER BY key LIMIT ?""";
     /** Enough for two threads to end at about the same time, however the keys lie. */
@@ -75,6 +76,18 @@ public final class OutlinePart {
         return page;
     }
 
+    List<Outline> nextWithMetadata(Database file) {
+        List<VersionRow> page = VersionTable.narrow(file, Ids.next(after), Ids.next(last), PAGE);
+        if (!page.isEmpty()) {
+            after = page.getLast().utf8();
+        }
+        return page.stream().map(row -> CandidatePage.candidate(file, row, false))
+                .map(version -> new Outline(version.generation().key().value(), version.generation().length(),
+                        version.created(), version.lastRead(), version.target(), version.stays(), version.tags(),
+                        version.lockedUntil(), version.metadata()))
+                .toList();
+    }
+
     private static Outline read(Row row) throws SQLException {
         String key = new String(row.bytes(1), StandardCharsets.UTF_8);
         long size = row.number(2);
@@ -82,11 +95,12 @@ public final class OutlinePart {
         // One that is as it was written has not been read, moved or recalled, and has neither tags nor a lock.
         if (created >= 0) {
             return new Outline(key, size, time(created), Optional.empty(), Optional.empty(), Optional.empty(),
-                    Tags.NONE, Instant.MIN);
+                    Tags.NONE, Instant.MIN, Map.of());
         }
         byte[] value = row.bytes(6);
-        return new Outline(key, size, time(-created), timeIfAny(row.number(4)), VersionRow.Value.target(value),
-                timeIfAny(row.number(5)), VersionRow.Value.tags(value), VersionRow.Value.lock(value).terms().until());
+        return new Outline(key, size, time(-1 - created), timeIfAny(row.number(4)), VersionRow.Value.target(value),
+                timeIfAny(row.number(5)), VersionRow.Value.tags(value), VersionRow.Value.lock(value).terms().until(),
+                Map.of());
     }
 
     /** NULL is read as 0, a time that no row has; to ask which of the two it is takes as long as to read it. */

@@ -36,10 +36,11 @@ public final class PlacedVersions {
         Place place = Place.CURRENT;
         for (VersionRow row : rows) {
             place = before.isPresent() && Arrays.equals(before.get().utf8(), row.utf8())
-                    ? new Place(place.number() + 1, Instant.ofEpochMilli(before.get().created()), row.isMarker())
+                    ? new Place(place.number() + 1, replacedAt(row, before.get()), row.isMarker())
                     : place(file, row);
             if (place.number() > 1 || FormerTable.alone(file, row.key()).isPresent()) {
-                placed.add(new Placed(CandidatePage.candidate(row, IntentTable.hasOpen(file, row.version())), place));
+                placed.add(new Placed(CandidatePage.candidate(file, row, IntentTable.hasOpen(file, row.version())),
+                        place));
             }
             before = Optional.of(row);
         }
@@ -58,11 +59,24 @@ public final class PlacedVersions {
         Optional<VersionRow> current = VersionTable.narrow(file, row.key(), null);
         long newer = file.one("SELECT count(*) FROM former WHERE key=? AND stamp>?", found -> found.number(1),
                 row.utf8(), row.value().stamp()).orElse(0L);
-        Optional<Long> replaced = newer == 0
-                ? current.map(VersionRow::created)
-                : file.one("SELECT created FROM former WHERE key=? AND stamp>? ORDER BY stamp LIMIT 1",
-                        found -> found.number(1), row.utf8(), row.value().stamp());
-        return new Place(newer + 1 + (current.isPresent() ? 1 : 0), replaced.map(Instant::ofEpochMilli).orElse(null),
+        Optional<VersionRow> successor = newer == 0
+                ? current
+                : file.one(
+                        "SELECT " + FormerTable.COLUMNS
+                                + " FROM former v WHERE v.key=? AND v.stamp>? ORDER BY v.stamp LIMIT 1",
+                        FormerTable::read, row.utf8(), row.value().stamp());
+        return new Place(newer + 1 + (current.isPresent() ? 1 : 0),
+                successor.map(next -> replacedAt(row, next)).orElse(null),
                 row.isMarker());
+    }
+
+    /**
+     * When a version ceased to be current. An import may put an older version on top of a newer one, which has been noncurrent only
+     * since that arrived: by the imported date it would expire at once.
+     */
+    private static Instant replacedAt(VersionRow version, VersionRow successor) {
+        return Instant.ofEpochMilli(successor.created() >= version.created()
+                ? successor.created()
+                : Math.max(successor.created(), successor.version().written().toEpochMilli()));
     }
 }

@@ -269,6 +269,7 @@ final class Sections {
     private Settings settings() {
         return new Settings(header.versioning, Optional.ofNullable(header.locking), TagTable.load(file),
                 LifecycleTable.find(file), NotificationTable.load(file), Optional.ofNullable(header.mostObjects),
-                Optional.ofNullable(header.mostBytes));
+                Optional.ofNullable(header.mostBytes),
+                Optional.of(SettingTable.load(file)).filter(documents -> !documents.isEmpty()));
     }
 }

@@ -130,6 +130,7 @@ final class StreamCommands {
         header.mostObjects = settings.mostObjects().orElse(null);
         header.mostBytes = settings.mostBytes().orElse(null);
         TagTable.replace(tx, settings.tags());
+        SettingTable.replace(tx, settings.documents().orElse(Map.of()));
         LifecycleTable.replace(tx, settings.lifecycle());
         NotificationTable.replace(tx, settings.notifications());
     }

@@ -16,15 +16,25 @@ import io.spillway.cluster.directory.sqlite.Database;
  * @param passed the time that locks and graces end by: no later than the operation's, and no clock moves it on
  * @param clock what the proposer's clock said, with which new dates are compared
  * @param origin who asked for it
+ * @param imported the date that an imported version or marker had in another system
  */
-record Transaction(Database file, Header header, long now, long passed, long clock, Origin origin) {
+record Transaction(Database file, Header header, long now, long passed, long clock, Origin origin,
+        Optional<Instant> imported) {
+    Transaction(Database file, Header header, long now, long passed, long clock, Origin origin) {
+        this(file, header, now, passed, clock, origin, Optional.empty());
+    }
+
     /** Of the appliance's own work, which has nothing to do with locks. */
     Transaction(Database file, Header header, long now) {
         this(file, header, now, now, now, Origin.APPLIANCE);
     }
 
     Transaction by(Origin other) {
-        return new Transaction(file, header, now, passed, clock, other);
+        return new Transaction(file, header, now, passed, clock, other, imported);
+    }
+
+    Transaction importing(Instant modified) {
+        return new Transaction(file, header, now, passed, clock, origin, Optional.of(modified));
     }
 
     Instant instant() {
@@ -36,7 +46,8 @@ record Transaction(Database file, Header header, long now, long passed, long clo
      * wrong; but a clock that shows an earlier time than has certainly passed must not make new objects old.
      */
     Instant date() {
-        return Instant.ofEpochMilli(Math.min(now, Math.max(clock, passed)));
+        long date = Math.min(now, Math.max(clock, passed));
+        return Instant.ofEpochMilli(imported.isEmpty() ? date : Math.clamp(imported.get().toEpochMilli(), 0, date));
     }
 
     /** How much less time than that of the operations has certainly passed. */

@@ -93,7 +93,9 @@ record VersionLock(ObjectLock terms, long ends) {
         if (tx.header().locking == null) {
             return Optional.of(new Refusal.NotLocking());
         }
-        return asked.retention().filter(retention -> retention.until().toEpochMilli() <= tx.clock())
+        // An imported version keeps the record of a retention that is over.
+        return asked.retention()
+                .filter(retention -> tx.imported().isEmpty() && retention.until().toEpochMilli() <= tx.clock())
                 .map(_ -> new Refusal.RetentionOver());
     }
 

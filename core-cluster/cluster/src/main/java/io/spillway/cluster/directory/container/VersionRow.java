@@ -131,6 +131,14 @@ record VersionRow(byte[] utf8, byte[] raw, long size, long created, @Nullable Lo
     }
 
     void insert(Transaction tx) {
+        insertNew(tx);
+        if (current()) {
+            FileTimeTable.insert(tx, this);
+        }
+    }
+
+    /** Leaves the index of file times to the caller, who has the metadata at hand. */
+    void insertNew(Transaction tx) {
         count(tx, 1);
         store(tx, switch (shelf) {
             case Shelf.Current _ -> "INSERT INTO version VALUES (?,?,?,?,?,?,?,?,?)";
@@ -167,7 +175,10 @@ record VersionRow(byte[] utf8, byte[] raw, long size, long created, @Nullable Lo
     void delete(Transaction tx) {
         count(tx, -1);
         switch (shelf) {
-            case Shelf.Current _ -> tx.file().update("DELETE FROM version WHERE key=? AND version=?", utf8, raw);
+            case Shelf.Current _ -> {
+                tx.file().update("DELETE FROM version WHERE key=? AND version=?", utf8, raw);
+                FileTimeTable.delete(tx, this);
+            }
             case Shelf.Former _ -> {
                 tx.file().update("DELETE FROM former WHERE key=? AND stamp=?", utf8, value.stamp);
                 if (isMarker()) {

@@ -200,7 +200,8 @@ final class VersionTable {
                         tx.header().versioning == Versioning.ENABLED, date, attributes, Placement.LOCAL, null, null,
                         lock, head.tags()),
                 Shelf.CURRENT);
-        row.insert(tx);
+        row.insertNew(tx);
+        FileTimeTable.insert(tx, row, head.attributes().metadata());
         return row;
     }
 
@@ -223,6 +224,7 @@ final class VersionTable {
                         .tagged(version.head().tags()).locked(VersionLock.arrived(tx, version.head().lock()))
                         .storedBy(version.head().storagePolicy()))
                 .update(tx);
+        reindex(tx, row, version.head().attributes());
     }
 
     /** Stores one that is new here. */
@@ -254,6 +256,10 @@ final class VersionTable {
                                 file.file() + " is damaged: the attributes of a version are missing"));
     }
 
+    static Map<String, String> metadata(Database file, VersionRow row) {
+        return row.value().attributes() == 0 ? Map.of() : whole(file, row).head().attributes().metadata();
+    }
+
     /** Answers the checksum that the version's row keeps. */
     private static int storeExtras(Transaction tx, byte[] version, Extras extras) {
         if (extras.equals(Extras.NONE)) {
@@ -272,6 +278,14 @@ final class VersionTable {
                 new Extras(attributes, version.head().checksums(), version.head().partSizes()));
         row.with(tx, row.value().tagged(tags.orElse(row.value().tags())).modified(tx.date().toEpochMilli(), checksum))
                 .update(tx);
+        reindex(tx, row, attributes);
+    }
+
+    private static void reindex(Transaction tx, VersionRow row, ObjectAttributes attributes) {
+        if (row.current()) {
+            FileTimeTable.delete(tx, row);
+            FileTimeTable.insert(tx, row, attributes.metadata());
+        }
     }
 
     /** Removes a version with all that hangs on it; its bytes, local and remote, become garbage notes. */

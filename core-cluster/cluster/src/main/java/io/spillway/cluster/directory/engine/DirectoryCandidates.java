@@ -14,6 +14,7 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.Candidates;
 import io.spillway.cluster.api.transition.Candidates.Candidate;
 import io.spillway.cluster.api.transition.Candidates.CandidateFilter;
+import io.spillway.cluster.directory.ContainerCommand.IndexFileTimes;
 import io.spillway.cluster.directory.ContainerCommand.NoteReview;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.Refusal;
@@ -21,7 +22,9 @@ import io.spillway.cluster.directory.container.CandidateWalk;
 import io.spillway.cluster.directory.container.ChangedWalk;
 import io.spillway.cluster.directory.container.ContainerReads;
 import io.spillway.cluster.directory.container.PlacedVersions;
+import io.spillway.policy.fact.Facts.ElapsedFact;
 import io.spillway.policy.fact.Facts.Place;
+import org.jspecify.annotations.Nullable;
 
 /** Versions as the policy evaluator walks them. */
 final class DirectoryCandidates implements Candidates {
@@ -53,7 +56,8 @@ final class DirectoryCandidates implements Candidates {
             throws ObjectStoreException {
         return switch (filter) {
             case CandidateFilter.All _ -> group.read(container, reads -> reads.candidates(after, limit));
-            case CandidateFilter.Matching matching -> page(container, new CandidateWalk(matching, after), limit);
+            case CandidateFilter.Matching matching -> page(container,
+                    new CandidateWalk(matching, after, group.read(container, ContainerReads::hasFileTimeIndex)), limit);
         };
     }
 
@@ -70,6 +74,12 @@ final class DirectoryCandidates implements Candidates {
     public List<Outlines> outlines(ContainerRef container) throws ObjectStoreException {
         return group.read(container, ContainerReads::outlines).stream()
                 .<Outlines>map(part -> () -> group.read(container, reads -> reads.outlines(part))).toList();
+    }
+
+    @Override
+    public List<Outlines> outlinesWithMetadata(ContainerRef container) throws ObjectStoreException {
+        return group.read(container, ContainerReads::outlines).stream()
+                .<Outlines>map(part -> () -> group.read(container, reads -> reads.outlinesWithMetadata(part))).toList();
     }
 
     @Override
@@ -101,10 +111,26 @@ final class DirectoryCandidates implements Candidates {
 
     @Override
     public Walk changed(ContainerRef container, Changed changed) {
-        ChangedWalk walk = new ChangedWalk(changed);
-        return limit -> walk.isOver()
-                ? Optional.empty()
-                : Optional.of(group.read(container, reads -> reads.candidates(walk, limit)));
+        boolean byFileAge = changed.timed().stream().anyMatch(time -> time.fact() == ElapsedFact.FILE_AGE);
+        return new Walk() {
+            private @Nullable ChangedWalk walk;
+
+            @Override
+            public Optional<List<Candidate>> next(int limit) throws ObjectStoreException {
+                if (walk == null) {
+                    boolean indexed = byFileAge && group.read(container, ContainerReads::hasFileTimeIndex);
+                    // The first policy that needs the index has it filled, a page for each step. A refusal only costs time.
+                    if (byFileAge && !indexed && group.propose(new IndexFileTimes(container)) instanceof Outcome.Done) {
+                        return Optional.of(List.of());
+                    }
+                    walk = new ChangedWalk(changed, indexed);
+                }
+                ChangedWalk begun = walk;
+                return begun.isOver()
+                        ? Optional.empty()
+                        : Optional.of(group.read(container, reads -> reads.candidates(begun, limit)));
+            }
+        };
     }
 
     @Override

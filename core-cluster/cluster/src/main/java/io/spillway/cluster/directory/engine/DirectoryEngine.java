@@ -28,12 +28,14 @@ import io.spillway.cluster.api.change.NamespaceLog;
 import io.spillway.cluster.api.change.Origin;
 import io.spillway.cluster.api.event.MissedEvent;
 import io.spillway.cluster.api.event.NotificationRule;
+import io.spillway.cluster.api.format.FormatLevels;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.StoragePolicyName;
 import io.spillway.cluster.api.name.VersionId;
+import io.spillway.cluster.api.object.ContainerDocuments;
 import io.spillway.cluster.api.object.Containers.StoredLifecycle;
 import io.spillway.cluster.api.object.Containers.Versioning;
 import io.spillway.cluster.api.object.MultipartUploads.PartStat;
@@ -402,6 +404,14 @@ public final class DirectoryEngine implements Directory, AutoCloseable {
     /** What operators and jobs keep for all nodes. */
     public KeptTexts texts() {
         return new DirectoryTexts(group);
+    }
+
+    public FormatLevels levels() {
+        return group::level;
+    }
+
+    public ContainerDocuments documents() {
+        return new DirectoryDocuments(group);
     }
 
     public ContainerBackups backups() {

@@ -19,6 +19,8 @@ import java.util.random.RandomGenerator;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.change.Origin;
+import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.format.FormatTooNewException;
 import io.spillway.cluster.api.name.HexId;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.directory.Command;
@@ -141,7 +143,7 @@ final class DirectoryGroup implements AutoCloseable {
     private static GroupFiles files(DirectorySettings settings, Clock clock) throws IOException {
         try {
             return GroupFiles.open(settings, clock);
-        } catch (DamagedFileException | VolumeFailedException e) {
+        } catch (DamagedFileException | VolumeFailedException | FormatTooNewException e) {
             throw new IOException("the directory cannot be opened: " + e.getMessage(), e);
         }
     }
@@ -152,6 +154,10 @@ final class DirectoryGroup implements AutoCloseable {
 
     GroupFiles files() {
         return running.files;
+    }
+
+    FormatLevel level() {
+        return running.files.namespace().level();
     }
 
     GroupApplier applier() {
@@ -274,7 +280,11 @@ final class DirectoryGroup implements AutoCloseable {
         if (full.isPresent()) {
             return new Outcome.Refused(full.get());
         }
-        Operation stamped = time().operation(id, origin, command);
+        FormatLevel level = level();
+        if (!level.isAtLeast(command.minimumLevel())) {
+            return new Outcome.Refused(new Refusal.LevelTooLow(command.minimumLevel().number()));
+        }
+        Operation stamped = time().operation(id, origin, command).at(level);
         byte[] operation = CommandCodec.encode(stamped);
         int limit = settings.log().maxEntryBytes() - FRAME_BYTES;
         if (operation.length > limit) {
@@ -499,7 +509,7 @@ final class DirectoryGroup implements AutoCloseable {
             return files().containers().use(ref, question);
         } catch (DamagedFileException e) {
             throw missing(ref, e);
-        } catch (VolumeFailedException e) {
+        } catch (VolumeFailedException | FormatTooNewException e) {
             throw new ObjectStoreException.Unavailable(String.valueOf(e.getMessage()), RETRY_AFTER, e);
         }
     }

@@ -25,7 +25,7 @@ public final class WorkIndex implements AutoCloseable {
     private static final int APPLICATION_ID = 0x53704772;
     /** Formats before it were in no release, so they are not read. */
     private static final int VERSION = 4;
-    private static final FileFormat FORMAT = new FileFormat("group file", APPLICATION_ID, VERSION, VERSION,
+    private static final FileFormat FORMAT = new FileFormat("group file", APPLICATION_ID, VERSION,
             List.of("""
                     CREATE TABLE work (
                       ref TEXT PRIMARY KEY, applied_index INTEGER NOT NULL, open_intents INTEGER NOT NULL,
@@ -41,7 +41,8 @@ public final class WorkIndex implements AutoCloseable {
                             CREATE TABLE clock (id INTEGER PRIMARY KEY CHECK (id = 1), time INTEGER NOT NULL,
                               passed INTEGER NOT NULL) STRICT""",
                     """
-                            INSERT INTO clock VALUES (1, 0, 0)"""));
+                            INSERT INTO clock VALUES (1, 0, 0)"""),
+            List.of());
     /** A group that does nothing writes no more often than this. */
     private static final Duration IDLE = Duration.ofHours(1);
     /** Rows last written, so that an entry that changes none costs no write; bounded, since it only saves work. */

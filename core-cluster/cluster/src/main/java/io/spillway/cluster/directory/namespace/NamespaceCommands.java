@@ -12,6 +12,7 @@ import java.util.Optional;
 import io.spillway.cluster.api.account.AccessKeyRegister.KeyEntry;
 import io.spillway.cluster.api.account.Limit;
 import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
@@ -63,6 +64,10 @@ final class NamespaceCommands {
             case NamespaceCommand.PauseLifecycles(var pause) -> RegistryCommands.pause(file, pause);
             case NamespaceCommand.ResumeLifecycles(var pause) -> RegistryCommands.resume(file, pause);
             case NamespaceCommand.RecordRun(var run) -> RegistryCommands.record(file, run);
+            case NamespaceCommand.RaiseLevel(int level) -> {
+                NamespaceSchema.FORMAT.migrate(file, FormatLevel.of(level, "the directory"));
+                yield new Outcome.Done();
+            }
             case NamespaceCommand.KeepSetting(String name, var value) -> RegistryCommands.keep(file, name, value);
             case NamespaceCommand.DrawTerm _ -> drawTerm(file);
         };

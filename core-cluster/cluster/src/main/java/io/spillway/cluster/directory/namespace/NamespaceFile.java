@@ -19,6 +19,7 @@ import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.change.NamespaceLog;
 import io.spillway.cluster.api.change.Origin;
 import io.spillway.cluster.api.event.MissedEvent;
+import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.registry.PolicyRecords;
@@ -58,21 +59,30 @@ public final class NamespaceFile implements AutoCloseable {
      */
     private volatile Map<ContainerName, ContainerEntry> names = new ConcurrentHashMap<>();
 
+    private volatile FormatLevel level;
+
     private NamespaceFile(LoggedFile file, InstantSource clock) {
         this.file = file;
         this.clock = clock;
+        this.level = file.write(NamespaceSchema.FORMAT::levelOf);
     }
 
     /** Opens the file, or makes it in a directory that has never been used. */
     public static NamespaceFile open(Path path, boolean mayCreate, InstantSource clock) {
         if (mayCreate && !Files.exists(path)) {
-            Database.create(path, NamespaceSchema.FORMAT, _ -> {});
+            Database.create(path, NamespaceSchema.FORMAT,
+                    made -> NamespaceSchema.FORMAT.migrate(made, FormatLevel.NEWEST));
         }
         return new NamespaceFile(LoggedFile.open(path, NamespaceSchema.FORMAT), clock);
     }
 
     public LoggedFile logged() {
         return file;
+    }
+
+    /** The format level of the appliance. */
+    public FormatLevel level() {
+        return level;
     }
 
     /** Whether any entry of a log has ever been applied to this file. */
@@ -105,6 +115,7 @@ public final class NamespaceFile implements AutoCloseable {
             if (operations.stream().anyMatch(NamespaceFile::changesNames)) {
                 names = new ConcurrentHashMap<>();
             }
+            level = NamespaceSchema.FORMAT.levelOf(database);
             file.committed(position.index());
             return outcomes;
         });
@@ -114,7 +125,7 @@ public final class NamespaceFile implements AutoCloseable {
         return switch ((NamespaceCommand) operation.command()) {
             case NamespaceCommand.ReserveName _,NamespaceCommand.AdoptContainer _,NamespaceCommand.Activate _,NamespaceCommand.BeginClosing _,NamespaceCommand.FreeName _,NamespaceCommand.Forget _ ->
                 true;
-            case NamespaceCommand.AddAccessKey _,NamespaceCommand.RemoveAccount _,NamespaceCommand.EndAccessKey _,NamespaceCommand.SealAccessKeys _,NamespaceCommand.RemoveAccessKey _,NamespaceCommand.LimitAccount _,NamespaceCommand.CountUsage _,NamespaceCommand.PutTarget _,NamespaceCommand.RemoveTarget _,NamespaceCommand.RegisterPolicy _,NamespaceCommand.RemovePolicy _,NamespaceCommand.TimePolicy _,NamespaceCommand.PauseLifecycles _,NamespaceCommand.ResumeLifecycles _,NamespaceCommand.RecordRun _,NamespaceCommand.DrawTerm _,NamespaceCommand.KeepSetting _,NamespaceCommand.PutWebhook _,NamespaceCommand.RemoveWebhook _,NamespaceCommand.NoteMissed _,NamespaceCommand.PutSite _,NamespaceCommand.RemoveSite _ ->
+            case NamespaceCommand.AddAccessKey _,NamespaceCommand.RemoveAccount _,NamespaceCommand.EndAccessKey _,NamespaceCommand.SealAccessKeys _,NamespaceCommand.RemoveAccessKey _,NamespaceCommand.LimitAccount _,NamespaceCommand.CountUsage _,NamespaceCommand.PutTarget _,NamespaceCommand.RemoveTarget _,NamespaceCommand.RegisterPolicy _,NamespaceCommand.RemovePolicy _,NamespaceCommand.TimePolicy _,NamespaceCommand.PauseLifecycles _,NamespaceCommand.ResumeLifecycles _,NamespaceCommand.RecordRun _,NamespaceCommand.DrawTerm _,NamespaceCommand.KeepSetting _,NamespaceCommand.RaiseLevel _,NamespaceCommand.PutWebhook _,NamespaceCommand.RemoveWebhook _,NamespaceCommand.NoteMissed _,NamespaceCommand.PutSite _,NamespaceCommand.RemoveSite _ ->
                 false;
         };
     }

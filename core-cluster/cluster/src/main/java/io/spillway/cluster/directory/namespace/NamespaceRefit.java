@@ -9,6 +9,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.restore.DirectoryRebuild.UnusableCopyException;
@@ -58,6 +59,11 @@ public final class NamespaceRefit implements AutoCloseable {
             Database.create(path, NamespaceSchema.FORMAT, _ -> {});
         }
         return new NamespaceRefit(Database.open(path, NamespaceSchema.FORMAT));
+    }
+
+    /** Raises the level to that of a container's file, whose backup may be newer than the namespace's. */
+    public void raise(FormatLevel level) {
+        NamespaceSchema.FORMAT.migrate(file, level);
     }
 
     public List<ContainerEntry> entries() {

@@ -2,18 +2,18 @@ package io.spillway.cluster.directory.namespace;
 
 import java.util.List;
 
+import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.directory.container.OperationTable;
 import io.spillway.cluster.directory.sqlite.FileFormat;
 
-/** The tables of {@code directory.db}. */
+/** The tables of {@code directory.db}. Its version is the appliance's format level, so every level has a migration here. */
 final class NamespaceSchema {
     /** "SpDi". */
     private static final int APPLICATION_ID = 0x53704469;
 
-    /** Formats before 4 were in no release, so they are not read. */
     private static final int VERSION = 10;
 
-    static final FileFormat FORMAT = new FileFormat("directory file", APPLICATION_ID, VERSION, VERSION, List.of("""
+    static final FileFormat FORMAT = new FileFormat("directory file", APPLICATION_ID, VERSION, List.of("""
             CREATE TABLE namespace (
               id INTEGER PRIMARY KEY CHECK (id = 1), applied_term INTEGER NOT NULL, applied_index INTEGER NOT NULL,
               log_time INTEGER NOT NULL, term INTEGER NOT NULL) STRICT""", """
@@ -74,7 +74,8 @@ final class NamespaceSchema {
                     CREATE TABLE policy_run (
                       name TEXT NOT NULL, number INTEGER NOT NULL, open INTEGER NOT NULL, value BLOB NOT NULL,
                       PRIMARY KEY (name, number)) STRICT""",
-            OperationTable.SCHEMA));
+            OperationTable.SCHEMA),
+            List.of(new FileFormat.Migration(FormatLevel.V24, List.of())));
 
     private NamespaceSchema() {}
 }

@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.format.FormatTooNewException;
 import io.spillway.cluster.api.name.VolumeId;
 import io.spillway.cluster.api.restore.DirectoryRebuild;
 import io.spillway.cluster.api.restore.DirectoryRebuild.LostObjects;
@@ -136,19 +137,33 @@ public final class DirectoryRebuilder implements DirectoryRebuild {
 
     @Override
     public void takeNamespace(Path copy) throws UnusableCopyException, IOException {
-        NamespaceRefit.check(copy);
+        try {
+            NamespaceRefit.check(copy);
+        } catch (FormatTooNewException e) {
+            throw tooNew(e);
+        }
         Files.move(copy, scratch.resolve("directory.db"));
     }
 
     @Override
     public void takeContainer(ContainerRef container, Path copy, RemoteObject backup, Instant made)
             throws UnusableCopyException, IOException {
-        Facts found = ContainerRefit.check(copy, container);
+        Facts found;
+        try {
+            found = ContainerRefit.check(copy, container);
+        } catch (FormatTooNewException e) {
+            throw tooNew(e);
+        }
         Path place = files.pathOf(container);
         Files.createDirectories(Objects.requireNonNull(place.getParent(), "a container's file has a folder"));
         Files.move(copy, place);
         facts.put(container, found);
         backups.put(container, new Backup(backup, made));
+    }
+
+    /** Ends the restore: falling back to an older backup would silently lose what was written since. */
+    private static IOException tooNew(FormatTooNewException e) {
+        return new IOException("a backup cannot be restored: " + e.getMessage(), e);
     }
 
     @Override
@@ -161,6 +176,7 @@ public final class DirectoryRebuilder implements DirectoryRebuild {
                 WorkIndex index = WorkIndex.open(scratch.resolve("group.db"), true)) {
             NameClaims.Decision names = NameClaims.decide(namespace, facts);
             namespace.forgetUsage();
+            facts.values().forEach(file -> namespace.raise(file.level()));
             for (Facts file : facts.values()) {
                 Optional<ContainerRefit.Fate> fate = Optional.ofNullable(names.fates().get(file.ref()));
                 if (fate.isPresent()) {

@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 
+import io.spillway.cluster.api.format.FormatTooNewException;
 import org.jspecify.annotations.Nullable;
 import org.sqlite.SQLiteConfig;
 import org.sqlite.SQLiteConnection;
@@ -71,7 +72,7 @@ public final class Database implements AutoCloseable {
                 made.execute("BEGIN IMMEDIATE");
                 format.schema().forEach(made::execute);
                 made.execute("PRAGMA application_id=" + format.applicationId());
-                made.execute("PRAGMA user_version=" + format.version());
+                made.execute("PRAGMA user_version=" + format.base());
                 fill.fill(made);
                 made.execute("COMMIT");
             }
@@ -84,7 +85,7 @@ public final class Database implements AutoCloseable {
         }
     }
 
-    /** Opens a file for reading and writing. A missing, foreign, newer or corrupt one is a damaged one. */
+    /** Opens a file for reading and writing. A missing, foreign or corrupt one is damaged; a newer one is {@link FormatTooNewException}. */
     public static Database open(Path file, FileFormat format) {
         return opened(file, format, false);
     }
@@ -101,14 +102,16 @@ public final class Database implements AutoCloseable {
         Database database = connect(file, false, readOnly);
         try {
             int applicationId = database.one("PRAGMA application_id", row -> row.integer(1)).orElse(0);
-            int version = database.one("PRAGMA user_version", row -> row.integer(1)).orElse(0);
+            int version = database.version();
             if (applicationId != format.applicationId()) {
                 throw new DamagedFileException(file + " is not a " + format.kind());
             }
-            if (version > format.version() || version < format.oldest()) {
+            if (version > format.newest()) {
+                throw new FormatTooNewException("the " + format.kind() + " " + file, version, format.newest());
+            }
+            if (version < format.base()) {
                 throw new DamagedFileException(file + " has format " + version + "; this release reads "
-                        + (format.oldest() < format.version() ? format.oldest() + " to " : "") + format.version()
-                        + ", so open it with the release that wrote it");
+                        + format.base() + " and later, so open it with the release that wrote it");
             }
             return database;
         } catch (RuntimeException e) {
@@ -157,6 +160,11 @@ public final class Database implements AutoCloseable {
         if (!verdict.equals("ok")) {
             throw new DamagedFileException(file + " is damaged: " + verdict);
         }
+    }
+
+    /** SQLite's user_version, as of the open transaction. */
+    public int version() {
+        return one("SELECT user_version FROM pragma_user_version", row -> row.integer(1)).orElse(0);
     }
 
     public Path file() {

@@ -134,7 +134,7 @@ class CandidateWalkTest {
         Optional<ObjectKey> after = Optional.empty();
         while (true) {
             int limit = 1 + random.nextInt(9);
-            CandidateWalk walk = new CandidateWalk(filter, after);
+            CandidateWalk walk = new CandidateWalk(filter, after, false);
             List<Candidate> page = new ArrayList<>();
             while (page.size() < limit && !walk.isOver()) {
                 int wanted = limit - page.size();
@@ -240,7 +240,8 @@ class CandidateWalkTest {
         fill();
         var mov = new TextIs(NamedFact.EXTENSION, TextMatch.EQUALS, "mov");
         for (var condition : List.of(never(), and(List.of(new KeyStartsWith("a/"), new KeyStartsWith("b/"), mov)))) {
-            assertThat(new CandidateWalk(new CandidateFilter.Matching(condition, EPOCH), Optional.empty()).isOver())
+            assertThat(
+                    new CandidateWalk(new CandidateFilter.Matching(condition, EPOCH), Optional.empty(), false).isOver())
                     .as("%s", condition).isTrue();
         }
     }
@@ -255,7 +256,7 @@ class CandidateWalkTest {
         fill();
         var condition = or(List.of(new KeyStartsWith("raw/"),
                 and(List.of(new KeyStartsWith("tmp/"), new SizeIs(Relation.GREATER, 5)))));
-        CandidateWalk walk = new CandidateWalk(new CandidateFilter.Matching(condition, EPOCH), Optional.empty());
+        CandidateWalk walk = new CandidateWalk(new CandidateFilter.Matching(condition, EPOCH), Optional.empty(), false);
         assertThat(steps(walk)).as("two steps, none of them over the other 25,000").containsExactly(1, 1);
     }
 
@@ -266,7 +267,7 @@ class CandidateWalkTest {
         }
         fill();
         CandidateWalk walk = new CandidateWalk(
-                new CandidateFilter.Matching(new SizeIs(Relation.GREATER, 0), EPOCH), Optional.empty());
+                new CandidateFilter.Matching(new SizeIs(Relation.GREATER, 0), EPOCH), Optional.empty(), false);
         assertThat(steps(walk)).containsExactly(0, 0, 1);
     }
 

@@ -20,9 +20,13 @@ class ContainerFileDocumentTest {
         List<String> documented = Stream.of(sql.split(";", -1)).map(ContainerFileDocumentTest::spaced)
                 .filter(statement -> !statement.isEmpty()).toList();
         assertThat(documented)
-                .isEqualTo(ContainerSchema.FORMAT.schema().stream().map(ContainerFileDocumentTest::spaced).toList());
+                .isEqualTo(Stream
+                        .concat(ContainerSchema.FORMAT.schema().stream(),
+                                ContainerSchema.FORMAT.migrations().stream()
+                                        .flatMap(migration -> migration.statements().stream()))
+                        .map(ContainerFileDocumentTest::spaced).toList());
         assertThat(text).contains("0x%08X".formatted(ContainerSchema.FORMAT.applicationId()),
-                "Format " + ContainerSchema.FORMAT.version());
+                "Format " + ContainerSchema.FORMAT.newest());
     }
 
     private static String spaced(String statement) {

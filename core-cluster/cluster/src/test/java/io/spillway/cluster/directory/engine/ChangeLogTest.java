@@ -270,7 +270,7 @@ class ChangeLogTest {
                 Optional.of(new StoredLifecycle("""
                         <LifecycleConfiguration><Rule><ID>old</ID><Filter/><Status>Enabled</Status>
                         <Expiration><Days>3</Days></Expiration></Rule></LifecycleConfiguration>""", SmallObjects.STAY)),
-                List.of(), Optional.empty(), Optional.empty());
+                List.of(), Optional.empty(), Optional.empty(), Optional.empty());
         directory.stream().take(follows, new Section(List.of(), 0, 1, Instant.now(), Optional.empty(),
                 Optional.of(settings), List.of()), List.of());
 

@@ -11,8 +11,8 @@ import org.junit.jupiter.api.io.TempDir;
 import static org.assertj.core.api.Assertions.assertThat;
 
 class LoggedFileTest {
-    private static final FileFormat FORMAT = new FileFormat("test file", 0x54657374, 1, 1,
-            List.of("CREATE TABLE kept (id INTEGER PRIMARY KEY, bytes BLOB NOT NULL) STRICT"));
+    private static final FileFormat FORMAT = new FileFormat("test file", 0x54657374, 1,
+            List.of("CREATE TABLE kept (id INTEGER PRIMARY KEY, bytes BLOB NOT NULL) STRICT"), List.of());
     private static final int ROWS = 8_000;
 
     @TempDir

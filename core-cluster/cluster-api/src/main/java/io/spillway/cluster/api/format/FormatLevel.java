@@ -1,0 +1,51 @@
+package io.spillway.cluster.api.format;
+
+import java.util.Arrays;
+
+/**
+ * What an appliance may store. A release reads every level up to its own and writes the level that the directory holds, so the
+ * previous release can take over until an operator raises it. A new table, command, or result of applying one needs a new level.
+ */
+public enum FormatLevel {
+    V23(23),
+    /** Imports, settings documents of buckets, and the index of file times. */
+    V24(24);
+
+    /** Of data and peers that name no level. */
+    public static final FormatLevel BASE = V23;
+    /** The highest that this release reads and writes; new installations start at it. */
+    public static final FormatLevel NEWEST = V24;
+
+    private final int number;
+
+    FormatLevel(int number) {
+        this.number = number;
+    }
+
+    /** As {@code spillway version} prints it. */
+    public int number() {
+        return number;
+    }
+
+    /**
+     * The level with this number.
+     *
+     * @param what carries the number, for the message
+     * @throws FormatTooNewException if a later release introduced it
+     */
+    public static FormatLevel of(int number, String what) {
+        if (number > NEWEST.number) {
+            throw new FormatTooNewException(what, number, NEWEST.number);
+        }
+        return Arrays.stream(values()).filter(level -> level.number == number).findFirst()
+                .orElseThrow(() -> new IllegalArgumentException(what + " has the unknown format " + number));
+    }
+
+    public boolean isAtLeast(FormatLevel other) {
+        return number >= other.number;
+    }
+
+    public FormatLevel max(FormatLevel other) {
+        return isAtLeast(other) ? this : other;
+    }
+}

@@ -1,0 +1,21 @@
+package io.spillway.cluster.api.format;
+
+import io.spillway.cluster.api.object.ObjectStoreException;
+
+/** The format level of this appliance, for features that store what an earlier release would misread. */
+@FunctionalInterface
+public interface FormatLevels {
+    /** The level in force. It never falls, and reading it costs nothing. */
+    FormatLevel current();
+
+    /**
+     * Refuses a feature while the level is too low for it.
+     *
+     * @param feature the subject of the message, such as "import"
+     */
+    default void require(FormatLevel level, String feature) throws ObjectStoreException.UpgradeUnfinished {
+        if (!current().isAtLeast(level)) {
+            throw new ObjectStoreException.UpgradeUnfinished(feature, level.number());
+        }
+    }
+}

@@ -1,0 +1,30 @@
+package io.spillway.cluster.api.object;
+
+import java.util.Map;
+import java.util.Optional;
+
+import io.spillway.cluster.api.change.ContainerRef;
+
+/**
+ * Settings of a container as one document of each kind, such as {@code cors}. The store does not read them: it replicates them to
+ * the second site, backs them up and restores them, so a new kind needs no new format. The caller checks the document and the
+ * permission.
+ */
+public interface ContainerDocuments {
+    /** In UTF-8. S3's largest, a CORS configuration, has 64 KiB. */
+    int MAX_DOCUMENT_BYTES = 64 << 10;
+    /** All documents of a container travel to the second site in one log entry. */
+    int MAX_TOTAL_BYTES = 128 << 10;
+
+    /** All documents of the container, by kind. */
+    Map<String, String> documents(ContainerRef container) throws ObjectStoreException;
+
+    /**
+     * Replaces the document of one kind; an empty one removes it.
+     *
+     * @param kind 1 to 64 lower-case letters, digits and dashes
+     * @throws ObjectStoreException.TooLarge past one of the limits
+     * @throws ObjectStoreException.UpgradeUnfinished below format level 24
+     */
+    void setDocument(ContainerRef container, String kind, Optional<String> document) throws ObjectStoreException;
+}

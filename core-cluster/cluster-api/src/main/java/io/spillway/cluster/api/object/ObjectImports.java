@@ -1,0 +1,33 @@
+package io.spillway.cluster.api.object;
+
+import java.io.IOException;
+import java.time.Instant;
+
+import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.name.VersionId;
+
+/**
+ * Writes that keep the history of another system. Versions of a key are ordered by their arrival, whatever their times, so the
+ * oldest goes first. Policies and lifecycle rules see the true age at once. Quotas, permissions, events, durability and errors are
+ * those of {@link ObjectWriter}; both methods throw {@link ObjectStoreException.UpgradeUnfinished} below format level 24.
+ */
+public interface ObjectImports {
+    /**
+     * Stores a new current version of up to {@link SourceHistory#MAX_BYTES}. Its lock may hold a retention that is over, and its
+     * source needs no checksum.
+     *
+     * @throws ObjectStoreException.WrongLength if the part sizes do not add up to the length of the body
+     */
+    ObjectStat importObject(RequestContext context, ObjectWriter.PutRequest request, SourceHistory history,
+            ObjectSource source) throws ObjectStoreException, IOException;
+
+    /**
+     * Makes a delete marker with this time the latest version of its key.
+     *
+     * @return the id by which clients know the marker
+     * @throws ObjectStoreException.WrongVersioning unless the container has versioning enabled
+     */
+    VersionId importMarker(RequestContext context, ContainerName container, ObjectKey key, Instant lastModified)
+            throws ObjectStoreException;
+}

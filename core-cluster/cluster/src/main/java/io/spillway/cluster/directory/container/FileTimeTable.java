@@ -1,0 +1,72 @@
+package io.spillway.cluster.directory.container;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+
+import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.object.FileTimes;
+import io.spillway.cluster.directory.Outcome;
+import io.spillway.cluster.directory.sqlite.Database;
+
+/**
+ * The index of {@link FileTimes}: a row for each current version whose metadata names another time than the one it was created with. It
+ * only narrows the search for candidates, each of which is then judged by its metadata. So a file whose index is missing (below
+ * level 24) or not filled yet gives the same results, by reading more.
+ */
+final class FileTimeTable {
+    /** The file time of version {@code v} in SQL; only where {@link #isComplete}. */
+    static final String TIME = "coalesce((SELECT time FROM file_time WHERE version=v.version), v.created)";
+    /** Versions that one command indexes: some milliseconds, for which writers wait. */
+    private static final int PAGE = 500;
+
+    private FileTimeTable() {}
+
+    static boolean isComplete(Database file) {
+        return ContainerSchema.FORMAT.levelOf(file).isAtLeast(FormatLevel.V24) && position(file).isEmpty();
+    }
+
+    /** The last key that was indexed, if older versions are still to be. */
+    private static Optional<byte[]> position(Database file) {
+        return file.one("SELECT position FROM fill WHERE name='file_time'",
+                row -> Objects.requireNonNullElse(row.bytesOrNull(1), new byte[0]));
+    }
+
+    /** For a current version that is new, or has got other metadata. */
+    static void insert(Transaction tx, VersionRow version, Map<String, String> metadata) {
+        if (tx.header().level.isAtLeast(FormatLevel.V24)) {
+            FileTimes.mtime(metadata).map(Instant::toEpochMilli).filter(time -> time != version.created())
+                    .ifPresent(time -> tx.file().update("REPLACE INTO file_time VALUES (?,?,?)", version.raw(),
+                            version.utf8(), time));
+        }
+    }
+
+    /** For a version that has become current, whose metadata is stored already. */
+    static void insert(Transaction tx, VersionRow version) {
+        if (version.value().attributes() != 0 && tx.header().level.isAtLeast(FormatLevel.V24)) {
+            insert(tx, version, VersionTable.metadata(tx.file(), version));
+        }
+    }
+
+    static void delete(Transaction tx, VersionRow version) {
+        if (version.value().attributes() != 0 && tx.header().level.isAtLeast(FormatLevel.V24)) {
+            tx.file().update("DELETE FROM file_time WHERE version=?", version.raw());
+        }
+    }
+
+    /** Indexes the next page of current versions. */
+    static Outcome fill(Transaction tx) {
+        position(tx.file()).ifPresent(after -> {
+            List<VersionRow> page = VersionTable.narrow(tx.file(), Ids.next(after), KeyRange.BEHIND_ALL, PAGE);
+            page.forEach(version -> insert(tx, version));
+            if (page.size() < PAGE) {
+                tx.file().update("DELETE FROM fill WHERE name='file_time'");
+            } else {
+                tx.file().update("UPDATE fill SET position=? WHERE name='file_time'", page.getLast().utf8());
+            }
+        });
+        return new Outcome.Done();
+    }
+}

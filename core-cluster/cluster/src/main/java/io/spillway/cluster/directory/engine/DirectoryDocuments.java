@@ -1,0 +1,47 @@
+package io.spillway.cluster.directory.engine;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.object.ContainerDocuments;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.directory.ContainerCommand;
+import io.spillway.cluster.directory.Outcome;
+import io.spillway.cluster.directory.Refusal;
+import io.spillway.cluster.directory.container.ContainerReads;
+
+/** Settings documents in the containers' files. */
+final class DirectoryDocuments implements ContainerDocuments {
+    private static final Pattern KIND = Pattern.compile("[a-z0-9-]{1,64}");
+
+    private final DirectoryGroup group;
+
+    DirectoryDocuments(DirectoryGroup group) {
+        this.group = group;
+    }
+
+    @Override
+    public Map<String, String> documents(ContainerRef container) throws ObjectStoreException {
+        group.awaitCurrent();
+        return group.read(container, ContainerReads::documents);
+    }
+
+    @Override
+    public void setDocument(ContainerRef container, String kind, Optional<String> document)
+            throws ObjectStoreException {
+        if (!KIND.matcher(kind).matches()) {
+            throw new IllegalArgumentException("the kind of a document must match " + KIND + ": " + kind);
+        }
+        if (document.map(text -> text.getBytes(StandardCharsets.UTF_8).length).orElse(0) > MAX_DOCUMENT_BYTES) {
+            throw new ObjectStoreException.TooLarge("the " + kind + " document", MAX_DOCUMENT_BYTES);
+        }
+        Outcome outcome = group.propose(new ContainerCommand.SetDocument(container, kind, document));
+        if (outcome instanceof Outcome.Refused(Refusal.TooLarge large)) {
+            throw new ObjectStoreException.TooLarge("the sum of the bucket's settings documents", large.limit());
+        }
+        Outcome.Applied _ = outcome.applied();
+    }
+}

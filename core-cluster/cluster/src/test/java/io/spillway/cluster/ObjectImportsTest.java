@@ -1,0 +1,153 @@
+package io.spillway.cluster;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.name.VersionId;
+import io.spillway.cluster.api.object.BytesSource;
+import io.spillway.cluster.api.object.Checksum;
+import io.spillway.cluster.api.object.KeyRights;
+import io.spillway.cluster.api.object.MultipartUploads;
+import io.spillway.cluster.api.object.ObjectLock;
+import io.spillway.cluster.api.object.ObjectRef;
+import io.spillway.cluster.api.object.ObjectStat;
+import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.object.ObjectWriter.PutRequest;
+import io.spillway.cluster.api.object.ObjectWriter.WriteCondition;
+import io.spillway.cluster.api.object.RequestContext;
+import io.spillway.cluster.api.object.RequestContext.Principal;
+import io.spillway.cluster.api.object.SourceHistory;
+import io.spillway.cluster.api.transition.Candidates;
+import io.spillway.cluster.chunk.ChunkVolume;
+import io.spillway.cluster.store.AccountAuthoriser;
+import io.spillway.policy.fact.Facts.ElapsedFact;
+import io.spillway.policy.predicate.Predicate;
+import io.spillway.policy.predicate.Relation;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+class ObjectImportsTest {
+    private static final ContainerName BUCKET = new ContainerName("archive");
+    private static final ObjectKey KEY = new ObjectKey("report.pdf");
+    private static final RequestContext CONTEXT = new RequestContext(
+            new Principal.AccountPrincipal(new AccountName("default"), "key-id", KeyRights.ALL), "test", Instant.MAX);
+    private static final Instant OLD = Instant.parse("2014-05-06T07:08:09.123Z");
+
+    @TempDir
+    Path folder;
+    private ClusterNode node;
+    private ContainerRef ref;
+
+    @BeforeEach
+    void open() throws Exception {
+        node = NodeOnDisk.in(folder).withoutInline().open(new AccountAuthoriser());
+        node.store().createLockingContainer(CONTEXT, BUCKET, Optional.empty());
+        ref = node.directory().findContainer(BUCKET).orElseThrow().ref();
+    }
+
+    @AfterEach
+    void close() throws Exception {
+        node.close();
+    }
+
+    private static PutRequest request() {
+        return new PutRequest(BUCKET, KEY, ObjectAttributes.NONE, Set.of(), Optional.empty(), WriteCondition.ALWAYS);
+    }
+
+    private ObjectStat importAt(Instant time) throws Exception {
+        return node.imports().importObject(CONTEXT, request(), SourceHistory.of(time), BytesSource.of(new byte[10]));
+    }
+
+    @Test
+    void aVersionKeepsItsTimeETagPartsAndAnExpiredRetention() throws Exception {
+        ObjectLock lock = new ObjectLock(
+                Optional.of(new ObjectLock.Retention(ObjectLock.Mode.COMPLIANCE, OLD.plusSeconds(60))),
+                Optional.empty());
+        node.imports().importObject(CONTEXT, request().locked(lock),
+                new SourceHistory(OLD, Optional.of("abc-2"), List.of(7L, 3L)), BytesSource.of(new byte[10]));
+
+        ObjectStat stat = node.store().stat(CONTEXT, ObjectRef.current(BUCKET, KEY));
+        assertThat(stat.modified()).isEqualTo(OLD);
+        assertThat(stat.etag()).isEqualTo("abc-2");
+        assertThat(stat.partSizes()).containsExactly(7L, 3L);
+        assertThat(stat.lock()).isEqualTo(lock);
+        node.store().delete(CONTEXT, stat.ref(), WriteCondition.ALWAYS);
+    }
+
+    @Test
+    void partsThatDoNotAddUpStoreNothing() {
+        assertThatThrownBy(() -> node.imports().importObject(CONTEXT, request(),
+                new SourceHistory(OLD, Optional.empty(), List.of(7L)), BytesSource.of(new byte[10])))
+                .isInstanceOf(ObjectStoreException.WrongLength.class);
+        assertThatThrownBy(() -> node.store().stat(CONTEXT, ObjectRef.current(BUCKET, KEY)))
+                .isInstanceOf(ObjectStoreException.NoSuchKey.class);
+    }
+
+    @Test
+    void timesOutsideTheStoresRangeAreMovedIntoIt() throws Exception {
+        assertThat(importAt(Instant.MAX).modified()).isBeforeOrEqualTo(Instant.now());
+        assertThat(importAt(Instant.MIN).modified()).isEqualTo(Instant.EPOCH);
+        List<Candidates.Outline> outlines = node.directory().candidates().outlines(ref).getFirst().next();
+        assertThat(outlines).singleElement().extracting(Candidates.Outline::created).isEqualTo(Instant.EPOCH);
+    }
+
+    @Test
+    void aPolicyThatHasReviewedTheBucketSeesAnOldArrival() throws Exception {
+        Candidates candidates = node.directory().candidates();
+        Instant now = Instant.now();
+        var review = new Candidates.Review("p", 1, now, candidates.standing(ref).time(), now);
+        importAt(OLD);
+
+        var old = new Predicate.ElapsedIs(ElapsedFact.AGE, Relation.GREATER, Duration.ofDays(730));
+        Candidates.Walk walk = candidates.changed(ref, new Candidates.Changed(old, List.of(old), review, now));
+        assertThat(walk.next(10).orElseThrow()).singleElement().extracting(Candidates.Candidate::created)
+                .isEqualTo(OLD);
+    }
+
+    @Test
+    void aVersionIsNoncurrentSinceItsSuccessorsTimeUnlessThatLiesBeforeItsOwn() throws Exception {
+        Instant before = Instant.now().truncatedTo(ChronoUnit.MILLIS);
+        VersionId first = importAt(OLD).ref().version().orElseThrow();
+        node.imports().importMarker(CONTEXT, BUCKET, KEY, OLD.plusSeconds(100));
+        VersionId newer = importAt(OLD.plusSeconds(300)).ref().version().orElseThrow();
+        importAt(OLD.plusSeconds(200));
+
+        Candidates candidates = node.directory().candidates();
+        assertThat(candidates.place(ref, KEY, first).orElseThrow().replaced()).isEqualTo(OLD.plusSeconds(100));
+        assertThat(candidates.place(ref, KEY, newer).orElseThrow().replaced()).isAfterOrEqualTo(before);
+    }
+
+    @Test
+    void chunksNameTheirVersionOrUploadAndTheSize() throws Exception {
+        VersionId version = importAt(OLD).ref().version().orElseThrow();
+        var upload = node.store().createUpload(CONTEXT, request(), Checksum.Kind.FULL_OBJECT);
+        node.store().putPart(CONTEXT, new MultipartUploads.UploadRef(BUCKET, KEY, upload), 1,
+                BytesSource.of(new byte[20]));
+
+        List<Map<String, String>> found = new ArrayList<>();
+        for (ChunkVolume volume : node.conscience().volumes()) {
+            for (ChunkVolume.StoredChunk chunk : volume.list(Optional.empty(), 10)) {
+                found.add(volume.describe(chunk.id()).provenance().lines());
+            }
+        }
+        assertThat(found).containsExactlyInAnyOrder(Map.of("version", version.value(), "size", "10"),
+                Map.of("upload", upload.value(), "size", "20"));
+    }
+}

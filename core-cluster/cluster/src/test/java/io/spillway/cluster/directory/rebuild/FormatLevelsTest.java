@@ -1,0 +1,245 @@
+package io.spillway.cluster.directory.rebuild;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.format.FormatTooNewException;
+import io.spillway.cluster.api.object.ContainerDocuments;
+import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.transition.Candidates;
+import io.spillway.cluster.directory.ContainerCommand.CommitObject;
+import io.spillway.cluster.directory.NamespaceCommand;
+import io.spillway.cluster.directory.ObjectHead;
+import io.spillway.cluster.directory.Outcome;
+import io.spillway.cluster.directory.command.CommandCodec;
+import io.spillway.cluster.directory.command.Operation;
+import io.spillway.cluster.directory.engine.DirectoryEngine;
+import io.spillway.cluster.directory.engine.DirectorySettings;
+import io.spillway.cluster.directory.namespace.NamespaceRefit;
+import io.spillway.policy.fact.Facts.ElapsedFact;
+import io.spillway.policy.predicate.Predicate;
+import io.spillway.policy.predicate.Relation;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+/** A directory of level 23 under this release: before, while and after its level is raised. */
+class FormatLevelsTest extends RebuildScenario {
+    private static final Instant TEN_YEARS_AGO = Instant.now().minus(Duration.ofDays(3650));
+    private ContainerRef bucket;
+
+    @BeforeEach
+    void openAtLevel23() throws IOException {
+        directory.close();
+        Files.createDirectories(folder.resolve("old"));
+        try (NamespaceRefit empty = NamespaceRefit.open(folder.resolve("old/directory.db"))) {
+            empty.commit(0);
+        }
+        directory = open("old");
+        bucket = create(ACCOUNT);
+    }
+
+    private void raise() {
+        assertThat(directory.propose(new NamespaceCommand.RaiseLevel(24))).isInstanceOf(Outcome.Done.class);
+    }
+
+    private Path bucketFile(String directoryName) {
+        return folder.resolve(directoryName).resolve("containers").resolve(bucket.value().substring(0, 2))
+                .resolve(bucket.value() + ".db");
+    }
+
+    private static int sql(Path file, String sql) throws SQLException {
+        try (Connection connection = DriverManager.getConnection("jdbc:sqlite:" + file);
+                Statement statement = connection.createStatement()) {
+            return statement.execute(sql) ? statement.getResultSet().getInt(1) : 0;
+        }
+    }
+
+    @Test
+    void aNewDirectoryStartsAtTheNewestLevel() throws Exception {
+        try (DirectoryEngine fresh = open("fresh")) {
+            assertThat(fresh.levels().current()).isEqualTo(FormatLevel.NEWEST);
+        }
+    }
+
+    @Test
+    void filesAndBackupsKeepTheOldFormatUntilTheLevelIsRaised() throws Exception {
+        put(bucket, "a");
+        assertThatThrownBy(() -> directory.documents().setDocument(bucket, "cors", Optional.of("<x/>")))
+                .isInstanceOf(ObjectStoreException.UpgradeUnfinished.class)
+                .hasMessageContaining("spillway upgrade finish");
+        assertThat(directory.documents().documents(bucket)).isEmpty();
+        assertThat(sql(bucketFile("old"), "PRAGMA user_version")).isEqualTo(21);
+        assertThat(sql(copyOf(bucket).file(), "PRAGMA user_version")).isEqualTo(21);
+        assertThat(sql(namespace(), "PRAGMA user_version")).isEqualTo(10);
+
+        raise();
+        assertThat(sql(namespace(), "PRAGMA user_version")).isEqualTo(11);
+        assertThat(sql(bucketFile("old"), "PRAGMA user_version")).isEqualTo(21);
+        put(bucket, "b");
+        assertThat(sql(bucketFile("old"), "PRAGMA user_version")).isEqualTo(22);
+        assertThat(current(bucket, "a")).isPresent();
+    }
+
+    /** A power cut may leave each file before or after its migration, in any combination. */
+    @ParameterizedTest
+    @CsvSource({"true,true", "true,false", "false,true"})
+    void theLogRepeatsAMigrationThatAFileHasLost(boolean namespaceLost, boolean bucketLost) throws Exception {
+        put(bucket, "a");
+        directory.close();
+        directory = DirectoryEngine.open(neverFlushing(), Clock.systemUTC(), random);
+        raise();
+        directory.documents().setDocument(bucket, "cors", Optional.of("<x/>"));
+        copyTree(folder.resolve("old"), folder.resolve("cut"));
+        if (namespaceLost) {
+            Files.delete(folder.resolve("cut/directory.db-wal"));
+            assertThat(sql(folder.resolve("cut/directory.db"), "PRAGMA user_version")).isEqualTo(10);
+        }
+        if (bucketLost) {
+            Files.delete(Path.of(bucketFile("cut") + "-wal"));
+            assertThat(sql(bucketFile("cut"), "PRAGMA user_version")).isEqualTo(21);
+        }
+        directory.close();
+
+        directory = open("cut");
+        assertThat(directory.levels().current()).isEqualTo(FormatLevel.V24);
+        assertThat(directory.documents().documents(bucket)).isEqualTo(Map.of("cors", "<x/>"));
+        assertThat(current(bucket, "a")).isPresent();
+    }
+
+    private DirectorySettings neverFlushing() {
+        DirectorySettings usual = DirectorySettings.in(folder.resolve("old"));
+        return new DirectorySettings(usual.folder(), usual.openFiles(), usual.log(), Duration.ofHours(1),
+                usual.graces(), usual.site(), usual.accountLimits(), usual.reserve());
+    }
+
+    private static void copyTree(Path from, Path to) throws IOException {
+        try (Stream<Path> all = Files.walk(from)) {
+            for (Path path : all.filter(path -> !path.toString().endsWith("-shm")).toList()) {
+                Files.copy(path, to.resolve(from.relativize(path)));
+            }
+        }
+    }
+
+    @Test
+    void aRestoreBringsDocumentsBackAndTakesTheLevelOfItsNewestFile() throws Exception {
+        Path before = namespace();
+        raise();
+        directory.documents().setDocument(bucket, "cors", Optional.of("<x/>"));
+        directory.documents().setDocument(bucket, "gone", Optional.of("y"));
+        directory.documents().setDocument(bucket, "gone", Optional.empty());
+
+        rebuild(Optional.of(before), copyOf(bucket));
+        assertThat(directory.levels().current()).isEqualTo(FormatLevel.V24);
+        assertThat(directory.documents().documents(bucket)).isEqualTo(Map.of("cors", "<x/>"));
+    }
+
+    @Test
+    void aRestoreOfOldBackupsLeavesTheWayBackOpen() throws Exception {
+        put(bucket, "a");
+        rebuild(Optional.of(namespace()), copyOf(bucket));
+        assertThat(directory.levels().current()).isEqualTo(FormatLevel.V23);
+    }
+
+    @Test
+    void documentsPastTheLimitsAreRefusedAndChangeNothing() throws Exception {
+        raise();
+        ContainerDocuments documents = directory.documents();
+        String largest = "x".repeat(ContainerDocuments.MAX_DOCUMENT_BYTES);
+        documents.setDocument(bucket, "one", Optional.of(largest));
+        assertThatThrownBy(() -> documents.setDocument(bucket, "one", Optional.of(largest + "x")))
+                .isInstanceOf(ObjectStoreException.TooLarge.class);
+        assertThatThrownBy(() -> documents.setDocument(bucket, "two", Optional.of(largest)))
+                .isInstanceOf(ObjectStoreException.TooLarge.class);
+        assertThat(documents.documents(bucket)).isEqualTo(Map.of("one", largest));
+    }
+
+    @Test
+    void aNewerFileIsRefusedByNameAndIsNoDamage() throws Exception {
+        put(bucket, "a");
+        FileCopy backup = copyOf(bucket);
+        directory.close();
+        sql(bucketFile("old"), "PRAGMA user_version=23");
+        directory = open("old");
+        assertThatThrownBy(() -> current(bucket, "a")).isInstanceOf(ObjectStoreException.Unavailable.class)
+                .hasMessageContaining("a newer release");
+        assertThat(directory.damages()).isEmpty();
+
+        sql(backup.file(), "PRAGMA user_version=23");
+        assertThatThrownBy(() -> rebuild(Optional.empty(), backup)).isInstanceOf(IOException.class)
+                .hasMessageContaining("a newer release");
+
+        sql(folder.resolve("old/directory.db"), "PRAGMA user_version=12");
+        assertThatThrownBy(() -> open("old")).hasMessageContaining("a newer release");
+    }
+
+    @Test
+    void aNewerLogEntryIsRefusedByName() {
+        byte[] entry = CommandCodec.encode(new Operation(directory.newOperation(), Instant.EPOCH,
+                new NamespaceCommand.DrawTerm()).at(FormatLevel.V24));
+        assertThat(CommandCodec.decodeOperation(entry).level()).isEqualTo(FormatLevel.V24);
+        entry[1]++;
+        assertThatThrownBy(() -> CommandCodec.decodeOperation(entry)).isInstanceOf(FormatTooNewException.class);
+    }
+
+    @Test
+    void filesComeOfAgeWithoutTheIndexAndAloneOnceItIsFilled() throws Exception {
+        for (int i = 0; i < 510; i++) {
+            putFile("file-" + i, TEN_YEARS_AGO.plus(Duration.ofDays(i)));
+        }
+        assertThat(comeOfAge()).hasSize(510);
+
+        raise();
+        putFile("new", TEN_YEARS_AGO.plus(Duration.ofDays(505)));
+        putFile("file-504", TEN_YEARS_AGO);
+        assertThat(comeOfAge()).containsExactlyInAnyOrder("file-505", "new");
+        assertThat(sql(bucketFile("old"), "SELECT count(*) FROM file_time")).isEqualTo(511);
+    }
+
+    private void putFile(String key, Instant mtime) {
+        CommitObject plain = writes.put(bucket, key, 0);
+        ObjectHead head = plain.head();
+        assertThat(directory.propose(new CommitObject(bucket, plain.write(), plain.version(),
+                new ObjectHead(head.key(), 0, head.etag(),
+                        new ObjectAttributes(Map.of(), Map.of("mtime", Long.toString(mtime.getEpochSecond()))),
+                        List.of(),
+                        head.storagePolicy(), List.of()),
+                List.of(), plain.condition(), plain.graces()))).isInstanceOf(Outcome.Written.class);
+    }
+
+    /** What a policy is shown that looks a day after its review, at which the files of days 504 and 505 reach its age. */
+    private List<String> comeOfAge() throws Exception {
+        Instant now = TEN_YEARS_AGO.plus(Duration.ofDays(4000)).plusSeconds(60);
+        var old = new Predicate.ElapsedIs(ElapsedFact.FILE_AGE, Relation.GREATER, Duration.ofDays(4000 - 505));
+        Instant reviewed = now.minus(Duration.ofHours(25));
+        var review = new Candidates.Review("p", 1, reviewed,
+                directory.candidates().standing(bucket).time().plusMillis(1), reviewed);
+        Candidates.Walk walk = directory.candidates().changed(bucket,
+                new Candidates.Changed(old, List.of(old), review, now));
+        List<String> keys = new ArrayList<>();
+        for (var page = walk.next(100); page.isPresent(); page = walk.next(100)) {
+            page.get().forEach(candidate -> keys.add(candidate.generation().key().value()));
+        }
+        return keys;
+    }
+}
