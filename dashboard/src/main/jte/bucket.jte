@@ -1,9 +1,10 @@
+@import io.spillway.cluster.api.name.Shell
 @import io.spillway.dashboard.ObjectPages.Listing
 @import io.spillway.dashboard.Visit
 @import io.spillway.dashboard.Words
 @param Visit visit
 @param Listing listing
-@template.layout(visit = visit, title = listing.bucket(), command = "aws s3 ls s3://" + listing.bucket() + "/" + listing.prefix(), content = @`
+@template.layout(visit = visit, title = listing.bucket(), command = "aws s3 ls " + Shell.quote("s3://" + listing.bucket() + "/" + listing.prefix()), content = @`
 <p class="path"><a href="/objects">Objects</a> /</p>
 <h1>${listing.bucket()}</h1>
 <form class="find" action="/objects/${listing.bucket()}" role="search">

@@ -1,8 +1,9 @@
+@import io.spillway.cluster.api.name.Shell
 @import io.spillway.dashboard.ExpiredPages.Expired
 @import io.spillway.dashboard.Visit
 @param Visit visit
 @param Expired expired
-@template.layout(visit = visit, title = expired.bucket() + ": what rules deleted", command = "spillway expired list " + expired.bucket(), content = @`
+@template.layout(visit = visit, title = expired.bucket() + ": what rules deleted", command = "spillway expired list " + Shell.quote(expired.bucket()), content = @`
 <p class="path"><a href="/objects">Objects</a> / <a href="/objects/${expired.bucket()}">${expired.bucket()}</a> /</p>
 <h1>What rules deleted</h1>
 @for(var held : expired.page().held())

@@ -1,10 +1,11 @@
+@import io.spillway.cluster.api.name.Shell
 @import io.spillway.dashboard.ObjectPages.Gone
 @import io.spillway.dashboard.Visit
 @import io.spillway.dashboard.Words
 @param Visit visit
 @param Gone gone
 !{var deleted = gone.history().deleted();}
-@template.layout(visit = visit, title = gone.key(), command = "spillway explain " + gone.bucket() + "/" + gone.key(), content = @`
+@template.layout(visit = visit, title = gone.key(), command = "spillway explain " + Shell.quote(gone.bucket() + "/" + gone.key()), content = @`
 <p class="path"><a href="/objects">Objects</a> / <a href="/objects/${gone.bucket()}">${gone.bucket()}</a> /</p>
 <h1 class="key">${gone.key()}</h1>
 @if(gone.byRule())
@@ -20,7 +21,7 @@
 @endif
 </dl>
 @if(deleted.behind() != null)
-<pre class="command" tabindex="0">aws --endpoint-url ${gone.s3()} s3api delete-object --bucket ${gone.bucket()} --key ${gone.quoted()} --version-id ${deleted.marker()}</pre>
+<pre class="command" tabindex="0">aws --endpoint-url ${Shell.quote(gone.s3())} s3api delete-object --bucket ${Shell.quote(gone.bucket())} ${Shell.option("--key", gone.key())} ${Shell.option("--version-id", deleted.marker())}</pre>
 @endif
 @if(!gone.history().expired().isEmpty())
 <section>

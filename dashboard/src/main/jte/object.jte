@@ -1,9 +1,10 @@
+@import io.spillway.cluster.api.name.Shell
 @import io.spillway.dashboard.ObjectPages.Explained
 @import io.spillway.dashboard.Visit
 @import io.spillway.dashboard.Words
 @param Visit visit
 @param Explained object
-@template.layout(visit = visit, title = object.placement().key(), command = "spillway explain " + object.placement().bucket() + "/" + object.placement().key(), content = @`
+@template.layout(visit = visit, title = object.placement().key(), command = "spillway explain " + Shell.quote(object.placement().bucket() + "/" + object.placement().key()), content = @`
 <p class="path"><a href="/objects">Objects</a> / <a href="/objects/${object.placement().bucket()}">${object.placement().bucket()}</a> /</p>
 <h1 class="key">${object.placement().key()}</h1>
 @template.part.band(band = object.band())

@@ -1,3 +1,4 @@
+@import io.spillway.cluster.api.name.Shell
 @import io.spillway.dashboard.Forecast
 @import io.spillway.dashboard.OverviewPage.Overview
 @import io.spillway.dashboard.Visit
@@ -10,9 +11,9 @@
 <h1>${overview.headline()}</h1>
 @if(overview.isEmpty() && overview.troubles().isEmpty())
 <p>Put the first object, with any S3 client:</p>
-<pre class="command" tabindex="0">export AWS_SHARED_CREDENTIALS_FILE=${overview.status().dataDirectory()}/credentials AWS_REGION=us-east-1
-aws --endpoint-url ${overview.status().s3()} s3 mb s3://photos
-aws --endpoint-url ${overview.status().s3()} s3 cp holiday.jpg s3://photos/</pre>
+<pre class="command" tabindex="0">export AWS_SHARED_CREDENTIALS_FILE=${Shell.quote(overview.status().dataDirectory() + "/credentials")} AWS_REGION=us-east-1
+aws --endpoint-url ${Shell.quote(overview.status().s3())} s3 mb s3://photos
+aws --endpoint-url ${Shell.quote(overview.status().s3())} s3 cp holiday.jpg s3://photos/</pre>
 @else
 <p class="muted">${overview.checked()}</p>
 @endif

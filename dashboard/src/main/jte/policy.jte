@@ -1,3 +1,4 @@
+@import io.spillway.cluster.api.name.Shell
 @import io.spillway.dashboard.PolicyPages
 @import io.spillway.dashboard.PolicyPages.InForce
 @import io.spillway.dashboard.Visit
@@ -5,7 +6,7 @@
 @param Visit visit
 @param InForce inForce
 !{var policy = inForce.policy();}
-@template.layout(visit = visit, title = policy.policy(), command = "spillway policy show " + policy.policy(), content = @`
+@template.layout(visit = visit, title = policy.policy(), command = "spillway policy show " + Shell.quote(policy.policy()), content = @`
 <p class="path"><a href="/policies">Policies</a> /</p>
 <div class="title"><h1>${policy.policy()}</h1><p>version ${policy.version()}, ${policy.state()}, since @template.part.time(at = policy.since())</p></div>
 <dl class="facts">

@@ -189,11 +189,6 @@ public class ObjectPages {
         public String link(String version) {
             return ObjectPages.link(bucket, key, version);
         }
-
-        /** The key as a shell takes it. */
-        public String quoted() {
-            return "'" + key.replace("'", "'\\''") + "'";
-        }
     }
 
     /**

@@ -104,6 +104,9 @@ class HostileNamesTest {
         for (String page : List.of(listing, object, gone, webhooks, expired, problem, check, sites, promotion)) {
             assertThat(page).doesNotContain("<script>alert", "<img src=x", "<svg/onload", "href=\"javascript:");
         }
+        for (String page : List.of(listing, object, gone)) {
+            assertThat(page).containsPattern("command line: <code>(aws s3 ls|spillway explain) ('|&#39;)");
+        }
         assertThat(listing).contains("object?key=" + AdminClient.encode(name));
     }
 

@@ -5,13 +5,12 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+
+import io.spillway.cluster.api.name.Shell;
 
 /** Writes commands as the user would type them in the folder that the demo was started in. */
 final class CommandText {
-    private static final Pattern PLAIN = Pattern.compile("[A-Za-z0-9@%_+=:,./-]+");
-
     private final Path here;
     private final String launcher;
 
@@ -32,16 +31,13 @@ final class CommandText {
 
     /** Paths are shortened, and what a shell would take apart is quoted. */
     String command(Object... words) {
-        return Arrays.stream(words).map(word -> quoted(word instanceof Path path ? shorten(path) : word.toString()))
+        return Arrays.stream(words)
+                .map(word -> Shell.quote(word instanceof Path path ? shorten(path) : word.toString()))
                 .collect(Collectors.joining(" "));
     }
 
     /** A path below the current folder without that folder. */
     String shorten(Path path) {
         return path.startsWith(here) && !path.equals(here) ? here.relativize(path).toString() : path.toString();
-    }
-
-    private static String quoted(String word) {
-        return PLAIN.matcher(word).matches() ? word : "'" + word.replace("'", "'\\''") + "'";
     }
 }

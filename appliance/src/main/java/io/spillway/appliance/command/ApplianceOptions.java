@@ -11,6 +11,7 @@ import io.spillway.appliance.credentials.CredentialsException;
 import io.spillway.appliance.datadirectory.DataDirectory.DataDirectoryException;
 import io.spillway.appliance.datadirectory.RunFile;
 import io.spillway.cluster.api.account.Secret;
+import io.spillway.cluster.api.name.Shell;
 import picocli.CommandLine.Option;
 
 /** How a command finds the appliance that it speaks to. */
@@ -49,7 +50,8 @@ final class ApplianceOptions {
             return address;
         }
         return RunFile.read(data).map(RunFile::admin).orElseThrow(() -> new UnreachableException(
-                "no appliance runs on the data directory " + data + "; start it with: spillway serve --data " + data));
+                "no appliance runs on the data directory " + data + "; start it with: spillway serve --data "
+                        + Shell.quote(data)));
     }
 
     private Secret token() throws CredentialsException {

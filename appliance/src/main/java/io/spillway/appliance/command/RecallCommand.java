@@ -21,6 +21,7 @@ import io.spillway.appliance.command.ExplainCommand.ObjectPath;
 import io.spillway.appliance.command.PolicyPlanCommand.InstantConverter;
 import io.spillway.appliance.text.Paragraph;
 import io.spillway.appliance.text.Plural;
+import io.spillway.cluster.api.name.Shell;
 import io.spillway.policy.DurationText;
 import io.spillway.policy.price.Money;
 import picocli.CommandLine.Command;
@@ -135,7 +136,8 @@ final class RecallCommand implements Callable<Integer> {
         if (!many && plan) {
             throw new ParameterException(spec.commandLine(),
                     "--plan counts what a selection finds, so nothing was recalled; write: spillway recall "
-                            + what.substring(0, slash) + " --prefix " + what.substring(slash + 1) + " --plan");
+                            + Shell.quote(what.substring(0, slash)) + " "
+                            + Shell.option("--prefix", what.substring(slash + 1)) + " --plan");
         }
         try (AdminClient client = appliance.connect()) {
             Map<String, Object> request = new HashMap<>(Map.of("speed", speed));
@@ -176,7 +178,8 @@ final class RecallCommand implements Callable<Integer> {
             int slash = what.indexOf('/');
             throw new RefusedException(
                     e.getMessage() + "; to recall all objects whose keys begin so, say: spillway recall "
-                            + what.substring(0, slash) + " --prefix " + what.substring(slash + 1),
+                            + Shell.quote(what.substring(0, slash)) + " "
+                            + Shell.option("--prefix", what.substring(slash + 1)),
                     e.status());
         }
     }

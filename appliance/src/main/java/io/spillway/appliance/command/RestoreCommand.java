@@ -28,6 +28,7 @@ import io.spillway.appliance.text.Progress;
 import io.spillway.appliance.text.TextTable;
 import io.spillway.appliance.tier.LostTarget;
 import io.spillway.appliance.tier.TargetConnectors;
+import io.spillway.cluster.api.name.Shell;
 import io.spillway.cluster.api.restore.Rebuilt;
 import io.spillway.cluster.api.restore.Rebuilt.Finding;
 import io.spillway.tier.restore.Restore.PlainBackups;
@@ -150,7 +151,7 @@ final class RestoreCommand implements Callable<Integer> {
                 ? "it would take about %s; nothing was changed in the target%n"
                         .formatted(
                                 Duration.ofSeconds(restored.seconds()).toString().substring(2).toLowerCase(Locale.ROOT))
-                : "start it with: spillway serve --data " + data + "\n");
+                : "start it with: spillway serve --data " + Shell.quote(data) + "\n");
         return text.toString();
     }
 

@@ -22,6 +22,7 @@ import io.spillway.admin.SiteAnswer.InvitationAnswer;
 import io.spillway.admin.SiteAnswer.ProofAnswer;
 import io.spillway.admin.StatusAnswer;
 import io.spillway.appliance.text.TextTable;
+import io.spillway.cluster.api.name.Shell;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -62,7 +63,7 @@ final class SiteCommand {
                                             + " this one"
                                     : "If it is reached at another address than " + here.getHost()
                                             + " from there, correct that")
-                            + ":\n  spillway site add second --endpoint " + here
+                            + ":\n  spillway site add second --endpoint " + Shell.quote(here)
                             + " --invitation " + invitation.token() + "\n");
         }
         return ExitCode.DONE;

@@ -15,7 +15,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
 import io.spillway.appliance.admin.AdminServer;
@@ -44,6 +43,7 @@ import io.spillway.appliance.metrics.Metrics;
 import io.spillway.appliance.metrics.StateMetrics;
 import io.spillway.appliance.node.Appliance.StartException;
 import io.spillway.appliance.tier.RegisteredPolicies;
+import io.spillway.appliance.tier.TargetClasses;
 import io.spillway.cluster.ClusterConfiguration;
 import io.spillway.cluster.ClusterConfiguration.Storage;
 import io.spillway.cluster.ClusterNode;
@@ -82,7 +82,7 @@ import io.spillway.gateway.s3.S3GatewayConfiguration.Tls;
 import io.spillway.gateway.s3.http.GatewayLimits;
 import io.spillway.gateway.s3.http.RequestObserver;
 import io.spillway.gateway.s3.http.SiteDoor;
-import io.spillway.gateway.s3.lifecycle.BucketLifecycle.Destination;
+import io.spillway.gateway.s3.storageclass.StorageClasses;
 import io.spillway.replication.SiteAuthoriser;
 import io.spillway.replication.SitePair;
 import io.spillway.tier.alarm.AlarmBook;
@@ -192,7 +192,7 @@ final class ApplianceStart {
         RequestLog requestLog = new RequestLog();
         S3Gateway gateway = parts.add("the S3 gateway",
                 startGateway(cluster.store(), keys,
-                        (account, storageClass) -> destination(routes.policies(), account, storageClass),
+                        new TargetClasses(routes.policies(), routes.engine(), routes.recalls()),
                         door(pair), request -> {
                             metrics.ended(request);
                             requestLog.ended(request);
@@ -366,18 +366,8 @@ final class ApplianceStart {
         };
     }
 
-    private static Destination destination(RegisteredPolicies policies, AccountName account, String storageClass) {
-        Optional<String> target = policies.targetOf(storageClass);
-        if (target.isEmpty()) {
-            return new Destination.Missing();
-        }
-        return policies.isOpenTo(account.value(), target.get())
-                ? new Destination.Open()
-                : new Destination.Closed(target.get());
-    }
-
     private S3Gateway startGateway(ObjectStore store, AccessKeys keys,
-            BiFunction<AccountName, String, Destination> destinations, SiteDoor site,
+            StorageClasses classes, SiteDoor site,
             RequestObserver observer) throws StartException {
         S3Configuration s3 = configuration.s3();
         HostPort address = s3.address();
@@ -387,7 +377,7 @@ final class ApplianceStart {
                     switch (configuration.node().profile()) {
                         case SMALL -> SMALL_LIMITS;
                         case NORMAL -> GatewayLimits.DEFAULT;
-                    }), store, keys, destinations, site, observer, clock);
+                    }), store, keys, classes, site, observer, clock);
         } catch (CertificateException e) {
             throw new StartException("s3.tls: " + e.getMessage(), e);
         } catch (IOException e) {

@@ -201,7 +201,16 @@ public final class RegisteredPolicies implements PolicyVersions {
                 .or(() -> targets.list().stream()
                         .filter(target -> OpenTargets.shownClass(target).equalsIgnoreCase(storageClass))
                         .map(TargetRecord::name).findFirst())
-                .or(() -> Optional.of(nameFor(storageClass)).filter(this::isThere));
+                .or(() -> Optional.of(nameFor(storageClass)).filter(this::isThere))
+                .or(() -> pairShownAs(storageClass));
+    }
+
+    /** Objects with copies in two targets show the class {@code far+near}. */
+    private Optional<String> pairShownAs(String storageClass) {
+        List<String> names = List.of(storageClass.toLowerCase(Locale.ROOT).split("[+]", -1));
+        return Optional.of(String.join("+", names)).filter(_ -> names.size() == 2
+                && names.getFirst().compareTo(names.getLast()) < 0
+                && names.stream().allMatch(name -> targets.find(name).isPresent()));
     }
 
     /** The same, or else the name that such a target is to have. */

@@ -19,7 +19,7 @@ record Module(String root, Set<String> known) {
             module("cloud.ec2", "cloud.api"),
             module("gateway.s3", "cluster.api", "policy"), module("tier", "cluster.api", "cloud.api", "policy"),
             module("replication", "cluster.api", "cluster"),
-            module("admin", "cluster.api"), module("dashboard", "admin", "policy"),
+            module("admin", "cluster.api"), module("dashboard", "admin", "policy", "cluster.api"),
             module("bench", "policy", "cloud.api", "cluster.api", "cluster", "cloud.directory", "tier"),
             module("appliance", "policy", "cloud.api", "cluster.api", "cluster", "cloud.directory", "cloud.s3",
                     "cloud.b2", "gateway.s3", "tier", "replication", "admin", "dashboard"));

@@ -2,6 +2,7 @@ package io.spillway.tier.engine;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -20,6 +21,9 @@ import io.spillway.tier.move.Progress;
  * starts what can be driven and releases what is due.
  */
 final class Rounds {
+    /** A container whose work all waits is read again after this time at most, where there are several nodes. */
+    private static final Duration QUIET_AMONG_NODES = Duration.ofMinutes(10);
+
     /** Between the first passes of a waiting run; small moves are over by then. Each later pause is twice as long. */
     private static final Duration BETWEEN_PASSES = Duration.ofMillis(5);
     private static final Duration LONGEST_BETWEEN_PASSES = Duration.ofSeconds(2);
@@ -47,7 +51,10 @@ final class Rounds {
     }
 
     private QuietContainers none() {
-        return new QuietContainers(parts.journal()::plans, ports.directory().time());
+        // Other nodes plan moves too, for writes with a storage class, and this node's journal does not count those.
+        InstantSource time = ports.directory().time();
+        return new QuietContainers(container -> parts.journal().plans(container)
+                + (ports.node().turn().place().isPresent() ? time.millis() / QUIET_AMONG_NODES.toMillis() : 0), time);
     }
 
     /** Begins nothing more. */

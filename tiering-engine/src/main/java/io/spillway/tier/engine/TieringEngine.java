@@ -13,6 +13,7 @@ import java.util.function.Consumer;
 import io.spillway.cloud.api.CloudReader;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.ArchivedObjects.Speed;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.PolicyRunRecord.RunReport;
@@ -37,6 +38,7 @@ import io.spillway.tier.recall.RecallRequests;
 import io.spillway.tier.run.Expirer;
 import io.spillway.tier.run.IntentCounts;
 import io.spillway.tier.run.PolicyRun;
+import io.spillway.tier.run.RequestedMoves;
 import io.spillway.tier.run.RunCourse;
 import io.spillway.tier.run.RunRequest;
 import io.spillway.tier.run.Spending;
@@ -132,6 +134,14 @@ public final class TieringEngine implements AutoCloseable {
     public boolean settle(String policy, Instant instant, Duration limit)
             throws ObjectStoreException, InterruptedException {
         return rounds.settle(policy, instant, limit);
+    }
+
+    /** Queues the move of one version to a target. The next round takes it up, so that small objects share packs. */
+    public void move(ContainerEntry container, ObjectKey key, VersionId version, String target)
+            throws ObjectStoreException {
+        new RequestedMoves(ports.directory().candidates(), ports.directory().transitions(), parts.journal(),
+                ports.targets(), ports.policies())
+                .plan(container, key, version, target, tools.clock().instant());
     }
 
     /** Asks for an object's bytes to be brought back for good; what was planned is taken up at once. */

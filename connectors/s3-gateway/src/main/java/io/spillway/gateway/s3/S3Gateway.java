@@ -5,16 +5,14 @@ import java.net.InetSocketAddress;
 import java.security.cert.CertificateException;
 import java.time.Clock;
 import java.util.Optional;
-import java.util.function.BiFunction;
 
 import io.spillway.cluster.api.account.AccessKeys;
-import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.object.ObjectStore;
 import io.spillway.gateway.s3.auth.RequestVerifier;
 import io.spillway.gateway.s3.http.GatewayServer;
 import io.spillway.gateway.s3.http.RequestObserver;
 import io.spillway.gateway.s3.http.SiteDoor;
-import io.spillway.gateway.s3.lifecycle.BucketLifecycle.Destination;
+import io.spillway.gateway.s3.storageclass.StorageClasses;
 import io.spillway.gateway.s3.tls.CertificateFiles;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,21 +32,21 @@ public final class S3Gateway implements AutoCloseable {
     /**
      * Starts to listen.
      *
-     * @param destinations where the lifecycle rules of an account move objects of a storage class
+     * @param classes where writes and lifecycle rules send objects of a storage class
      * @param observer is told of every request; {@link RequestObserver#NONE} for nobody
      * @param clock by which the age of signatures is judged
      * @throws IOException if the address cannot be listened at; the message says why and what can be done
      * @throws CertificateException if the files of the certificate cannot be used; the message names the file
      */
     public static S3Gateway start(S3GatewayConfiguration configuration, ObjectStore store, AccessKeys keys,
-            BiFunction<AccountName, String, Destination> destinations, RequestObserver observer, Clock clock)
+            StorageClasses classes, RequestObserver observer, Clock clock)
             throws IOException, CertificateException {
-        return start(configuration, store, keys, destinations, SiteDoor.CLOSED, observer, clock);
+        return start(configuration, store, keys, classes, SiteDoor.CLOSED, observer, clock);
     }
 
     /** The same with a way in for another site. */
     public static S3Gateway start(S3GatewayConfiguration configuration, ObjectStore store, AccessKeys keys,
-            BiFunction<AccountName, String, Destination> destinations, SiteDoor site, RequestObserver observer,
+            StorageClasses classes, SiteDoor site, RequestObserver observer,
             Clock clock)
             throws IOException, CertificateException {
         RequestVerifier verifier = new RequestVerifier(keys, clock, configuration.region(), configuration.domain(),
@@ -60,7 +58,7 @@ public final class S3Gateway implements AutoCloseable {
         InetSocketAddress address = new InetSocketAddress(configuration.host(), configuration.port());
         try {
             GatewayServer server = GatewayServer.start(
-                    new S3Service(store, destinations, verifier, configuration, site, clock),
+                    new S3Service(store, classes, verifier, configuration, site, clock),
                     observer,
                     address, configuration.limits(), certificates.map(CertificateFiles::keyManager), clock);
             if (certificates.isEmpty() && !server.address().getAddress().isLoopbackAddress()) {

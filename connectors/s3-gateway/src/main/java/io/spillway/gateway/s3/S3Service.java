@@ -5,9 +5,7 @@ import java.net.InetAddress;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.function.BiFunction;
 
-import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.object.ObjectStore;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.object.RequestContext;
@@ -22,7 +20,6 @@ import io.spillway.gateway.s3.error.S3Exception;
 import io.spillway.gateway.s3.http.GatewayServer;
 import io.spillway.gateway.s3.http.SiteDoor;
 import io.spillway.gateway.s3.lifecycle.BucketLifecycle;
-import io.spillway.gateway.s3.lifecycle.BucketLifecycle.Destination;
 import io.spillway.gateway.s3.listing.ListObjects;
 import io.spillway.gateway.s3.lock.ObjectLocks;
 import io.spillway.gateway.s3.multipart.CompleteUpload;
@@ -33,6 +30,7 @@ import io.spillway.gateway.s3.object.CopyObject;
 import io.spillway.gateway.s3.object.DeleteObjects;
 import io.spillway.gateway.s3.object.DescribeObject;
 import io.spillway.gateway.s3.object.ReadObject;
+import io.spillway.gateway.s3.object.RequestAttributes;
 import io.spillway.gateway.s3.object.RestoreObject;
 import io.spillway.gateway.s3.object.WriteObject;
 import io.spillway.gateway.s3.operation.S3Call;
@@ -40,6 +38,8 @@ import io.spillway.gateway.s3.operation.S3Operation;
 import io.spillway.gateway.s3.operation.S3Response;
 import io.spillway.gateway.s3.request.RequestHead;
 import io.spillway.gateway.s3.request.ResourcePath;
+import io.spillway.gateway.s3.storageclass.RequestedClass;
+import io.spillway.gateway.s3.storageclass.StorageClasses;
 import io.spillway.gateway.s3.tagging.Tagging;
 
 /** Every request's way: verified, then routed, then carried out. */
@@ -69,7 +69,7 @@ final class S3Service implements GatewayServer.Operations {
     private final CompleteUpload completions;
     private final UploadListings uploadListings;
 
-    S3Service(ObjectStore store, BiFunction<AccountName, String, Destination> destinations, RequestVerifier verifier,
+    S3Service(ObjectStore store, StorageClasses classes, RequestVerifier verifier,
             S3GatewayConfiguration configuration, SiteDoor site, Clock clock) {
         this.site = site;
         this.verifier = verifier;
@@ -79,16 +79,17 @@ final class S3Service implements GatewayServer.Operations {
         this.lists = new ListObjects(store);
         this.reads = new ReadObject(store);
         this.descriptions = new DescribeObject(store);
-        this.writes = new WriteObject(store);
-        this.copies = new CopyObject(store);
+        RequestedClass requested = new RequestedClass(classes);
+        this.writes = new WriteObject(store, requested);
+        this.copies = new CopyObject(store, requested);
         this.restores = new RestoreObject(store);
         this.deletes = new DeleteObjects(store);
         this.tagging = new Tagging(store);
         this.locks = new ObjectLocks(store);
         this.notifications = new Notifications(store);
-        this.lifecycles = new BucketLifecycle(store, destinations);
-        this.uploads = new Uploads(store);
-        this.completions = new CompleteUpload(store);
+        this.lifecycles = new BucketLifecycle(store, classes);
+        this.uploads = new Uploads(store, requested);
+        this.completions = new CompleteUpload(store, requested);
         this.uploadListings = new UploadListings(store);
     }
 
@@ -116,6 +117,7 @@ final class S3Service implements GatewayServer.Operations {
     @Override
     public S3Response answer(S3Call call) throws S3Exception, ObjectStoreException, IOException {
         call.operation().requireUnderstood(call.request().head());
+        RequestAttributes.requireExpectedOwner(call);
         if (!call.operation().readsBody()) {
             SmallChecksums.verify(new byte[0], ExpectedChecksums.of(call.headers()).values());
         }

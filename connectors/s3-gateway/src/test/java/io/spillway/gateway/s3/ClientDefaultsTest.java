@@ -16,6 +16,8 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -69,9 +71,9 @@ class ClientDefaultsTest {
         assertThat(send(new RawRequest("PUT", "/owned").header("x-amz-object-ownership", "BucketOwnerEnforced")
                 .header("x-amz-bucket-object-lock-enabled", "false")).status()).isEqualTo(200);
         RawConnection.Answer refused = send(
-                new RawRequest("PUT", "/written").header("x-amz-object-ownership", "ObjectWriter"));
+                new RawRequest("PUT", "/written").header("x-amz-acl", "public-read"));
         assertThat(refused.status()).isEqualTo(501);
-        assertThat(refused.body()).contains("<Message>x-amz-object-ownership: ObjectWriter is not implemented<");
+        assertThat(refused.body()).contains("<Message>x-amz-acl: public-read is not implemented<");
     }
 
     @Test
@@ -218,4 +220,57 @@ class ClientDefaultsTest {
         return new RawRequest("PUT", "/bucket/to?partNumber=" + number + "&uploadId=" + upload)
                 .header("x-amz-copy-source", "bucket/from");
     }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            PUT | /bucket/k                           | x-amz-acl                        | bucket-owner-full-control
+            PUT | /bucket/k                           | x-amz-acl                        | bucket-owner-read
+            PUT | /bucket/k                           | x-amz-request-payer              | requester
+            PUT | /bucket/k                           | x-amz-expected-bucket-owner      | default
+            PUT | /bucket/k?x-job=nightly             | x-amz-metadata-directive         | REPLACE
+            PUT | /more                               | x-amz-object-ownership           | BucketOwnerPreferred
+            GET | /bucket?list-type=2&metadata=true   | x-amz-optional-object-attributes | RestoreStatus
+            GET | /bucket?versions=                   | x-amz-optional-object-attributes | RestoreStatus
+            GET | /?bucket-region=us-east-1           | x-amz-checksum-mode              | ENABLED
+            """)
+    void harmlessOptionsAreAnswered(String method, String target, String header, String value) throws IOException {
+        RawConnection.Answer answer = send(new RawRequest(method, target).header(header, value).body(""));
+
+        assertThat(answer.status()).as(answer.body()).isEqualTo(200);
+    }
+
+    @Test
+    void optionsThatNarrowARequestAreHonoured() throws IOException {
+        assertThat(send(new RawRequest("PUT", "/bucket/k").header("x-amz-expected-bucket-owner", "other").body("x"))
+                .has("AccessDenied")).isTrue();
+        assertThat(send(new RawRequest("GET", "/bucket/k")).status()).isEqualTo(404);
+        assertThat(send(new RawRequest("GET", "/?bucket-region=eu-west-1")).body()).doesNotContain("<Bucket>");
+    }
+
+    /** mc, before it changes a rule. */
+    @Test
+    void lifecycleRulesMayBeAskedForWithTheirTime() throws IOException {
+        assertThat(send(new RawRequest("GET", "/bucket?lifecycle=&withUpdatedAt=true"))
+                .has("NoSuchLifecycleConfiguration")).isTrue();
+    }
+
+    /** The AWS provider of OpenTofu. */
+    @Test
+    void aBucketIsCreatedWithItsTags() throws IOException {
+        assertThat(send(new RawRequest("PUT", "/tagged").body("<CreateBucketConfiguration><Tags><Tag><Key>team</Key>"
+                + "<Value>film</Value></Tag></Tags></CreateBucketConfiguration>")).status()).isEqualTo(200);
+
+        assertThat(send(new RawRequest("GET", "/tagged?tagging=")).body()).contains("<Key>team</Key><Value>film<");
+    }
+
+    @Test
+    void aClassThatCannotBeHonouredIsRefusedBeforeAnythingIsWritten() throws IOException {
+        assertThat(send(new RawRequest("PUT", "/bucket/k").header("x-amz-storage-class", "DEEP_ARCHIVE").body("x"))
+                .has("InvalidStorageClass")).isTrue();
+        assertThat(
+                send(new RawRequest("POST", "/bucket/k?uploads=").header("x-amz-storage-class", "ONEZONE_IA")).body())
+                .contains("AccessDenied", "spillway target accounts near --add default");
+        assertThat(send(new RawRequest("GET", "/bucket/k")).status()).isEqualTo(404);
+    }
+
 }

@@ -12,15 +12,18 @@ import java.util.function.UnaryOperator;
 import io.spillway.cluster.api.account.AccessKeys.AccessKey;
 import io.spillway.cluster.api.account.Secret;
 import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.StoragePolicyName;
 import io.spillway.cluster.api.object.Authoriser;
 import io.spillway.cluster.api.object.InMemoryObjectStore;
+import io.spillway.cluster.api.object.ObjectRef;
 import io.spillway.cluster.api.object.ObjectStore;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.object.RequestContext;
 import io.spillway.cluster.api.object.RequestContext.Principal;
 import io.spillway.gateway.s3.http.RequestObserver;
 import io.spillway.gateway.s3.http.SiteDoor;
-import io.spillway.gateway.s3.lifecycle.BucketLifecycle.Destination;
+import io.spillway.gateway.s3.storageclass.StorageClasses;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
@@ -71,7 +74,7 @@ public final class GatewayFixture implements AutoCloseable {
         try {
             return new GatewayFixture(S3Gateway.start(
                     change.apply(S3GatewayConfiguration.DEFAULT.withPort(0)), store, keys,
-                    GatewayFixture::destination, site,
+                    CLASSES, site,
                     observer,
                     clock));
         } catch (IOException | CertificateException e) {
@@ -79,13 +82,25 @@ public final class GatewayFixture implements AutoCloseable {
         }
     }
 
-    private static Destination destination(AccountName account, String storageClass) {
-        return switch (storageClass) {
-            case "GLACIER_IR", "GLACIER", "STANDARD_IA" -> new Destination.Open();
-            case "ONEZONE_IA" -> new Destination.Closed("near");
-            default -> new Destination.Missing();
-        };
-    }
+    /** Targets that take nothing; the appliance's tests have real ones. */
+    static final StorageClasses CLASSES = new StorageClasses() {
+        @Override
+        public Destination destination(AccountName account, String storageClass) {
+            return switch (storageClass) {
+                case "GLACIER_IR", "GLACIER", "STANDARD_IA" -> new Destination.Open();
+                case "ONEZONE_IA" -> new Destination.Closed("near");
+                default -> new Destination.Missing();
+            };
+        }
+
+        @Override
+        public boolean isUsedByPolicy(AccountName account, ContainerName bucket, String target) {
+            return false;
+        }
+
+        @Override
+        public void move(RequestContext context, ObjectRef version, String storageClass) {}
+    };
 
     private GatewayFixture(S3Gateway gateway) {
         this.gateway = gateway;

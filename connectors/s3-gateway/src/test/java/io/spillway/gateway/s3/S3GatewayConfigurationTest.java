@@ -7,7 +7,6 @@ import java.util.Optional;
 
 import io.spillway.gateway.s3.http.GatewayLimits;
 import io.spillway.gateway.s3.http.RequestObserver;
-import io.spillway.gateway.s3.lifecycle.BucketLifecycle.Destination;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -48,7 +47,7 @@ class S3GatewayConfigurationTest {
         try (GatewayFixture first = GatewayFixture.start()) {
             assertThatThrownBy(() -> S3Gateway.start(S3GatewayConfiguration.DEFAULT.withPort(
                     first.address().getPort()), GatewayFixture.store(), new InMemoryAccessKeys(),
-                    (_, _) -> new Destination.Missing(), RequestObserver.NONE, Clock.systemUTC()))
+                    GatewayFixture.CLASSES, RequestObserver.NONE, Clock.systemUTC()))
                     .isInstanceOf(IOException.class)
                     .hasMessageContaining(Integer.toString(first.address().getPort()))
                     .hasMessageContaining("s3.address");

@@ -9,7 +9,7 @@ import io.spillway.cluster.api.object.Containers;
 import io.spillway.cluster.api.object.Containers.ContainerStat;
 import io.spillway.cluster.api.object.Containers.Versioning;
 import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.gateway.s3.body.ClientBody;
+import io.spillway.cluster.api.object.Tags;
 import io.spillway.gateway.s3.date.HttpDates;
 import io.spillway.gateway.s3.error.S3ErrorCode;
 import io.spillway.gateway.s3.error.S3Exception;
@@ -17,6 +17,7 @@ import io.spillway.gateway.s3.lock.LockRules;
 import io.spillway.gateway.s3.object.RequestAttributes;
 import io.spillway.gateway.s3.operation.S3Call;
 import io.spillway.gateway.s3.operation.S3Response;
+import io.spillway.gateway.s3.tagging.TagRules;
 import io.spillway.gateway.s3.xml.XmlInput;
 import io.spillway.gateway.s3.xml.XmlOutput;
 
@@ -38,13 +39,16 @@ public final class Buckets {
     }
 
     public S3Response create(S3Call call) throws S3Exception, ObjectStoreException, IOException {
-        requireOwnRegion(call);
+        Tags tags = configuration(call);
         RequestAttributes.requireOrdinaryBucket(call.headers());
         Optional<StoragePolicyName> policy = RequestAttributes.storagePolicy(call.headers());
         if (LockRules.ofNewBucket(call.headers())) {
             containers.createLockingContainer(call.context(), call.bucket(), policy);
         } else {
             containers.createContainer(call.context(), call.bucket(), policy);
+        }
+        if (!tags.equals(Tags.NONE)) {
+            containers.tagContainer(call.context(), call.bucket(), tags);
         }
         return S3Response.of(200).with("location", "/" + call.bucket());
     }
@@ -108,6 +112,7 @@ public final class Buckets {
         int limit = limit(call.query().get("max-buckets"));
         List<ContainerStat> matching = containers.listContainers(call.context()).stream()
                 .filter(stat -> stat.name().value().startsWith(prefix.orElse("")))
+                .filter(_ -> call.query().get("bucket-region").orElse(region).equals(region))
                 .filter(stat -> stat.name().value().compareTo(after) > 0).toList();
         List<ContainerStat> page = matching.subList(0, Math.min(limit, matching.size()));
         XmlOutput xml = XmlOutput.result("ListAllMyBucketsResult");
@@ -136,29 +141,32 @@ public final class Buckets {
         return Integer.parseInt(text.get());
     }
 
-    private void requireOwnRegion(S3Call call) throws S3Exception, IOException {
-        if (!call.headers().has("content-length") && !call.headers().has("transfer-encoding")) {
-            return;
+    /** Reads the body of CreateBucket: refuses another region, and returns the tags that the bucket is to have. */
+    private Tags configuration(S3Call call) throws S3Exception, IOException {
+        byte[] document = call.headers().has("content-length") || call.headers().has("transfer-encoding")
+                ? call.body().readSmall(MAX_CONFIGURATION, call.heap())
+                : new byte[0];
+        Tags tags = Tags.NONE;
+        if (document.length == 0) {
+            return tags;
         }
-        ClientBody body = call.body();
-        byte[] document = body.readSmall(MAX_CONFIGURATION, call.heap());
-        String constraint = document.length == 0 ? "" : constraint(document);
+        XmlInput xml = XmlInput.open(document, "CreateBucketConfiguration");
+        while (xml.nextChild()) {
+            switch (xml.name()) {
+                case "LocationConstraint" -> requireOwnRegion(xml.text().strip());
+                case "Tags" -> tags = TagRules.ofNewBucket(xml);
+                default ->
+                    throw S3Exception.notImplemented("The element " + xml.name() + " of a bucket's configuration");
+            }
+        }
+        return tags;
+    }
+
+    private void requireOwnRegion(String constraint) throws S3Exception {
         if (!constraint.isEmpty() && !constraint.equals(region)) {
             throw new S3Exception(S3ErrorCode.ILLEGAL_LOCATION_CONSTRAINT, "The " + constraint
                     + " location constraint is incompatible for the region specific endpoint this request was sent"
                     + " to; buckets are made in " + region + ".");
         }
-    }
-
-    private static String constraint(byte[] document) throws S3Exception {
-        String constraint = "";
-        XmlInput xml = XmlInput.open(document, "CreateBucketConfiguration");
-        while (xml.nextChild()) {
-            if (!xml.name().equals("LocationConstraint")) {
-                throw S3Exception.notImplemented("The element " + xml.name() + " of a bucket's configuration");
-            }
-            constraint = xml.text().strip();
-        }
-        return constraint;
     }
 }

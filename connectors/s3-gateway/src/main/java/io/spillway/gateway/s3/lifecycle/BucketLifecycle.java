@@ -7,7 +7,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.function.BiFunction;
 
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.object.Containers;
@@ -18,6 +17,8 @@ import io.spillway.gateway.s3.error.S3ErrorCode;
 import io.spillway.gateway.s3.error.S3Exception;
 import io.spillway.gateway.s3.operation.S3Call;
 import io.spillway.gateway.s3.operation.S3Response;
+import io.spillway.gateway.s3.storageclass.StorageClasses;
+import io.spillway.gateway.s3.storageclass.StorageClasses.Destination;
 import io.spillway.gateway.s3.xml.XmlOutput;
 import io.spillway.policy.lifecycle.Lifecycle;
 import io.spillway.policy.lifecycle.Lifecycle.Expiration;
@@ -38,22 +39,11 @@ public final class BucketLifecycle {
     private static final int MAX_BODY = 512 << 10;
 
     private final Containers containers;
-    private final BiFunction<AccountName, String, Destination> destinations;
+    private final StorageClasses classes;
 
-    /** Where the rules of an account move objects of a storage class. */
-    public sealed interface Destination {
-        /** To a target that the account may use. */
-        record Open() implements Destination {}
-
-        /** To a target that it may not use. */
-        record Closed(String target) implements Destination {}
-
-        record Missing() implements Destination {}
-    }
-
-    public BucketLifecycle(Containers containers, BiFunction<AccountName, String, Destination> destinations) {
+    public BucketLifecycle(Containers containers, StorageClasses classes) {
         this.containers = containers;
-        this.destinations = destinations;
+        this.classes = classes;
     }
 
     public S3Response get(S3Call call) throws S3Exception, ObjectStoreException {
@@ -79,7 +69,7 @@ public final class BucketLifecycle {
     }
 
     private void requireDestination(AccountName account, String storageClass) throws S3Exception {
-        switch (destinations.apply(account, storageClass)) {
+        switch (classes.destination(account, storageClass)) {
             case Destination.Open _ -> {
             }
             case Destination.Closed(String target) -> throw new S3Exception(S3ErrorCode.ACCESS_DENIED,

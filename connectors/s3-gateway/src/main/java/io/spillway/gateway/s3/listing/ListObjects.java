@@ -6,15 +6,19 @@ import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 import io.spillway.cluster.api.name.VersionId;
-import io.spillway.cluster.api.object.ObjectReader;
+import io.spillway.cluster.api.object.ArchivedObjects.Restoration;
 import io.spillway.cluster.api.object.ObjectReader.ListRequest;
 import io.spillway.cluster.api.object.ObjectReader.Listing;
 import io.spillway.cluster.api.object.ObjectReader.VersionListRequest;
 import io.spillway.cluster.api.object.ObjectReader.VersionListing;
 import io.spillway.cluster.api.object.ObjectStat;
+import io.spillway.cluster.api.object.ObjectStore;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.gateway.s3.date.HttpDates;
 import io.spillway.gateway.s3.error.S3Exception;
@@ -27,9 +31,12 @@ import io.spillway.gateway.s3.xml.XmlOutput;
 
 /** ListObjects, ListObjectsV2 and ListObjectVersions. */
 public final class ListObjects {
-    private final ObjectReader objects;
+    /** A version id with its position, where the store says that the id alone would not outlive its version. */
+    private static final Pattern POSITIONED = Pattern.compile("(.+)~([0-9]{1,18})");
 
-    public ListObjects(ObjectReader objects) {
+    private final ObjectStore objects;
+
+    public ListObjects(ObjectStore objects) {
         this.objects = objects;
     }
 
@@ -44,7 +51,7 @@ public final class ListObjects {
         if (!request.delimiter().isEmpty()) {
             xml.element("NextMarker", page.next().map(encoding::apply));
         }
-        contents(xml, page, encoding, Optional.of(call.account().value()));
+        contents(call, xml, page, encoding, Optional.of(call.account().value()));
         return S3Response.xml(xml);
     }
 
@@ -65,7 +72,7 @@ public final class ListObjects {
                 .element("KeyCount", page.objects().size() + page.prefixes().size())
                 .element("IsTruncated", page.next().isPresent())
                 .element("NextContinuationToken", page.next().map(ContinuationToken::encode));
-        contents(xml, page, encoding, query.get("fetch-owner").filter(fetch -> fetch.equals("true"))
+        contents(call, xml, page, encoding, query.get("fetch-owner").filter(fetch -> fetch.equals("true"))
                 .map(_ -> call.account().value()));
         return S3Response.xml(xml);
     }
@@ -80,15 +87,24 @@ public final class ListObjects {
                     "A version-id marker cannot be specified without a key marker.");
         }
         ListRequest request = request(call.query(), keyMarker);
-        VersionListing page = page(call, new VersionListRequest(request.prefix(), request.delimiter(), keyMarker,
-                versionMarker.isPresent() ? Optional.of(ResourcePath.version(versionMarker.get())) : Optional.empty(),
-                request.limit()), encoding);
+        Optional<VersionId> after = Optional.empty();
+        OptionalLong position = OptionalLong.empty();
+        if (versionMarker.isPresent()) {
+            Matcher positioned = POSITIONED.matcher(versionMarker.get());
+            position = positioned.matches() ? OptionalLong.of(Long.parseLong(positioned.group(2))) : position;
+            after = Optional.of(ResourcePath.version(position.isPresent() ? positioned.group(1) : versionMarker.get()));
+        }
+        VersionListing page = page(call, new VersionListRequest(request.prefix(), request.delimiter(), keyMarker, after,
+                position, request.limit()), encoding);
         XmlOutput xml = begin("ListVersionsResult", call, encoding, request);
         xml.element("KeyMarker", encoding.apply(keyMarker)).element("VersionIdMarker", versionMarker.orElse(""))
                 .element("IsTruncated", page.nextKey().isPresent())
                 .element("NextKeyMarker", page.nextKey().map(encoding::apply))
-                .element("NextVersionIdMarker", page.nextVersion().map(VersionId::toString));
-        page.entries().forEach(entry -> version(xml, entry, encoding, call.account().value()));
+                .element("NextVersionIdMarker", page.nextVersion().map(id -> id
+                        + (page.nextPosition().isPresent() ? "~" + page.nextPosition().getAsLong() : "")));
+        for (VersionListing.Entry entry : page.entries()) {
+            version(call, xml, entry, encoding);
+        }
         prefixes(xml, page.prefixes(), encoding);
         return S3Response.xml(xml);
     }
@@ -102,10 +118,13 @@ public final class ListObjects {
             return page;
         }
         return objects.listVersions(call.context(), call.bucket(), new VersionListRequest(request.prefix(),
-                request.delimiter(), request.afterKey(), request.afterVersion(), PageSize.FEW));
+                request.delimiter(), request.afterKey(), request.afterVersion(), request.afterPosition(),
+                PageSize.FEW));
     }
 
-    private static void version(XmlOutput xml, VersionListing.Entry entry, KeyEncoding encoding, String owner) {
+    private void version(S3Call call, XmlOutput xml, VersionListing.Entry entry, KeyEncoding encoding)
+            throws ObjectStoreException {
+        String owner = call.account().value();
         Instant modified = switch (entry) {
             case VersionListing.Version version -> version.stat().modified();
             case VersionListing.Marker marker -> marker.marker().modified();
@@ -116,6 +135,7 @@ public final class ListObjects {
         if (entry instanceof VersionListing.Version(var _, ObjectStat stat, var _)) {
             xml.element("ETag", ObjectHeaders.quoted(stat.etag())).element("Size", stat.size())
                     .element("StorageClass", stat.storageClass());
+            restoreStatus(call, xml, stat);
         }
         xml.open("Owner").element("ID", owner).element("DisplayName", owner).close().close();
     }
@@ -148,16 +168,35 @@ public final class ListObjects {
         return xml;
     }
 
-    private static void contents(XmlOutput xml, Listing page, KeyEncoding encoding,
-            Optional<String> owner) {
+    private void contents(S3Call call, XmlOutput xml, Listing page, KeyEncoding encoding, Optional<String> owner)
+            throws ObjectStoreException {
         for (ObjectStat stat : page.objects()) {
             xml.open("Contents").element("Key", encoding.apply(stat.ref().key().value()))
                     .element("LastModified", HttpDates.xml(stat.modified()))
                     .element("ETag", ObjectHeaders.quoted(stat.etag())).element("Size", stat.size());
             owner.ifPresent(id -> xml.open("Owner").element("ID", id).element("DisplayName", id).close());
+            restoreStatus(call, xml, stat);
             xml.element("StorageClass", stat.storageClass()).close();
         }
         prefixes(xml, page.prefixes(), encoding);
+    }
+
+    /** The one optional attribute that a listing can ask for. */
+    private void restoreStatus(S3Call call, XmlOutput xml, ObjectStat stat) throws ObjectStoreException {
+        if (!stat.isArchived() || !call.headers().has("x-amz-optional-object-attributes")) {
+            return;
+        }
+        try {
+            objects.restoration(call.context(), stat.ref()).ifPresent(restoration -> {
+                xml.open("RestoreStatus").element("IsRestoreInProgress", restoration instanceof Restoration.UnderWay);
+                if (restoration instanceof Restoration.Done(Instant end)) {
+                    xml.element("RestoreExpiryDate", HttpDates.xml(end));
+                }
+                xml.close();
+            });
+        } catch (ObjectStoreException.NoSuchKey | ObjectStoreException.NoSuchVersion _) {
+            // Deleted since the page was read.
+        }
     }
 
     private static void prefixes(XmlOutput xml, List<String> prefixes, KeyEncoding encoding) {

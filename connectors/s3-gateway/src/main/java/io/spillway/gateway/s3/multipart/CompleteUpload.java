@@ -16,13 +16,16 @@ import io.spillway.gateway.s3.object.ObjectHeaders;
 import io.spillway.gateway.s3.object.RequestAttributes;
 import io.spillway.gateway.s3.operation.S3Call;
 import io.spillway.gateway.s3.operation.S3Response;
+import io.spillway.gateway.s3.storageclass.RequestedClass;
 import io.spillway.gateway.s3.xml.XmlOutput;
 
 /** CompleteMultipartUpload. */
 public final class CompleteUpload {
     private final MultipartUploads uploads;
+    private final RequestedClass classes;
 
-    public CompleteUpload(MultipartUploads uploads) {
+    public CompleteUpload(MultipartUploads uploads, RequestedClass classes) {
+        this.classes = classes;
         this.uploads = uploads;
     }
 
@@ -32,6 +35,7 @@ public final class CompleteUpload {
                 .parse(call.bodyAboutAnObject().readSmall(CompletionDocument.MAX_BYTES, call.heap()));
         ObjectStat stat = uploads.completeUpload(call.context(), upload, new Completion(parts,
                 ClaimedObject.of(call.headers(), parts.size()), RequestAttributes.condition(call.headers())));
+        classes.honourRemembered(call, stat);
         XmlOutput xml = XmlOutput.result("CompleteMultipartUploadResult")
                 .element("Location", "/" + call.bucket() + "/" + call.key()).element("Bucket", call.bucket().value())
                 .element("Key", call.key().value()).element("ETag", ObjectHeaders.quoted(stat.etag()));

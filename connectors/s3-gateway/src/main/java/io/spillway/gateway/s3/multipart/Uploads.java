@@ -25,14 +25,17 @@ import io.spillway.gateway.s3.object.ObjectHeaders;
 import io.spillway.gateway.s3.object.RequestAttributes;
 import io.spillway.gateway.s3.operation.S3Call;
 import io.spillway.gateway.s3.operation.S3Response;
+import io.spillway.gateway.s3.storageclass.RequestedClass;
 import io.spillway.gateway.s3.tagging.TagRules;
 import io.spillway.gateway.s3.xml.XmlOutput;
 
 /** CreateMultipartUpload, UploadPart, UploadPartCopy and AbortMultipartUpload. */
 public final class Uploads {
     private final ObjectStore store;
+    private final RequestedClass classes;
 
-    public Uploads(ObjectStore store) {
+    public Uploads(ObjectStore store, RequestedClass classes) {
+        this.classes = classes;
         this.store = store;
     }
 
@@ -50,7 +53,8 @@ public final class Uploads {
         }
         Checksum.Kind kind = UploadParameters.kind(algorithm, type);
         Set<ChecksumAlgorithm> kept = algorithm.stream().collect(Collectors.toSet());
-        PutRequest request = new PutRequest(call.bucket(), call.key(), RequestAttributes.of(call.headers()),
+        PutRequest request = new PutRequest(call.bucket(), call.key(),
+                classes.remembered(call, RequestAttributes.of(call.headers())),
                 TagRules.ofNewObject(call.headers()), kept,
                 RequestAttributes.storagePolicy(call.headers()), WriteCondition.ALWAYS,
                 LockRules.ofNewObject(call.headers()));

@@ -20,14 +20,17 @@ import io.spillway.gateway.s3.error.S3Exception;
 import io.spillway.gateway.s3.lock.LockRules;
 import io.spillway.gateway.s3.operation.S3Call;
 import io.spillway.gateway.s3.operation.S3Response;
+import io.spillway.gateway.s3.storageclass.RequestedClass;
 import io.spillway.gateway.s3.tagging.TagRules;
 import io.spillway.gateway.s3.xml.XmlOutput;
 
 /** CopyObject. The store authorises the read of the source as it does any other. */
 public final class CopyObject {
     private final ObjectStore store;
+    private final RequestedClass classes;
 
-    public CopyObject(ObjectStore store) {
+    public CopyObject(ObjectStore store, RequestedClass classes) {
+        this.classes = classes;
         this.store = store;
     }
 
@@ -42,7 +45,10 @@ public final class CopyObject {
         Set<ChecksumAlgorithm> checksums = checksums(call);
         boolean ontoItself = source.stat().ref().container().equals(call.bucket())
                 && source.stat().ref().key().equals(call.key());
-        if (ontoItself && !source.exact() && replacement.isEmpty() && policy.isEmpty() && checksums.isEmpty()) {
+        boolean unchanged = ontoItself && !source.exact() && replacement.isEmpty() && policy.isEmpty()
+                && checksums.isEmpty();
+        Optional<String> storageClass = classes.of(call, source.stat().storageClass());
+        if (unchanged && !call.headers().has(RequestedClass.HEADER)) {
             throw S3Exception.invalidRequest("This copy request is illegal because it is trying to copy an object to"
                     + " itself without changing the object's metadata, storage class, website redirect location or"
                     + " encryption attributes.");
@@ -51,6 +57,9 @@ public final class CopyObject {
                 tags(call), checksums, policy, RequestAttributes.condition(call.headers()),
                 LockRules.ofNewObject(call.headers()));
         ObjectStat made = copy(call, request);
+        // Some clients send STANDARD with every write, so it recalls an object only where it is all that the copy asks for.
+        classes.honour(call, made, storageClass.or(() -> call.headers().get(RequestedClass.HEADER)
+                .filter(name -> unchanged && name.equals(ObjectStat.STANDARD))));
         return source.named(ObjectHeaders.written(result(made), made));
     }
 

@@ -17,6 +17,7 @@ import io.spillway.gateway.s3.lock.LockRules;
 import io.spillway.gateway.s3.operation.S3Response;
 import io.spillway.gateway.s3.request.PercentCoding;
 import io.spillway.gateway.s3.request.Query;
+import io.spillway.gateway.s3.storageclass.RequestedClass;
 import io.spillway.policy.lifecycle.Deadlines.Deadline;
 
 /** The headers that tell of an object. */
@@ -56,6 +57,7 @@ public final class ObjectHeaders {
         headers.put("accept-ranges", "bytes");
         headers.put("content-type", DEFAULT_TYPE);
         headers.putAll(stat.attributes().headers());
+        headers.remove(RequestedClass.HEADER);
         for (String name : RequestAttributes.CONTENT_HEADERS) {
             String parameter = OVERRIDE + name;
             if (query.has(parameter)) {

@@ -1,6 +1,7 @@
 package io.spillway.gateway.s3.object;
 
 import java.io.IOException;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -15,13 +16,16 @@ import io.spillway.gateway.s3.error.S3Exception;
 import io.spillway.gateway.s3.lock.LockRules;
 import io.spillway.gateway.s3.operation.S3Call;
 import io.spillway.gateway.s3.operation.S3Response;
+import io.spillway.gateway.s3.storageclass.RequestedClass;
 import io.spillway.gateway.s3.tagging.TagRules;
 
 /** PutObject and DeleteObject. */
 public final class WriteObject {
     private final ObjectWriter objects;
+    private final RequestedClass classes;
 
-    public WriteObject(ObjectWriter objects) {
+    public WriteObject(ObjectWriter objects, RequestedClass classes) {
+        this.classes = classes;
         this.objects = objects;
     }
 
@@ -32,7 +36,9 @@ public final class WriteObject {
                 TagRules.ofNewObject(call.headers()), kept,
                 RequestAttributes.storagePolicy(call.headers()), RequestAttributes.condition(call.headers()),
                 LockRules.ofNewObject(call.headers()));
+        Optional<String> storageClass = classes.of(call);
         ObjectStat stat = objects.put(call.context(), request, body);
+        classes.honour(call, stat, storageClass);
         S3Response response = S3Response.of(200, ObjectHeaders.checksums(stat.checksums(), 0));
         return ObjectHeaders.written(response.with("etag", ObjectHeaders.quoted(stat.etag())), stat);
     }

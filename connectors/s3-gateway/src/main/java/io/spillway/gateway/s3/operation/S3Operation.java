@@ -17,22 +17,26 @@ import io.spillway.gateway.s3.request.ResourcePath;
  */
 @SuppressWarnings("ImmutableEnumChecker") // the sets come from Set.of and Set.copyOf
 public enum S3Operation {
-    LIST_BUCKETS("GET", Level.SERVICE, "", "prefix max-buckets continuation-token", ""), //
+    LIST_BUCKETS("GET", Level.SERVICE, "", "prefix max-buckets continuation-token bucket-region", ""), //
 
     GET_BUCKET_LOCATION("GET", Level.BUCKET, "location", "", ""), //
     GET_BUCKET_VERSIONING("GET", Level.BUCKET, "versioning", "", ""), //
     GET_OBJECT_LOCK_CONFIGURATION("GET", Level.BUCKET, "object-lock", "", ""), //
     GET_BUCKET_NOTIFICATION_CONFIGURATION("GET", Level.BUCKET, "notification", "", ""), //
     GET_BUCKET_TAGGING("GET", Level.BUCKET, "tagging", "", ""), //
-    GET_BUCKET_LIFECYCLE_CONFIGURATION("GET", Level.BUCKET, "lifecycle", "", ""), //
+    GET_BUCKET_LIFECYCLE_CONFIGURATION("GET", Level.BUCKET, "lifecycle", "withUpdatedAt", ""), //
     LIST_MULTIPART_UPLOADS("GET", Level.BUCKET, "uploads", Parts.LIST_UPLOADS, ""), //
-    LIST_OBJECT_VERSIONS("GET", Level.BUCKET, "versions", Parts.LIST + "key-marker version-id-marker", ""), //
-    LIST_OBJECTS_V2("GET", Level.BUCKET, "list-type", Parts.LIST + "continuation-token start-after fetch-owner", ""), //
-    LIST_OBJECTS("GET", Level.BUCKET, "", Parts.LIST + "marker", ""), //
+    LIST_OBJECT_VERSIONS("GET", Level.BUCKET, "versions",
+            Parts.LIST + "key-marker version-id-marker " + Parts.MINIO_LIST, Parts.LISTED), //
+    LIST_OBJECTS_V2("GET", Level.BUCKET, "list-type",
+            Parts.LIST + "continuation-token start-after fetch-owner " + Parts.MINIO_LIST, Parts.LISTED), //
+    LIST_OBJECTS("GET", Level.BUCKET, "", Parts.LIST + "marker fetch-owner", Parts.LISTED), //
     HEAD_BUCKET("HEAD", Level.BUCKET, "", "", ""), //
     PUT_BUCKET_VERSIONING("PUT", Level.BUCKET, "versioning", "", Parts.BODY), //
-    PUT_OBJECT_LOCK_CONFIGURATION("PUT", Level.BUCKET, "object-lock", "", Parts.BODY), //
-    PUT_BUCKET_NOTIFICATION_CONFIGURATION("PUT", Level.BUCKET, "notification", "", Parts.BODY), //
+    PUT_OBJECT_LOCK_CONFIGURATION("PUT", Level.BUCKET, "object-lock", "",
+            Parts.BODY + "x-amz-bucket-object-lock-token"), //
+    PUT_BUCKET_NOTIFICATION_CONFIGURATION("PUT", Level.BUCKET, "notification", "",
+            Parts.BODY + "x-amz-skip-destination-validation"), //
     PUT_BUCKET_TAGGING("PUT", Level.BUCKET, "tagging", "", Parts.BODY), //
     PUT_BUCKET_LIFECYCLE_CONFIGURATION("PUT", Level.BUCKET, "lifecycle", "", Parts.BODY
             + "x-amz-transition-default-minimum-object-size"), //
@@ -52,13 +56,15 @@ public enum S3Operation {
     PUT_OBJECT_RETENTION("PUT", Level.KEY, "retention", "versionId", Parts.BODY + Parts.BYPASS), //
     PUT_OBJECT_LEGAL_HOLD("PUT", Level.KEY, "legal-hold", "versionId", Parts.BODY), //
     PUT_OBJECT_TAGGING("PUT", Level.KEY, "tagging", "versionId", Parts.BODY), //
-    UPLOAD_PART_COPY("PUT", Level.KEY, Parts.COPY_SOURCE + " uploadId partNumber", "", Parts.PART_COPY), //
-    UPLOAD_PART("PUT", Level.KEY, "uploadId partNumber", "", Parts.BODY), //
+    UPLOAD_PART_COPY("PUT", Level.KEY, Parts.COPY_SOURCE + " uploadId partNumber", "",
+            Parts.PART_COPY + Parts.REPEATED + Parts.NEW_UPLOAD), //
+    UPLOAD_PART("PUT", Level.KEY, "uploadId partNumber", "", Parts.BODY + Parts.REPEATED + Parts.NEW_UPLOAD), //
     COPY_OBJECT("PUT", Level.KEY, Parts.COPY_SOURCE, "", Parts.COPY + Parts.ATTRIBUTES + Parts.WRITE_CONDITIONS), //
-    PUT_OBJECT("PUT", Level.KEY, "", "", Parts.BODY + Parts.ATTRIBUTES + Parts.WRITE_CONDITIONS), //
+    PUT_OBJECT("PUT", Level.KEY, "", "", Parts.BODY + Parts.ATTRIBUTES + Parts.WRITE_CONDITIONS + Parts.NEW_UPLOAD), //
     RESTORE_OBJECT("POST", Level.KEY, "restore", "versionId", Parts.BODY), //
     CREATE_MULTIPART_UPLOAD("POST", Level.KEY, "uploads", "", Parts.ATTRIBUTES + Parts.NEW_UPLOAD), //
-    COMPLETE_MULTIPART_UPLOAD("POST", Level.KEY, "uploadId", "", Parts.BODY + Parts.WRITE_CONDITIONS + Parts.CLAIM), //
+    COMPLETE_MULTIPART_UPLOAD("POST", Level.KEY, "uploadId", "",
+            Parts.BODY + Parts.WRITE_CONDITIONS + Parts.CLAIM + Parts.REPEATED + Parts.NEW_UPLOAD), //
     ABORT_MULTIPART_UPLOAD("DELETE", Level.KEY, "uploadId", "", ""), //
     DELETE_OBJECT_TAGGING("DELETE", Level.KEY, "tagging", "versionId", ""), //
     DELETE_OBJECT("DELETE", Level.KEY, "", "versionId", "if-match " + Parts.BYPASS);
@@ -81,7 +87,8 @@ public enum S3Operation {
                 + " AWSAccessKeyId Signature Expires"
                 + " x-amz-date x-amz-content-sha256 x-amz-user-agent x-amz-security-token x-amz-te x-amz-api-version"
                 + " x-amz-sdk-checksum-algorithm x-amz-checksum-crc32 x-amz-checksum-crc32c x-amz-checksum-crc64nvme"
-                + " x-amz-checksum-sha1 x-amz-checksum-sha256");
+                + " x-amz-checksum-sha1 x-amz-checksum-sha256"
+                + " x-amz-checksum-mode x-amz-request-payer x-amz-expected-bucket-owner");
         /** Parameters that ask for an operation which the gateway does not have, with the end of its name. */
         static final Map<String, String> MISSING = Map.ofEntries(Map.entry("accelerate", "AccelerateConfiguration"),
                 Map.entry("acl", "Acl"), Map.entry("analytics", "AnalyticsConfiguration"), Map.entry("cors", "Cors"),
@@ -94,31 +101,37 @@ public enum S3Operation {
                 Map.entry("requestPayment", "RequestPayment"), Map.entry("torrent", "Torrent"),
                 Map.entry("website", "Website"));
         static final String LIST = "prefix delimiter max-keys encoding-type ";
+        static final String LISTED = "x-amz-optional-object-attributes ";
+        /** MinIO's clients ask for metadata in a listing, and do without it where S3 passes the parameter over. */
+        static final String MINIO_LIST = "metadata ";
+        /** Attributes of an upload that some clients repeat with its parts and its completion, where S3 passes them over. */
+        static final String REPEATED = "x-amz-meta- x-amz-acl x-amz-storage-class x-amz-tagging ";
         static final String LIST_UPLOADS = "prefix delimiter encoding-type key-marker upload-id-marker max-uploads ";
         static final String OVERRIDES = "response-content-type response-content-language response-expires"
                 + " response-cache-control response-content-disposition response-content-encoding ";
         /** Of an operation that reads the body. */
         static final String BODY = "x-amz-decoded-content-length x-amz-trailer ";
-        /** Of a new object; {@code x-amz-acl} may be {@code private} and the class {@code STANDARD} only. */
+        /** Of a new object; {@code x-amz-acl} may only be one that grants nothing to others. */
         static final String ATTRIBUTES = "x-amz-meta- x-amz-object-lock-mode"
                 + " x-amz-object-lock-retain-until-date x-amz-object-lock-legal-hold x-amz-tagging x-amz-acl x-amz-storage-class"
                 + " x-spillway-storage-policy ";
         static final String BYPASS = "x-amz-bypass-governance-retention ";
         static final String NEW_BUCKET = "x-amz-acl x-amz-object-ownership x-amz-bucket-object-lock-enabled"
-                + " x-spillway-storage-policy ";
-        static final String NEW_UPLOAD = "x-amz-checksum-algorithm x-amz-checksum-type x-amz-metadata-directive ";
+                + " x-amz-bucket-namespace x-spillway-storage-policy ";
+        static final String NEW_UPLOAD = "x-amz-checksum-algorithm x-amz-checksum-type x-amz-metadata-directive"
+                + " x-amz-tagging-directive x-amz-object-annotation-directive ";
         /** What a client says of the object that its parts make. */
         static final String CLAIM = "x-amz-checksum-type x-amz-mp-object-size ";
         static final String WRITE_CONDITIONS = "if-match if-none-match ";
-        static final String READ = "if-match if-none-match if-modified-since if-unmodified-since range"
-                + " x-amz-checksum-mode ";
+        static final String READ = "if-match if-none-match if-modified-since if-unmodified-since range ";
         static final String DESCRIBE = "x-amz-object-attributes x-amz-max-parts x-amz-part-number-marker ";
         static final String COPY_SOURCE = "x-amz-copy-source";
         static final String SOURCE_CONDITIONS = "x-amz-copy-source-if-match x-amz-copy-source-if-none-match"
-                + " x-amz-copy-source-if-modified-since x-amz-copy-source-if-unmodified-since ";
+                + " x-amz-copy-source-if-modified-since x-amz-copy-source-if-unmodified-since"
+                + " x-amz-source-expected-bucket-owner ";
         static final String PART_COPY = SOURCE_CONDITIONS + "x-amz-copy-source-range ";
         static final String COPY = SOURCE_CONDITIONS + "x-amz-metadata-directive x-amz-tagging-directive"
-                + " x-amz-checksum-algorithm ";
+                + " x-amz-checksum-algorithm x-amz-object-annotation-directive ";
 
         static Set<String> names(String text) {
             return Arrays.stream(text.split(" ", -1)).filter(name -> !name.isEmpty())
@@ -172,7 +185,8 @@ public enum S3Operation {
     /** Refuses a request that asks for anything the operation does not read: it is never ignored. */
     public void requireUnderstood(RequestHead head) throws S3Exception {
         for (String name : head.query().names()) {
-            if (!required.contains(name) && !query.contains(name) && !Parts.ALWAYS.contains(name)) {
+            if (!required.contains(name) && !query.contains(name) && !Parts.ALWAYS.contains(name)
+                    && !isForTheLog(name)) {
                 if (Parts.MISSING.containsKey(name) && level != Level.SERVICE) {
                     throw S3Exception.notImplemented(missing(name)).detail("ArgumentName", name);
                 }
@@ -185,6 +199,11 @@ public enum S3Operation {
                 throw S3Exception.notImplemented("The header " + name + " of " + this).detail("Header", name);
             }
         }
+    }
+
+    /** S3 passes over query parameters that begin with {@code x-}, so that clients can mark requests for the access log. */
+    private static boolean isForTheLog(String parameter) {
+        return parameter.startsWith("x-") && !asks(parameter.toLowerCase(Locale.ROOT));
     }
 
     /** What S3 calls an operation that the gateway does not have. */

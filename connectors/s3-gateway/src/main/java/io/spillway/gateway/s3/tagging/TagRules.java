@@ -58,6 +58,11 @@ public enum TagRules {
         }
     }
 
+    /** The tags in the {@code Tags} element of a CreateBucket request. */
+    public static Tags ofNewBucket(XmlInput xml) throws S3Exception {
+        return BUCKET.accept(tagSet(xml));
+    }
+
     /** The tags that a {@code Tagging} document names. */
     Tags read(byte[] document) throws S3Exception {
         Optional<List<Tag>> tags = Optional.empty();

@@ -47,6 +47,11 @@ public final class Shell {
         return escaped.append('\'').toString();
     }
 
+    /** An option with its value; a value that begins with a dash is attached, or it would be read as another option. */
+    public static String option(String name, Object value) {
+        return name + (value.toString().startsWith("-") ? "=" : " ") + quote(value);
+    }
+
     private static boolean isInvisible(int point) {
         return Character.isISOControl(point) || Character.getType(point) == Character.FORMAT
                 || (point != ' ' && Character.isSpaceChar(point));

@@ -3,6 +3,7 @@ package io.spillway.cluster.api.object;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
@@ -39,20 +40,33 @@ public interface ObjectReader {
      * One page of a listing of versions. {@code prefix}, {@code delimiter} and {@code limit} as in {@link ListRequest}.
      *
      * @param afterKey the page begins behind this key or folded prefix; empty for the first page
-     * @param afterVersion with {@code afterKey}: older versions of that same key come too. If this one has gone, all of
-     *        them do, since a client that empties a container removes each page before it asks for the next
+     * @param afterVersion with {@code afterKey}: older versions of that same key come too. If this one has been deleted,
+     *        they are those that were written before it was begun
+     * @param afterPosition the {@code nextPosition} of the previous page; it takes precedence over {@code afterVersion}
      */
     record VersionListRequest(String prefix, String delimiter, String afterKey, Optional<VersionId> afterVersion,
-            int limit) {}
+            OptionalLong afterPosition, int limit) {
+        public VersionListRequest(String prefix, String delimiter, String afterKey, Optional<VersionId> afterVersion,
+                int limit) {
+            this(prefix, delimiter, afterKey, afterVersion, OptionalLong.empty(), limit);
+        }
+    }
 
     /**
      * A page of versions.
      *
      * @param nextKey the {@code afterKey} of the next page; empty when this is the last
      * @param nextVersion the {@code afterVersion} that goes with it, unless {@code nextKey} is a folded prefix
+     * @param nextPosition of {@code nextVersion} among the versions of its key. Present only where the id alone would not
+     *        tell that position once the version is deleted: uploads that overlapped, imported versions, the null version
      */
     record VersionListing(List<Entry> entries, List<String> prefixes, Optional<String> nextKey,
-            Optional<VersionId> nextVersion) {
+            Optional<VersionId> nextVersion, OptionalLong nextPosition) {
+        public VersionListing(List<Entry> entries, List<String> prefixes, Optional<String> nextKey,
+                Optional<VersionId> nextVersion) {
+            this(entries, prefixes, nextKey, nextVersion, OptionalLong.empty());
+        }
+
         public VersionListing {
             entries = List.copyOf(entries);
             prefixes = List.copyOf(prefixes);

@@ -17,6 +17,12 @@ class ShellTest {
     }
 
     @Test
+    void aValueWithADashStaysWithItsOption() {
+        assertThat(Shell.option("--key", "a b")).isEqualTo("--key 'a b'");
+        assertThat(Shell.option("--key", "--debug")).isEqualTo("--key=--debug");
+    }
+
+    @Test
     void aShellReadsEveryWordBackUnchanged() throws Exception {
         List<String> words = List.of("odd/a; echo hello", "", "it's", "$(echo x) `echo y` $HOME", "*", "~", "=ls", "#x",
                 "a\\b", "two  blanks", "\"", "{a,b}", "a\nb'; echo c\\", "\t\r\u001b[0m1", "Verträge", "a\u00a0b",

@@ -5,9 +5,12 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -45,6 +48,8 @@ final class InMemoryContainer {
     /** All other versions and the markers of each key, the latest first. */
     final NavigableMap<ObjectKey, List<Former>> former = new TreeMap<>();
     final NavigableMap<String, InMemoryUpload> uploads = new TreeMap<>();
+    /** The order of all versions that ever were here. */
+    private final Map<VersionId, Long> positions = new HashMap<>();
 
     /** @param completed the upload that made it, if it was made by one */
     @SuppressWarnings("ArrayRecordComponent") // never compared; the array stays inside the store
@@ -107,6 +112,7 @@ final class InMemoryContainer {
             case SUSPENDED -> before.removeIf(one -> !one.named());
         }
         before.addFirst(latest);
+        positions.put(latest.id(), positions.size() + 1L);
         keep(key, before);
     }
 
@@ -151,7 +157,12 @@ final class InMemoryContainer {
                         stat.partSizes(), stat.lock());
     }
 
+    private long position(Former version) {
+        return positions.getOrDefault(version.id(), 0L);
+    }
+
     VersionListing list(VersionListRequest request) {
+        OptionalLong lastPosition = OptionalLong.empty();
         List<VersionListing.Entry> found = new ArrayList<>();
         TreeSet<ObjectKey> prefixes = new TreeSet<>();
         Optional<String> lastKey = Optional.empty();
@@ -162,10 +173,10 @@ final class InMemoryContainer {
             List<Former> history = history(key);
             int first = 0;
             if (key.value().equals(request.afterKey()) && request.afterVersion().isPresent()) {
-                while (first < history.size() && !history.get(first).is(request.afterVersion().get())) {
-                    first++;
-                }
-                first = first == history.size() ? 0 : first + 1;
+                VersionId marker = request.afterVersion().get();
+                long position = request.afterPosition().orElseGet(() -> positions.getOrDefault(history.stream()
+                        .filter(one -> one.is(marker)).map(Former::id).findFirst().orElse(marker), 0L));
+                first = (int) history.stream().filter(one -> position(one) >= position).count();
             } else if (!isBehind(key.value(), request.prefix(), request.delimiter(), request.afterKey())) {
                 continue;
             }
@@ -175,11 +186,14 @@ final class InMemoryContainer {
                     break;
                 }
                 if (found.size() + prefixes.size() == request.limit()) {
-                    return new VersionListing(found, values(prefixes), lastKey, lastVersion);
+                    return new VersionListing(found, values(prefixes), lastKey, lastVersion, lastPosition);
                 }
                 Former one = history.get(at);
                 lastKey = Optional.of(folded.orElse(key.value()));
                 lastVersion = folded.isPresent() ? Optional.empty() : Optional.of(one.publicId());
+                lastPosition = folded.isEmpty() && !one.named() && history.size() > 1
+                        ? OptionalLong.of(position(one))
+                        : OptionalLong.empty();
                 boolean latest = at == 0;
                 folded.ifPresentOrElse(prefix -> prefixes.add(new ObjectKey(prefix)),
                         () -> found.add(one.object().isPresent()

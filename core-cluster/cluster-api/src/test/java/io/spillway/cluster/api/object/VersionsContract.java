@@ -63,16 +63,18 @@ public interface VersionsContract extends StoreFixture {
     private List<String> all(Tenant tenant, String prefix, String delimiter, int limit) throws ObjectStoreException {
         List<String> all = new ArrayList<>();
         Optional<String> key = Optional.of("");
+        OptionalLong position = OptionalLong.empty();
         Optional<VersionId> version = Optional.empty();
         while (key.isPresent()) {
             VersionListing page = store().listVersions(tenant.context(), tenant.container(),
-                    new VersionListRequest(prefix, delimiter, key.get(), version, limit));
+                    new VersionListRequest(prefix, delimiter, key.get(), version, position, limit));
             assertThat(page.entries().size() + page.prefixes().size()).isLessThanOrEqualTo(limit);
             page.entries().forEach(entry -> all.add((entry instanceof VersionListing.Marker ? "-" : "") + entry.key()
                     + " " + entry.id() + (entry.latest() ? "*" : "")));
             all.addAll(page.prefixes());
             key = page.nextKey();
             version = page.nextVersion();
+            position = page.nextPosition();
         }
         return all;
     }
@@ -384,17 +386,51 @@ public interface VersionsContract extends StoreFixture {
         delete(tenant, "b");
 
         Optional<String> key = Optional.of("");
+        OptionalLong position = OptionalLong.empty();
         Optional<VersionId> version = Optional.empty();
         while (key.isPresent()) {
             VersionListing page = store().listVersions(tenant.context(), tenant.container(),
-                    new VersionListRequest("", "", key.get(), version, 3));
+                    new VersionListRequest("", "", key.get(), version, position, 3));
             for (VersionListing.Entry entry : page.entries()) {
                 delete(tenant, entry.key().value(), entry.id());
             }
             key = page.nextKey();
             version = page.nextVersion();
+            position = page.nextPosition();
         }
 
         store().deleteContainer(tenant.context(), tenant.container());
+    }
+
+    @Test
+    default void aListingGoesOnBehindAMarkerThatWasDeleted() throws Exception {
+        for (int limit = 1; limit <= 4; limit++) {
+            for (int keep : new int[]{0, 2}) {
+                Tenant tenant = versioned();
+                for (int i = 0; i < 8; i++) {
+                    // The null version stands in the middle, where its id says nothing of its position.
+                    set(tenant, i == 4 ? Versioning.SUSPENDED : Versioning.ENABLED);
+                    tenant.put("k", "k" + i);
+                }
+                tenant.put("z", "z");
+                List<String> before = all(tenant).stream().map(entry -> entry.replace("*", "")).toList();
+
+                List<String> met = new ArrayList<>();
+                VersionListing page = new VersionListing(List.of(), List.of(), Optional.of(""), Optional.empty());
+                while (page.nextKey().isPresent()) {
+                    page = store().listVersions(tenant.context(), tenant.container(), new VersionListRequest("", "",
+                            page.nextKey().get(), page.nextVersion(), page.nextPosition(), limit));
+                    for (VersionListing.Entry entry : page.entries()) {
+                        met.add(entry.key() + " " + entry.id());
+                        if (met.size() > keep) {
+                            delete(tenant, entry.key().value(), entry.id());
+                        }
+                    }
+                }
+
+                assertThat(met).as("pages of %d, keeping %d", limit, keep).isEqualTo(before);
+                assertThat(all(tenant)).hasSize(keep);
+            }
+        }
     }
 }

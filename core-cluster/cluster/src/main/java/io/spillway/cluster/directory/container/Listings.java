@@ -6,9 +6,9 @@ import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 import io.spillway.cluster.api.name.ContainerName;
-import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.MultipartUploads.UploadId;
 import io.spillway.cluster.api.object.MultipartUploads.UploadListRequest;
 import io.spillway.cluster.api.object.MultipartUploads.UploadListing;
@@ -38,27 +38,29 @@ final class Listings {
         FoldedScan<VersionRow> scan = new FoldedScan<>(new AllVersions(file), VersionRow::utf8, request.prefix(),
                 request.delimiter());
         byte[] after = Ids.utf8(request.afterKey());
-        // A marked version that has gone does not say where it stood.
-        Optional<VersionRow> marked = request.afterVersion()
-                .filter(_ -> request.afterKey().startsWith(request.prefix()))
-                .flatMap(version -> VersionTable.narrow(file, new ObjectKey(request.afterKey()), version));
-        byte[] low = marked.isEmpty() && request.afterVersion().isPresent()
-                && Arrays.compareUnsigned(after, Ids.utf8(request.prefix())) > 0
-                        ? after
-                        : start(scan, Ids.utf8(request.prefix()), after);
+        byte[] low = start(scan, Ids.utf8(request.prefix()), after);
+        OptionalLong marked = request.afterKey().startsWith(request.prefix()) && !scan.isFolded(after)
+                ? VersionCursor.resolve(file, request)
+                : OptionalLong.empty();
         scan.walk((source, high, limit) -> marked.isPresent()
-                ? source.behind(marked.get(), high, limit)
+                ? new AllVersions(file).resume(after, marked.getAsLong(), high, limit)
                 : source.from(low, high, limit), request.limit());
         List<VersionListing.Entry> entries = new ArrayList<>();
-        byte[] passed = marked.map(VersionRow::utf8).orElse(new byte[0]);
+        // The marker's key has shown its latest version on an earlier page, unless all of those have been deleted.
+        boolean shown = marked.isPresent() && new AllVersions(file).from(after, Ids.next(after), 1).stream()
+                .anyMatch(latest -> latest.value().stamp() >= marked.getAsLong());
+        byte[] passed = shown ? after : new byte[0];
         for (VersionRow row : scan.rows()) {
             entries.add(entry(container, row, !Arrays.equals(row.utf8(), passed)));
             passed = row.utf8();
         }
+        if (!scan.more()) {
+            return new VersionListing(entries, scan.prefixes(), Optional.empty(), Optional.empty());
+        }
         Optional<VersionRow> last = scan.lastRow();
-        return new VersionListing(entries, scan.prefixes(),
-                scan.more() ? last.map(row -> row.key().value()).or(scan::lastPrefix) : Optional.empty(),
-                scan.more() ? last.map(VersionRow::publicId) : Optional.empty());
+        return new VersionListing(entries, scan.prefixes(), last.map(row -> row.key().value()).or(scan::lastPrefix),
+                last.map(VersionRow::publicId),
+                last.map(row -> VersionCursor.position(file, row)).orElseGet(OptionalLong::empty));
     }
 
     private static VersionListing.Entry entry(ContainerName container, VersionRow row, boolean latest) {
@@ -86,8 +88,10 @@ final class Listings {
         byte[] low = start(scan, Ids.utf8(request.prefix()), after);
         // Uploads of the marked key itself that follow the marked upload come before those of later keys. The marked
         // one may have ended since: its id alone says where it stood.
-        scan.walk((source, high, limit) -> request.afterUpload().isPresent()
-                ? uploads.behind(after, request.afterUpload().get(), high, limit)
+        boolean marked = request.afterUpload().isPresent() && request.afterKey().startsWith(request.prefix())
+                && !scan.isFolded(after);
+        scan.walk((source, high, limit) -> marked
+                ? uploads.behind(after, request.afterUpload().orElseThrow(), high, limit)
                 : source.from(low, high, limit), request.limit());
         Optional<UploadId> lastUpload = scan.lastRow().map(UploadEntry::id);
         Optional<String> lastKey = scan.lastRow().map(upload -> upload.head().key().value()).or(scan::lastPrefix);
@@ -139,6 +143,14 @@ final class Listings {
         @Override
         public List<VersionRow> behind(VersionRow row, byte[] high, int limit) {
             return behind(row.utf8(), row.value().stamp(), high, limit);
+        }
+
+        /** Behind a version of an earlier page. If that was deleted with all newer ones, an older one is current. */
+        private List<VersionRow> resume(byte[] key, long stamp, byte[] high, int limit) {
+            List<VersionRow> found = new ArrayList<>(VersionTable.narrow(file, key, Ids.next(key), 1));
+            found.removeIf(current -> current.value().stamp() >= stamp);
+            found.addAll(behind(key, stamp, high, limit - found.size()));
+            return found;
         }
 
         private List<VersionRow> behind(byte[] key, long stamp, byte[] high, int limit) {

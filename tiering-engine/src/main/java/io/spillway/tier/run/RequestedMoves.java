@@ -1,0 +1,67 @@
+package io.spillway.tier.run;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Optional;
+
+import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.name.VersionId;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.transition.Candidates;
+import io.spillway.cluster.api.transition.Candidates.Candidate;
+import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
+import io.spillway.cluster.api.transition.Intent;
+import io.spillway.cluster.api.transition.Intent.Cause;
+import io.spillway.cluster.api.transition.Intent.Movement;
+import io.spillway.cluster.api.transition.Transitions;
+import io.spillway.policy.Rule.Action;
+import io.spillway.policy.evaluation.Evaluator;
+import io.spillway.tier.journal.IntentJournal;
+import io.spillway.tier.target.Target;
+import io.spillway.tier.target.Targets;
+
+/** Moves that clients ask for by writing an object with a storage class. */
+public record RequestedMoves(Candidates candidates, Transitions transitions, IntentJournal journal, Targets targets,
+        PolicyVersions policies) {
+
+    private static final Duration RETRY = Duration.ofSeconds(30);
+
+    /**
+     * Plans the move of one version. As with lifecycle rules, a hold or a recall rule of the bucket's policy wins.
+     *
+     * @throws ObjectStoreException.Unavailable if the target takes nothing now, or the version is on its way elsewhere
+     */
+    public void plan(ContainerEntry container, ObjectKey key, VersionId version, String target, Instant now)
+            throws ObjectStoreException {
+        Optional<Candidate> found = candidates.exact(container.ref(), key, version);
+        if (found.isEmpty() || found.get().generation().length() == 0
+                || found.get().target().equals(Optional.of(target)) || isKeptLocal(container, found.get(), now)) {
+            return;
+        }
+        Candidate candidate = found.get();
+        if (candidate.intended()) {
+            if (transitions.latest(container.ref(), candidate.generation()).map(Intent::movement)
+                    .filter(open -> open instanceof Movement.Tier tier && tier.target().equals(target)).isPresent()) {
+                return;
+            }
+            throw new ObjectStoreException.Unavailable(
+                    "the object is being moved, and can get another storage class when that is over", RETRY);
+        }
+        Target open = targets.find(target).filter(_ -> targets.evacuation(target).isEmpty())
+                .orElseThrow(
+                        () -> new ObjectStoreException.Unavailable("the object is stored as STANDARD, because target "
+                                + target + " takes no objects now; see: spillway target list", RETRY));
+        // One cause for all writes of an hour: the engine packs and tracks intents by their cause.
+        Cause cause = new Cause.ByRequest("storage-class", now.truncatedTo(ChronoUnit.HOURS));
+        Optional<Intent> _ = journal.plan(container.ref(), candidate.generation(), cause,
+                new Movement.Tier(open.name(), open.fingerprint(), open.storageClass(), Duration.ZERO,
+                        candidate.target()));
+    }
+
+    private boolean isKeptLocal(ContainerEntry container, Candidate candidate, Instant now) {
+        return policies.governing(container.account().value(), container.name().value())
+                .flatMap(policy -> Evaluator.evaluate(policy, ObjectFacts.of(container, candidate), now).action())
+                .filter(action -> action instanceof Action.Hold || action instanceof Action.Recall).isPresent();
+    }
+}
