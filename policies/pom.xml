@@ -10,6 +10,7 @@
   <artifactId>policies</artifactId>
   <name>Spillway: policies</name>
   <dependencies>
+    <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId></dependency>
     <!-- In the signatures of cel-java; our code names none of its types. -->
     <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId></dependency>
     <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId></dependency>

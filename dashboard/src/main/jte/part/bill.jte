@@ -14,9 +14,12 @@
 @elseif(forecast.isKnown())
 <h2>What it would move and cost</h2>
 @if(bill.rules().isEmpty())
-<p>Nothing within a year: no rule moves any of ${Words.count(bill.objects(), "object")}.</p>
+<p>Nothing within a year: no rule moves or deletes any of ${Words.count(bill.objects(), "object")}.</p>
 @else
-<p><strong>${Words.count(bill.total().objects(), "object")} (${Words.size(bill.total().bytes())})</strong> move within a year@if(forecast.hasPrices()): ${Words.money(bill.total().oneOff(), bill.currency(), bill.total().complete())} once, then ${Words.money(bill.total().months().getLast(), bill.currency(), bill.total().complete())} a month@endif.</p>
+@if(bill.deleted().objects() > 0)
+<p class="alarm"><strong>${Words.count(bill.deleted().objects(), "object")} (${Words.size(bill.deleted().bytes())})</strong> would be deleted within a year.</p>
+@endif
+<p><strong>${Words.count(bill.moved().objects(), "object")} (${Words.size(bill.moved().bytes())})</strong> move within a year@if(forecast.hasPrices()): ${Words.money(bill.total().oneOff(), bill.currency(), bill.total().complete())} once, then ${Words.money(bill.total().months().getLast(), bill.currency(), bill.total().complete())} a month@endif.</p>
 @template.part.weeks(forecast = forecast)
 <table>
 <thead><tr><th scope="col">Rule</th><th scope="col" class="n">Objects</th><th scope="col" class="n">Once</th><th scope="col" class="n">A month</th></tr></thead>
@@ -26,6 +29,7 @@
 @endfor
 </tbody>
 </table>
+@endif
 @if(!bill.warnings().isEmpty())
 <h3>${bill.warnings().size() == 1 ? "One thing to know before" : bill.warnings().size() + " things to know before"}</h3>
 <ul>
@@ -33,7 +37,6 @@
 <li>${Words.sentence(warning)}.</li>
 @endfor
 </ul>
-@endif
 @endif
 @endif
 </div>

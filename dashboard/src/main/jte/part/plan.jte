@@ -1,3 +1,4 @@
+@import io.spillway.admin.BillAnswer
 @import io.spillway.admin.PlanAnswer
 @import io.spillway.dashboard.EditorPage
 @import io.spillway.dashboard.Visit
@@ -22,6 +23,9 @@
 @for(var rule : plan.rules())
 @if(rule.holds().objects() > 0)
 <li>Rule "${rule.rule()}" holds ${Words.count(rule.holds().objects(), "object")}, ${Words.size(rule.holds().bytes())}</li>
+@endif
+@if(BillAnswer.deletes(rule.action()) && rule.now().objects() + rule.soon().objects() > 0)
+<li>Rule "${rule.rule()}" <strong>deletes</strong> ${Words.count(rule.now().objects(), "object")} now, ${Words.size(rule.now().bytes())}, and ${Words.count(rule.soon().objects())} more within 30 days, ${Words.size(rule.soon().bytes())}</li>
 @endif
 @endfor
 @if(!plan.gained().isEmpty())

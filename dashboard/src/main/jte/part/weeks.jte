@@ -4,7 +4,7 @@
 <svg class="weeks" role="img" aria-label="${forecast.sentence()}">
 @for(var bar : forecast.bars())
 @for(var box : bar.boxes())
-<rect x="${bar.x()}" width="${bar.width()}" y="${box.y()}" height="${box.height()}" class="${forecast.places().look(box.target()) + (box.expected() ? " expected" : "")}" fill="${box.expected() ? null : forecast.places().pattern(box.target())}"><title>${box.words()}</title></rect>
+<rect x="${bar.x()}" width="${bar.width()}" y="${box.y()}" height="${box.height()}" class="${(box.deleted() ? "deleted" : forecast.places().look(box.target())) + (box.expected() ? " expected" : "")}" fill="${box.expected() || box.deleted() ? null : forecast.places().pattern(box.target())}"><title>${box.words()}</title></rect>
 @endfor
 @if(bar.torn())
 <rect x="${bar.x()}" width="${bar.width()}" y="24" height="5" class="tear"></rect>
@@ -20,6 +20,9 @@
 @for(String name : forecast.names())
 <li>@template.part.swatch(places = forecast.places(), target = name.isEmpty() ? null : name) ${name.isEmpty() ? "back here" : "to " + name}</li>
 @endfor
+@if(forecast.deletes())
+<li><svg class="swatch" width="10" height="10" aria-hidden="true" focusable="false"><rect width="10" height="10" class="deleted"></rect></svg> deleted</li>
+@endif
 @if(forecast.expectsMore())
 <li><svg class="swatch" width="10" height="10" aria-hidden="true" focusable="false"><rect x="1" y="1" width="8" height="8" class="place-0 expected"></rect></svg> expected</li>
 @endif
@@ -27,10 +30,10 @@
 <details>
 <summary>Week by week</summary>
 <table>
-<thead><tr><th scope="col">When</th><th scope="col">Rule</th><th scope="col">To</th><th scope="col" class="n">Objects</th><th scope="col" class="n">Size</th><th scope="col" class="n">Expected</th></tr></thead>
+<thead><tr><th scope="col">When</th><th scope="col">Rule</th><th scope="col">What</th><th scope="col" class="n">Objects</th><th scope="col" class="n">Size</th><th scope="col" class="n">Expected</th></tr></thead>
 <tbody>
 @for(var week : forecast.bill().weeks())
-<tr><td>${forecast.when(week)}</td><td>${week.rule()}</td><td>${Forecast.place(week) == null ? "here" : week.target()}</td><td class="n">${Words.count(week.objects())}</td><td class="n">${Words.size(week.bytes())}</td><td class="n">${week.expected() == 0 ? "" : Words.size(week.expected())}</td></tr>
+<tr><td>${forecast.when(week)}</td><td>${week.rule()}</td><td>${Forecast.fate(week)}</td><td class="n">${Words.count(week.objects())}</td><td class="n">${Words.size(week.bytes())}</td><td class="n">${week.expected() == 0 ? "" : Words.size(week.expected())}</td></tr>
 @endfor
 </tbody>
 </table>

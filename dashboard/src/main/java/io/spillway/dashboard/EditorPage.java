@@ -229,7 +229,7 @@ public class EditorPage {
     }
 
     private static String now(PlanAnswer plan, String deed, boolean expires) {
-        long objects = plan.rules().stream().filter(rule -> rule.action().startsWith("expire") == expires)
+        long objects = plan.rules().stream().filter(rule -> BillAnswer.deletes(rule.action()) == expires)
                 .mapToLong(rule -> rule.now().objects()).sum();
         return objects == 0 ? "" : deed + " " + Words.count(objects, "object") + " now";
     }

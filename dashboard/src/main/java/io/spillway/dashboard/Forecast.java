@@ -30,7 +30,8 @@ public record Forecast(BillAnswer bill, Places places) {
     private static final double TORN = 1.5;
 
     /** Bytes of one week for one place. */
-    public record Box(String y, String height, @Nullable String target, boolean expected, String words) {}
+    public record Box(String y, String height, @Nullable String target, boolean expected, boolean deleted,
+            String words) {}
 
     public record Bar(String x, String width, boolean torn, List<Box> boxes) {}
 
@@ -42,7 +43,7 @@ public record Forecast(BillAnswer bill, Places places) {
         Line nothing = new Line(null, null, null, null, null, 0, 0, 0, null, 0, List.of(), 0, true, null, null, null,
                 null);
         return new Forecast(new BillAnswer(null, "failed", why, 0, 0, 0, Instant.now(), "USD", List.of(), nothing,
-                List.of(), List.of(), List.of(), null, List.of()), places);
+                List.of(), List.of(), List.of(), null, List.of(), null), places);
     }
 
     public boolean isRunning() {
@@ -81,7 +82,8 @@ public record Forecast(BillAnswer bill, Places places) {
                     double height = Math.max(1, HEIGHT * bytes / scale);
                     top -= height;
                     boxes.add(
-                            new Box(pixels(top), pixels(height), place(week), expected, words(week, bytes, expected)));
+                            new Box(pixels(top), pixels(height), place(week), expected, isDeleted(week),
+                                    words(week, bytes, expected)));
                 }
             }
         }
@@ -106,7 +108,21 @@ public record Forecast(BillAnswer bill, Places places) {
 
     /** Where the bytes will be; null for here. */
     public static @Nullable String place(Week week) {
-        return isBack(week) ? null : week.target();
+        return isBack(week) || week.target().isEmpty() ? null : week.target();
+    }
+
+    /** What happens to the bytes of a week: {@code to cold}, {@code to here} or {@code deleted}. */
+    public static String fate(Week week) {
+        return isDeleted(week) ? "deleted" : "to " + (isBack(week) ? "here" : week.target());
+    }
+
+    private static boolean isDeleted(Week week) {
+        return BillAnswer.deletes(week.action());
+    }
+
+    /** Whether the picture has bytes that rules delete. */
+    public boolean deletes() {
+        return bill.weeks().stream().anyMatch(Forecast::isDeleted);
     }
 
     private static boolean isBack(Week week) {
@@ -114,8 +130,7 @@ public record Forecast(BillAnswer bill, Places places) {
     }
 
     private String words(Week week, long bytes, boolean expected) {
-        return Words.size(bytes) + (expected ? " expected" : "") + " to " + (isBack(week) ? "here" : week.target())
-                + " by rule \""
+        return Words.size(bytes) + (expected ? " expected" : "") + " " + fate(week) + " by rule \""
                 + week.rule() + "\", " + when(week);
     }
 
@@ -137,7 +152,8 @@ public record Forecast(BillAnswer bill, Places places) {
 
     /** The places in the picture, those of bytes that come home first. */
     public List<String> names() {
-        return bill.weeks().stream().map(Forecast::place).map(target -> target == null ? "" : target).distinct()
+        return bill.weeks().stream().filter(week -> !isDeleted(week)).map(Forecast::place)
+                .map(target -> target == null ? "" : target).distinct()
                 .sorted()
                 .toList();
     }
@@ -148,11 +164,13 @@ public record Forecast(BillAnswer bill, Places places) {
 
     /** What the picture shows, in a sentence. */
     public String sentence() {
-        long out = bill.weeks().stream().filter(week -> !isBack(week)).mapToLong(Week::bytes).sum();
+        long out = bill.weeks().stream().filter(week -> !isBack(week) && !isDeleted(week)).mapToLong(Week::bytes).sum();
+        long deleted = bill.weeks().stream().filter(Forecast::isDeleted).mapToLong(Week::bytes).sum();
         long back = bill.weeks().stream().filter(Forecast::isBack).mapToLong(Week::bytes).sum();
         long expected = bill.weeks().stream().mapToLong(Week::expected).sum();
         List<String> parts = Stream.of(out > 0 ? Words.size(out) + " leave these disks" : "",
                 back > 0 ? Words.size(back) + " come back" : "",
+                deletes() ? Words.size(deleted) + " are deleted" : "",
                 expected > 0
                         ? Words.size(expected) + " more would follow if data goes on to come as it did lately"
                         : "")

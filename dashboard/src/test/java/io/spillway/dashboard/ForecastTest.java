@@ -1,9 +1,11 @@
 package io.spillway.dashboard;
 
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
 
+import gg.jte.generated.precompiled.part.JtebillGenerated;
 import io.spillway.admin.BillAnswer;
 import io.spillway.admin.BillAnswer.Line;
 import io.spillway.admin.BillAnswer.Room;
@@ -23,7 +25,7 @@ class ForecastTest {
         Line total = new Line(null, null, null, null, null, 9, 9, 9, null, 1.5, months, 241.5, true, null, null, null,
                 null);
         return new Forecast(new BillAnswer("id", "done", null, 9, 9, 9, NOW, "USD", List.of("list, 2026-10-15"), total,
-                List.of(), List.of(weeks), List.of(new Standing("cold", "aws:x:Y", 9, 4.0)), room, List.of()),
+                List.of(), List.of(weeks), List.of(new Standing("cold", "aws:x:Y", 9, 4.0)), room, List.of(), null),
                 new Places(List.of("cold")));
     }
 
@@ -77,5 +79,24 @@ class ForecastTest {
                 .room())
                 .isEqualTo("Without moves the disks are full on 21 Mar 2027; with them not in these 13 weeks.");
         assertThat(forecast(new Room(0, null, null)).room()).isEmpty();
+    }
+
+    @Test
+    void whatRulesDeleteIsNoMove() {
+        Forecast forecast = forecast(null, week(0, "expire", 3 * GIB, 0), week(2, "tier to cold", GIB, 0));
+
+        assertThat(forecast.sentence()).contains("1 GiB leave these disks and 3 GiB are deleted");
+        assertThat(forecast.bars().getFirst().boxes().getFirst().words()).startsWith("3 GiB deleted by rule");
+    }
+
+    @Test
+    void theEditorNamesDeletions() {
+        Line rule = new Line("p", "old logs", "expire", "", null, 7, GIB, 0, null, 0, Collections.nCopies(12, 0.0), 0,
+                true, null, null, null, null);
+        Forecast forecast = new Forecast(new BillAnswer("id", "done", null, 9, 9, 9, NOW, "USD", List.of(), rule,
+                List.of(rule), List.of(), List.of(), null, List.of(), null), new Places(List.of()));
+
+        assertThat(HostileNamesTest.page(out -> JtebillGenerated.render(out, null, HostileNamesTest.VISIT, forecast)))
+                .contains("7 objects (1 GiB)</strong> would be deleted", "0 objects (0 B)</strong> move");
     }
 }

@@ -11,14 +11,42 @@ import org.jspecify.annotations.Nullable;
  * What policies will move in twelve months, and what that costs. {@code state} is running, done or failed with a
  * {@code problem}. While it is running, {@code looked} objects were looked at, and figures are an estimate, or empty.
  * {@code from} is the beginning of the first month. {@code prices} name the sources of the prices with their days.
- * {@code room} is null where the bill is not of all that is in force.
+ * {@code room} is null where the bill is not of all that is in force. {@code unread} is null unless objects are missing in
+ * the bill; the total is not {@code complete} then.
  */
 @Serdeable
 @JsonInclude(JsonInclude.Include.ALWAYS)
 public record BillAnswer(@Nullable String simulation, String state, @Nullable String problem, long looked, long objects,
         long bytes,
         Instant from, String currency, List<String> prices, Line total, List<Line> rules, List<Week> weeks,
-        List<Standing> targets, @Nullable Room room, List<String> warnings) {
+        List<Standing> targets, @Nullable Room room, List<String> warnings, @Nullable Unread unread) {
+
+    /** Objects that rules move, or delete. One that moves and is deleted later counts in both. */
+    public record Volume(long objects, long bytes) {}
+
+    /** What the rules move within the year. */
+    public Volume moved() {
+        return volume(false);
+    }
+
+    /** What the rules delete within the year. */
+    public Volume deleted() {
+        return volume(true);
+    }
+
+    private Volume volume(boolean deleting) {
+        List<Line> lines = rules.stream().filter(rule -> deletes(rule.action()) == deleting).toList();
+        return new Volume(lines.stream().mapToLong(Line::objects).sum(), lines.stream().mapToLong(Line::bytes).sum());
+    }
+
+    /** Whether the action of a line, of a week or of a planned rule deletes objects. */
+    public static boolean deletes(@Nullable String action) {
+        return action != null && action.startsWith("expire");
+    }
+
+    /** What is missing: so many {@code rows} of an inventory, or buckets, with the first {@code reasons}. */
+    @Serdeable
+    public record Unread(long rows, List<String> reasons) {}
 
     /**
      * A sum. {@code oneOff} is for moving the objects, {@code months} for keeping and reading them, {@code firstYear} for

@@ -25,38 +25,43 @@ public final class BillAnswers {
     private BillAnswers() {}
 
     /** Of a bill that nobody has to ask for again. */
-    public static BillAnswer of(Bill bill, Terms terms) {
-        return of(new Stage(null, "done", null, bill.objects()), bill, terms, null);
+    public static BillAnswer of(Bill bill, Terms terms, long unreadRows) {
+        return of(new Stage(null, "done", null, bill.objects()), bill, terms, null, unreadRows);
     }
 
     /** How far a bill is that is made in the background. */
     record Stage(@Nullable String id, String state, @Nullable String problem, long looked) {}
 
     static BillAnswer of(Stage stage, Bill bill, Terms terms, BillAnswer.@Nullable Room room) {
+        return of(stage, bill, terms, room, 0);
+    }
+
+    private static BillAnswer of(Stage stage, Bill bill, Terms terms, BillAnswer.@Nullable Room room, long unreadRows) {
         List<Tariff> tariffs = Stream.concat(terms.targets().values().stream(), terms.here().stream()).toList();
         return new BillAnswer(stage.id(), stage.state(), stage.problem(), stage.looked(), bill.objects(), bill.bytes(),
                 terms.from(),
                 tariffs.stream().map(tariff -> tariff.book().currency()).findFirst().orElse("USD"),
                 tariffs.stream().map(Tariff::book).filter(book -> !book.date().isEmpty())
                         .map(book -> book.source() + ", " + book.date()).distinct().sorted().toList(),
-                line(Optional.empty(), bill.total()),
-                bill.rules().stream().map(rule -> line(Optional.of(rule), rule.sum())).toList(),
+                line(Optional.empty(), bill.total(), bill.unread().isEmpty()),
+                bill.rules().stream().map(rule -> line(Optional.of(rule), rule.sum(), true)).toList(),
                 bill.weeks().stream().map(week -> new Week(week.policy(), week.rule(), week.action().toString(), week
                         .target(), week.week(), week.objects(), week.bytes(), week.expected())).toList(),
                 terms.already().entrySet().stream().sorted(Map.Entry.comparingByKey()).map(
                         target -> standing(target.getKey(), target.getValue(), terms)).toList(),
                 room,
-                bill.warnings());
+                Stream.concat(terms.warnings().stream(), bill.warnings().stream()).toList(),
+                bill.unread().isEmpty() ? null : new BillAnswer.Unread(unreadRows, bill.unread()));
     }
 
-    private static Line line(Optional<RuleBill> rule, Sum sum) {
+    private static Line line(Optional<RuleBill> rule, Sum sum, boolean allRead) {
         boolean known = !sum.staying().isEmpty() && sum.staying().stream().allMatch(Money::complete);
         return new Line(text(rule, RuleBill::policy), text(rule, RuleBill::rule), text(rule, bill -> bill.action()
                 .toString()), text(rule, RuleBill::target),
                 rule.flatMap(RuleBill::prices).map(prices -> prices.place().toString()).orElse(null), sum.objects(),
                 sum.bytes(), sum.requests(), sum.time().map(time -> round(time.toSeconds() / 3600.0)).orElse(null),
                 round(sum.once().amount()), amounts(sum.months()), round(sum.firstYear().amount()),
-                sum.firstYear().complete(), known ? amounts(sum.staying()) : null,
+                allRead && sum.firstYear().complete(), known ? amounts(sum.staying()) : null,
                 sum.paysAfter().isPresent() ? sum.paysAfter().getAsInt() : null, known ? sum.uselessObjects() : null,
                 known ? sum.uselessBytes() : null);
     }

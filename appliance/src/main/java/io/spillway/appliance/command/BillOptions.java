@@ -1,9 +1,7 @@
 package io.spillway.appliance.command;
 
-import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
+import java.nio.charset.Charset;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -18,6 +16,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.stream.Stream;
 
 import io.spillway.admin.AdminClient;
 import io.spillway.admin.AdminClient.RefusedException;
@@ -27,8 +26,11 @@ import io.spillway.appliance.admin.BillAnswers;
 import io.spillway.appliance.command.PolicyCommand.PolicyFile;
 import io.spillway.appliance.command.PolicyPlanCommand.InstantConverter;
 import io.spillway.appliance.inventory.Inventory;
+import io.spillway.appliance.inventory.Inventory.DateOrder;
+import io.spillway.appliance.inventory.Inventory.Hints;
 import io.spillway.appliance.inventory.Inventory.InventoryException;
 import io.spillway.appliance.inventory.Inventory.Item;
+import io.spillway.appliance.text.TextFile;
 import io.spillway.appliance.tier.BillRequest;
 import io.spillway.policy.Policy;
 import io.spillway.policy.bill.Simulation;
@@ -38,6 +40,7 @@ import io.spillway.policy.bill.Worth;
 import io.spillway.policy.check.CheckResult;
 import io.spillway.policy.check.PolicyChecker;
 import io.spillway.policy.fact.Facts;
+import io.spillway.policy.fact.Facts.ElapsedFact;
 import io.spillway.policy.price.PriceBooks;
 import io.spillway.policy.yaml.Problem;
 import picocli.CommandLine.ITypeConverter;
@@ -52,8 +55,17 @@ final class BillOptions {
     private static final int BATCH = 5_000;
     private static final int BATCHES = 8;
 
-    @Option(names = "--inventory", paramLabel = "FILE", description = "Ask no appliance: take the objects of another system, from CSV with the columns key,size,modified, an S3 inventory or its manifest.json, or what rclone lsjson prints.")
+    @Option(names = "--inventory", paramLabel = "FILE", description = "Ask no appliance: take the objects of another system, from a table with the columns key,size,modified, an S3 inventory or its manifest.json, or what aws s3 ls, list-objects-v2, rclone, mc or find prints.")
     private Optional<Path> inventory = Optional.empty();
+
+    @Option(names = "--encoding", paramLabel = "NAME", description = "Of the inventory, if it is neither Unicode nor Windows-1252, such as Shift_JIS.")
+    private Optional<Charset> encoding = Optional.empty();
+
+    @Option(names = "--date-order", paramLabel = "dmy|mdy", converter = OrderConverter.class, description = "Whether 3/4/2019 in the inventory has the day or the month first, if no row shows it.")
+    private Optional<DateOrder> dateOrder = Optional.empty();
+
+    @Option(names = "--strip-prefix", paramLabel = "FOLDER", description = "The folder of the inventory's paths that will be the top of the bucket, such as /mnt/share.")
+    private Optional<String> prefix = Optional.empty();
 
     @Option(names = "--target", paramLabel = "NAME=PLACE", description = "Where a target of the policy is, if it is not there yet: PROVIDER:REGION:CLASS, such as cold=aws:us-east-1:GLACIER_IR.")
     private Map<String, String> targets = new HashMap<>();
@@ -129,25 +141,40 @@ final class BillOptions {
         };
         Simulation simulation = new Simulation(policy, terms);
         Inventory.Left left = simulate(list, policy, simulation);
+        List<String> warnings = new ArrayList<>();
         if (left.unread() > 0) {
             err.println("%,d rows could not be read and are not in the bill:".formatted(left.unread()));
             left.reasons().forEach(reason -> err.println("  " + reason));
+            left.reasons().forEach(reason -> warnings.add("a row could not be read and is not in the bill: " + reason));
         }
         if (left.older() > 0) {
-            err.println("%,d older versions and delete markers are not in the bill".formatted(left.older()));
+            warnings.add("%,d older versions and delete markers are not in the bill".formatted(left.older()));
+            err.println(warnings.getLast());
         }
         err.flush();
-        return BillAnswers.of(Simulation.bill(List.of(simulation)), terms);
+        warnings.addAll(left.notes());
+        if (left.files() && simulation.dependsOnAge()) {
+            warnings.add(
+                    "object.age counts from the inventory's times here. If those are times of files, only spillway import"
+                            + " keeps them; after rclone or another S3 client, object.age counts from the upload, and rules need object.fileAge");
+        }
+        if (policy.rules().stream().flatMap(rule -> rule.when().timed())
+                .anyMatch(time -> time.fact() == ElapsedFact.IDLE)) {
+            warnings.add(
+                    "an inventory does not say when objects were read, so object.idle counts as if they never were");
+        }
+        return BillAnswers.of(Simulation.bill(List.of(simulation)).with(warnings).lacking(left.reasons()), terms,
+                left.unread());
     }
 
     /** One thread reads the file, this one lets the policy decide. */
-    private static Inventory.Left simulate(Path list, Policy policy, Simulation simulation) throws Exception {
+    private Inventory.Left simulate(Path list, Policy policy, Simulation simulation) throws Exception {
         BlockingQueue<List<Item>> batches = new ArrayBlockingQueue<>(BATCHES);
         try (ExecutorService reader = Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().factory())) {
             Future<Inventory.Left> reading = reader.submit(() -> {
                 try {
                     var batch = new Batch(batches);
-                    Inventory.Left left = Inventory.read(list, batch::add);
+                    Inventory.Left left = Inventory.read(list, new Hints(encoding, dateOrder, prefix), batch::add);
                     batch.flush();
                     return left;
                 } finally {
@@ -159,7 +186,7 @@ final class BillOptions {
             for (List<Item> batch = batches.take(); !batch.isEmpty(); batch = batches.take()) {
                 for (Item item : batch) {
                     simulation.add(new Facts(account, item.bucket(), item.key(), item.size(), item.modified(), null,
-                            item.tags()),
+                            item.tags()).withMtime(item.mtime()),
                             Optional.empty(), Optional.empty());
                 }
             }
@@ -212,6 +239,15 @@ final class BillOptions {
         }
     }
 
+    static final class OrderConverter implements ITypeConverter<DateOrder> {
+        @Override
+        public DateOrder convert(String text) {
+            return Stream.of(DateOrder.values()).filter(order -> order.name().equalsIgnoreCase(text)).findFirst()
+                    .orElseThrow(() -> new TypeConversionException(
+                            "\"" + text + "\" is no order of a date; write dmy or mdy"));
+        }
+    }
+
     static final class SizeConverter implements ITypeConverter<DataSize> {
         @Override
         public DataSize convert(String text) {
@@ -226,11 +262,9 @@ final class BillOptions {
     /** Reads a text file that a person wrote. */
     static String read(Path file, String what) throws RefusedException {
         try {
-            return Files.readString(file);
-        } catch (NoSuchFileException _) {
-            throw new RefusedException("there is no " + what + " " + file);
-        } catch (IOException e) {
-            throw new RefusedException("the " + what + " " + file + " cannot be read: " + e);
+            return TextFile.read(file, what);
+        } catch (TextFile.UnreadableException e) {
+            throw new RefusedException(String.valueOf(e.getMessage()));
         }
     }
 }

@@ -10,6 +10,8 @@ import java.util.stream.Stream;
 
 import io.spillway.admin.BillAnswer;
 import io.spillway.admin.BillAnswer.Line;
+import io.spillway.admin.BillAnswer.Unread;
+import io.spillway.admin.BillAnswer.Volume;
 import io.spillway.admin.DataSize;
 import io.spillway.appliance.text.Paragraph;
 import io.spillway.appliance.text.TextTable;
@@ -55,18 +57,40 @@ record BillReport(BillAnswer bill) {
     private String summary() {
         Line total = bill.total();
         String some = total.objects() > bill.objects() ? " and those that are expected" : "";
-        return "Of %,d objects (%s)%s, %,d (%s) move within a year from %s on. That costs %s once and %s in the first year."
-                .formatted(bill.objects(), new DataSize(bill.bytes()), some, total.objects(),
-                        new DataSize(total.bytes()),
+        Volume moved = bill.moved();
+        Volume deleted = bill.deleted();
+        return "Of %,d objects (%s)%s, %,d (%s) move%s within a year from %s on. That costs %s once and %s in the first year."
+                .formatted(bill.objects(), new DataSize(bill.bytes()), some, moved.objects(),
+                        new DataSize(moved.bytes()),
+                        deleted.objects() == 0
+                                ? ""
+                                : " and %,d (%s) are deleted".formatted(deleted.objects(),
+                                        new DataSize(deleted.bytes())),
                         MONTH.format(bill.from()), amount(total, total.oneOff()), amount(total, total.firstYear()))
-                + staying(total);
+                + staying(total) + unread();
+    }
+
+    private String unread() {
+        Unread unread = bill.unread();
+        if (unread == null) {
+            return "";
+        }
+        return unread.rows() == 0
+                ? " The bill is incomplete: some buckets could not be read."
+                : " The bill is incomplete: %,d row%s of the inventory could not be read.".formatted(unread.rows(),
+                        unread.rows() == 1 ? "" : "s");
+    }
+
+    /** Whether every price was known; a bill is also incomplete where objects could not be read. */
+    private boolean isPriced(Line line) {
+        return line.rule() == null ? bill.rules().stream().allMatch(Line::complete) : line.complete();
     }
 
     private String staying(Line total) {
         if (total.staying() == null || total.objects() == 0) {
             return "";
         }
-        return !total.complete()
+        return !isPriced(total)
                 ? " Whether moving pays cannot be told, since a price is not known."
                 : " Staying where they are would cost the same objects %s; %s.".formatted(amount(total, sum(total
                         .staying())), total.paysAfter() == null
@@ -82,11 +106,11 @@ record BillReport(BillAnswer bill) {
         return count == 1 ? "a month" : count + " months";
     }
 
-    private static String pays(Line line) {
+    private String pays(Line line) {
         if (line.staying() == null) {
             return "";
         }
-        return !line.complete() ? "unknown" : line.paysAfter() == null ? "never" : "after " + months(line.paysAfter());
+        return !isPriced(line) ? "unknown" : line.paysAfter() == null ? "never" : "after " + months(line.paysAfter());
     }
 
     private String months() {

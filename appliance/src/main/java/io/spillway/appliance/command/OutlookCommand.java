@@ -71,7 +71,10 @@ final class OutlookCommand implements Callable<Integer> {
                 .forEach(week -> weeks.add(week.week() == 0
                         ? "now"
                         : DAY.format(bill.from().plus(Duration.ofDays(7L * (week.week() - 1)))),
-                        week.action().equals("recall") ? "here" : week.target(), week.objects(),
+                        BillAnswer.deletes(week.action())
+                                ? "(deleted)"
+                                : week.action().equals("recall") ? "here" : week.target(),
+                        week.objects(),
                         new DataSize(week.bytes()), week.expected() == 0 ? "" : new DataSize(week.expected()),
                         week.policy() + ", " + week.rule()));
         return "as of " + bill.from().truncatedTo(ChronoUnit.SECONDS) + "\n\n"
@@ -81,7 +84,7 @@ final class OutlookCommand implements Callable<Integer> {
 
     private static String room(BillAnswer.@Nullable Room room) {
         if (room == null || (room.weekly() == 0 && room.moving() == null)) {
-            return "No data has come in the last 28 days, so the disks do not fill.";
+            return "The last 28 days show no steady growth, so there is no day on which the disks are full. A bulk import is no trend.";
         }
         return "%s come in a week. Without moves the disks are full %s; with them %s.".formatted(
                 new DataSize(room.weekly()), day(room.staying(), "not within a year"),

@@ -19,7 +19,7 @@ import picocli.CommandLine.Parameters;
                 "  spillway policy convert lifecycle.xml --buckets logs > logs.yaml",
                 "  spillway policy plan logs.yaml"})
 final class PolicyConvertCommand implements Callable<Integer> {
-    @Parameters(paramLabel = "FILE", description = "The lifecycle configuration, as XML.")
+    @Parameters(paramLabel = "FILE", description = "The lifecycle configuration: XML, or JSON as the AWS CLI and mc print it.")
     private Path file = Path.of("");
 
     @Option(names = "--name", paramLabel = "NAME", defaultValue = "lifecycle", description = "The policy's name (default: ${DEFAULT-VALUE}).")

@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
 
 import io.micronaut.serde.annotation.Serdeable;
 import io.spillway.admin.AdminClient;
@@ -16,6 +17,7 @@ import io.spillway.admin.BillAnswer;
 import io.spillway.admin.BillAnswer.Line;
 import io.spillway.admin.DataSize;
 import io.spillway.appliance.command.PolicyCommand.PolicyFile;
+import io.spillway.appliance.text.Paragraph;
 import io.spillway.appliance.text.TextTable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -58,7 +60,7 @@ final class PolicyDiffCommand implements Callable<Integer> {
         PrintWriter err = spec.commandLine().getErr();
         var both = new Both(options.make(before, err), options.make(after, err));
         answer.print(out, AdminClient.write(both), () -> text(both));
-        return ExitCode.DONE;
+        return both.old().unread() == null && both.next().unread() == null ? ExitCode.DONE : ExitCode.PARTLY;
     }
 
     /** The bills of both texts. */
@@ -76,7 +78,10 @@ final class PolicyDiffCommand implements Callable<Integer> {
         }
         add(table, "all", both.old().total(), both.next().total());
         return "what the new text moves and costs more, or less (-), in %s:%n%n%s".formatted(both.next().currency(),
-                table);
+                table)
+                + both.next().warnings().stream().filter(warning -> !both.old().warnings().contains(warning))
+                        .map(warning -> "\n" + Paragraph.of("- ", warning))
+                        .collect(Collectors.joining());
     }
 
     private static Map<String, Line> byRule(BillAnswer bill) {

@@ -54,6 +54,6 @@ final class PolicySimulateCommand implements Callable<Integer> {
         } else {
             answer.print(out, AdminClient.write(bill), report::text);
         }
-        return ExitCode.DONE;
+        return bill.unread() == null ? ExitCode.DONE : ExitCode.PARTLY;
     }
 }

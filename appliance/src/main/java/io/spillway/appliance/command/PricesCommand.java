@@ -16,6 +16,7 @@ import io.spillway.appliance.tier.TierException;
 import io.spillway.policy.price.Money;
 import io.spillway.policy.price.Place;
 import io.spillway.policy.price.PriceBooks;
+import io.spillway.policy.price.PriceNotice;
 import io.spillway.policy.price.Tariff;
 import io.spillway.policy.yaml.Problem;
 import picocli.CommandLine.Command;
@@ -68,7 +69,13 @@ final class PricesCommand {
     int check(@Parameters(paramLabel = "FILE", description = "The price book.") Path file) throws RefusedException {
         String text = text(file);
         switch (PriceBooks.ours().with(text)) {
-            case PriceBooks.Read.Accepted(_, List<Tariff> classes) -> {
+            case PriceBooks.Read.Accepted(PriceBooks books, List<Tariff> classes) -> {
+                books.notices().forEach(notice -> out.print(
+                        (notice.misspelt() ? "" : "warning: ") + notice.problem().render(file.toString(), text)));
+                if (books.notices().stream().anyMatch(PriceNotice::misspelt)) {
+                    out.flush();
+                    return ExitCode.FAILED;
+                }
                 out.println(file + " is in order; it has prices for " + classes.size() + " storage class"
                         + (classes.size() == 1 ? "" : "es"));
                 out.flush();

@@ -1,8 +1,6 @@
 package io.spillway.appliance.configuration;
 
-import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -12,6 +10,10 @@ import java.util.Optional;
 
 import io.spillway.appliance.configuration.Configuration.ConfigurationException;
 import io.spillway.appliance.configuration.Settings.Setting;
+import io.spillway.appliance.text.TextFile;
+import io.spillway.policy.yaml.OddCharacters;
+import io.spillway.policy.yaml.YamlReader;
+import io.spillway.policy.yaml.YamlReader.MalformedYamlException;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.api.lowlevel.Compose;
 import org.snakeyaml.engine.v2.exceptions.Mark;
@@ -49,16 +51,35 @@ final class ConfigurationFile {
 
     private Optional<Node> compose() throws ConfigurationException {
         try {
+            String text = TextFile.read(path, "configuration file");
+            requireWellFormed(text);
             LoadSettings settings = LoadSettings.builder().setLabel(path.toString()).setUseMarks(true).build();
-            return new Compose(settings).composeString(Files.readString(path));
-        } catch (NoSuchFileException e) {
-            throw new ConfigurationException("there is no configuration file " + path + "; check --config", e);
-        } catch (IOException e) {
-            throw new ConfigurationException("the configuration file " + path + " cannot be read: " + e.getMessage(),
-                    e);
+            return new Compose(settings).composeString(text);
+        } catch (TextFile.UnreadableException e) {
+            throw new ConfigurationException(e.getMessage() + (Files.exists(path) ? "" : "; check --config"), e);
         } catch (YamlEngineException e) {
             throw new ConfigurationException("the configuration file " + path + " is not YAML: " + e.getMessage(), e);
         }
+    }
+
+    private void requireWellFormed(String text) throws ConfigurationException {
+        try {
+            YamlReader.requireWellFormed(text);
+        } catch (MalformedYamlException e) {
+            // Without the line itself, which may be long or hold a secret.
+            throw new ConfigurationException("%s line %d, column %d: %s; %s".formatted(path, e.position().line(),
+                    e.position().column(), String.valueOf(e.getMessage()).replace("not valid YAML", "it is not YAML"),
+                    e.remedy()), e);
+        }
+    }
+
+    /** An unquoted word must not begin or end with a character that only looks like a blank or a quote. */
+    private String text(ScalarNode scalar) throws ConfigurationException {
+        Optional<String> odd = OddCharacters.around(scalar.getValue()).filter(_ -> scalar.isPlain());
+        if (odd.isPresent()) {
+            throw new ConfigurationException(at(scalar) + " has " + odd.get());
+        }
+        return scalar.getValue();
     }
 
     private void collect(String key, Node node, int depth) throws ConfigurationException {
@@ -76,7 +97,10 @@ final class ConfigurationFile {
                 }
                 add(key, values, node);
             }
-            case ScalarNode scalar when !key.isEmpty() -> add(key, List.of(scalar.getValue()), node);
+            case ScalarNode scalar when !key.isEmpty() -> add(key, List.of(text(scalar)), node);
+            case ScalarNode scalar when text(scalar).isEmpty() -> {
+                // A document with nothing but its marker and comments.
+            }
             case null, default -> throw new ConfigurationException(
                     at(node) + ": write KEY: VALUE pairs, nested at most " + MAX_DEPTH + " deep");
         }
@@ -92,7 +116,7 @@ final class ConfigurationFile {
 
     private String scalar(Node node, String what) throws ConfigurationException {
         if (node instanceof ScalarNode scalar) {
-            return scalar.getValue();
+            return text(scalar);
         }
         throw new ConfigurationException(at(node) + ": " + what + " is one word or text in quotes, not a list or map");
     }

@@ -1,7 +1,6 @@
 package io.spillway.appliance.node;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
@@ -18,6 +17,7 @@ import io.spillway.appliance.datadirectory.NodeIdentity;
 import io.spillway.appliance.encryption.AccountKeys;
 import io.spillway.appliance.encryption.MasterKeyRenewal;
 import io.spillway.appliance.node.Appliance.StartException;
+import io.spillway.appliance.text.TextFile;
 import io.spillway.appliance.tier.BackupRuns;
 import io.spillway.appliance.tier.BackupSchedule;
 import io.spillway.appliance.tier.BillRequest;
@@ -197,13 +197,15 @@ final class TierStart {
     private Optional<String> contract(List<String> problems) {
         Optional<Path> file = configuration.tier().contract();
         try {
-            Optional<String> text = file.isPresent() ? Optional.of(Files.readString(file.get())) : Optional.empty();
+            Optional<String> text = file.isPresent()
+                    ? Optional.of(TextFile.read(file.get(), "price book"))
+                    : Optional.empty();
             if (text.isPresent()) {
                 PriceBooks _ = BillRequest.with(PriceBooks.ours(), text.get());
             }
             return text;
         } catch (IOException e) {
-            problems.add("cannot be read: " + e);
+            problems.add(String.valueOf(e.getMessage()));
         } catch (TierException e) {
             problems.add(String.valueOf(e.getMessage()));
         }

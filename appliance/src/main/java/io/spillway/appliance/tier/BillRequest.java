@@ -1,6 +1,7 @@
 package io.spillway.appliance.tier;
 
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +18,7 @@ import io.spillway.policy.bill.Terms.Stored;
 import io.spillway.policy.price.PairPrices;
 import io.spillway.policy.price.Place;
 import io.spillway.policy.price.PriceBooks;
+import io.spillway.policy.price.PriceNotice;
 import io.spillway.policy.price.Tariff;
 import io.spillway.policy.yaml.Problem;
 import io.spillway.tier.target.Target.PackSize;
@@ -35,6 +37,9 @@ public record BillRequest(Map<String, String> targets, Optional<String> staying,
         Optional<Instant> until, Optional<String> prices, double bytesPerSecond) {
     /** How the engine sends objects if it is not told otherwise. */
     public static final RemoteLayout USUAL = layout(TargetRequest.USUAL_PACKS);
+    /** A misspelt provider would give one for each class of the book. */
+    private static final int MOST_WARNINGS = 5;
+
     private static final String AMOUNT = "[0-9]{1,6}([.][0-9]{1,6})?";
 
     /** How the engine sends objects; all services are sent parts as S3 is. A pack costs a question less than a large object. */
@@ -87,7 +92,23 @@ public record BillRequest(Map<String, String> targets, Optional<String> staying,
                 tariffs.entrySet().stream().collect(Collectors.toMap(
                         Map.Entry::getKey, target -> beside(all, target.getValue()))),
                 readShare, growth, until, layout,
-                bytesPerSecond);
+                bytesPerSecond,
+                warnings(books, all, Stream.concat(tariffs.values().stream(), place.stream()).toList()));
+    }
+
+    private List<String> warnings(PriceBooks before, PriceBooks all, List<Tariff> used) {
+        List<Place> places = used.stream().map(Tariff::place).toList();
+        List<String> warnings = new ArrayList<>(all.notices().stream().filter(notice -> notice.concerns(places))
+                .map(PriceNotice::text).limit(MOST_WARNINGS).toList());
+        if (prices.isPresent()
+                && used.stream().allMatch(tariff -> before.find(tariff.place()).equals(Optional.of(tariff)))) {
+            warnings.addFirst("the price book changes no price that this bill uses; the bill is for "
+                    + (places.isEmpty()
+                            ? "unknown"
+                            : places.stream().map(Place::toString).distinct().sorted()
+                                    .collect(Collectors.joining(", "))));
+        }
+        return warnings;
     }
 
     /** The price books with one more, as a file has it. */
@@ -112,6 +133,7 @@ public record BillRequest(Map<String, String> targets, Optional<String> staying,
     private static List<Tariff> beside(PriceBooks books, Tariff tariff) {
         Function<Tariff, String> region = one -> one.place().provider() + ":" + one.place().region();
         return books.all().stream().filter(other -> !other.place().equals(tariff.place())
+                && other.book().currency().equals(tariff.book().currency())
                 && region.apply(other).equals(region.apply(tariff))).toList();
     }
 }

@@ -120,6 +120,7 @@ public final class PolicyPlans implements AutoCloseable {
         }
         List<String> warnings = new ArrayList<>(planned.change().plan().to()
                 .map(version -> policies.goingNowhere(version.policy())).orElse(List.of()));
+        warnings.addAll(found.notices());
         Buckets buckets = planned.change().basis().buckets();
         Optional<String> before = planned.change().plan().from().flatMap(version -> version.policy().replicate());
         Optional<String> after = planned.change().plan().to().flatMap(version -> version.policy().replicate());

@@ -242,9 +242,11 @@ class TierRoutesTest {
         assertThat(outlook().rules()).isEmpty();
         tier.routes().policies().register(((CheckResult.Accepted) tier.routes().policies().check(all)).policy(), all);
         BillAnswer inForce = outlook();
-        assertThat(inForce.rules()).singleElement().satisfies(rule -> assertThat(rule.objects()).isGreaterThan(1));
-        assertThat(inForce.weeks()).anySatisfy(week -> assertThat(week.expected()).isPositive());
-        assertThat(inForce.room()).satisfies(room -> assertThat(room.weekly()).isEqualTo((60 << 10) / 4 + 25));
+        assertThat(inForce.rules()).singleElement().satisfies(rule -> assertThat(rule.objects()).isOne());
+        assertThat(inForce.weeks()).as("one upload is no trend")
+                .allSatisfy(week -> assertThat(week.expected()).isZero());
+        assertThat(inForce.room()).satisfies(room -> assertThat(room.weekly()).isZero());
+        assertThat(inForce.warnings()).anyMatch(warning -> warning.contains("is not taken as a trend"));
         client.post("/v1/policies/archive/pause", Map.of());
         assertThat(outlook().rules()).isEmpty();
         assertThatExceptionOfType(RefusedException.class).isThrownBy(() -> client.post("/v1/simulations", Map.of("text",
@@ -457,6 +459,9 @@ class TierRoutesTest {
         apply(plan(Map.of("text", POLICY)));
         RunAnswer _ = settled(run("archive", Instant.now().plus(Duration.ofDays(31))));
 
+        assertThat(plan(Map.of("text", POLICY + " ")).warnings()).singleElement().asString()
+                .contains("matched nothing");
+        tier.put("raw-1", "note.md", new byte[99]);
         String back = POLICY.replace("{ tier: cold }", "{ recall: {} }").replace("days(30)", "days(0)");
         assertThat(plan(Map.of("text", back)).warnings()).singleElement().asString()
                 .startsWith("1 object (4.9 KiB) must be restored from target cold before moving");

@@ -1,9 +1,13 @@
 package io.spillway.appliance.command;
 
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 import io.spillway.admin.AdminClient;
 import io.spillway.admin.BillAnswer;
@@ -11,6 +15,8 @@ import org.assertj.core.data.Offset;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -38,7 +44,7 @@ class BillCommandsTest {
         for (int object = 0; object < 5_000; object++) {
             rows.append("photos/").append(object).append(".jpg,61440,2020-01-01T00:00:00Z\n");
         }
-        inventory = Files.writeString(folder.resolve("objects.csv"), rows.append("broken,x,2020-01-01T00:00:00Z\n"));
+        inventory = Files.writeString(folder.resolve("objects.csv"), rows);
     }
 
     /** 293 MiB in packs of 16 MiB: 18.3 uploads for 0.01 a thousand (sums have four places), and 0.286 GiB for 0.0125 a month. */
@@ -47,7 +53,7 @@ class BillCommandsTest {
         CommandRun run = simulate("--json");
 
         BillAnswer bill = AdminClient.read(run.out(), BillAnswer.class);
-        assertThat(run.err()).contains("1 rows could not be read", "objects.csv, line 5003: \"x\" is no size in bytes");
+        assertThat(run.code()).isZero();
         assertThat(bill.currency()).isEqualTo("USD");
         assertThat(bill.objects()).isEqualTo(5_001);
         assertThat(bill.total().objects()).isEqualTo(5_000);
@@ -235,6 +241,116 @@ class BillCommandsTest {
 
         assertThat(CommandRun.of("policy", "test", paired).out()).contains("2 of 3 cases pass",
                 "another one: expected action \"tier to near+fat\", and it is \"tier to far+near\"");
+    }
+
+    @Test
+    void aRowThatCannotBeReadIsInEveryFormOfTheBill() throws Exception {
+        Files.writeString(inventory, "broken,x,2020-01-01T00:00:00Z\n", StandardOpenOption.APPEND);
+
+        CommandRun json = simulate("--json");
+
+        BillAnswer bill = AdminClient.read(json.out(), BillAnswer.class);
+        assertThat(json.code()).isEqualTo(4);
+        assertThat(bill.total().complete()).isFalse();
+        assertThat(bill.unread())
+                .isEqualTo(new BillAnswer.Unread(1, List.of("objects.csv, line 5003: \"x\" is no size in bytes")));
+        assertThat(simulate("--html").out()).contains("1 row of the inventory could not be read", "line 5003");
+    }
+
+    @Test
+    void withoutAReadableRowThereIsNoBill() throws Exception {
+        Files.writeString(inventory, "key,size,modified\na,5,3/4/2019\n");
+
+        CommandRun run = simulate();
+
+        assertThat(run.code()).isOne();
+        assertThat(run.out()).isEmpty();
+        assertThat(simulate("--date-order", "mdy").code()).isZero();
+    }
+
+    @Test
+    void aHoldThatMatchesNothingIsNamed() throws Exception {
+        assertThat(warnings()).noneMatch(warning -> warning.contains("matched nothing"));
+
+        Files.writeString(policy, POLICY.replace("\"md\"", "\"MD\""));
+
+        assertThat(warnings()).anyMatch(warning -> warning.startsWith("rule \"notes stay\" matched nothing"));
+    }
+
+    @Test
+    void theTimesOfFilesBesideThoseOfUploadsAreCompared() throws Exception {
+        Files.writeString(inventory, "key,size,modified,mtime\na,5," + Instant.now() + ",2019-03-04\n");
+
+        assertThat(warnings())
+                .anyMatch(warning -> warning.matches("rule \"old\" matches 0 .* would match 1 by object.fileAge.*"));
+    }
+
+    @Test
+    void aBookInAnotherCurrencyInheritsNoAmounts() throws Exception {
+        String book = book("EUR", "aws", "us-east-1", "STANDARD_IA");
+
+        BillAnswer bill = AdminClient.read(simulate("--json", "--prices", book, "--read-rate", "5%").out(),
+                BillAnswer.class);
+
+        assertThat(bill.currency()).isEqualTo("EUR");
+        assertThat(bill.total().complete()).isFalse();
+        assertThat(bill.total().oneOff()).isZero();
+        assertThat(bill.warnings())
+                .anyMatch(warning -> warning.contains("are in USD, so those that this book leaves out"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"aws, us-east1, STANDARD_IA", "aws, us-east-1, STANDARD-IA", "amazon, us-east-1, STANDARD_IA",
+            "aws., us-east-1, STANDARD_IA", "aws, us-esat-1, STANDARD_IA", "aws, us-east-1, STANDART_IA"})
+    void aMisspeltPlaceFailsTheCheckAndIsNamedInTheBill(String provider, String region, String storageClass)
+            throws Exception {
+        String book = book("USD", provider, region, storageClass);
+
+        CommandRun check = CommandRun.of("prices", "check", book);
+
+        assertThat(check.code()).isOne();
+        assertThat(check.out()).contains("did you mean aws:us-east-1:STANDARD_IA?");
+        assertThat(warnings("--prices", book))
+                .anyMatch(warning -> warning.contains("changes no price that this bill uses"));
+    }
+
+    @Test
+    void aRegionWithoutKnownPricesPassesTheCheck() throws Exception {
+        assertThat(CommandRun.of("prices", "check", book("USD", "aws", "ap-southeast-7", "STANDARD_IA")).code())
+                .isZero();
+    }
+
+    @Test
+    void aPolicyMayComeFromWindowsAndLookAlikesAreNamed() throws Exception {
+        Files.writeString(policy, "\ufeff" + POLICY.replace("\n", "\r\n"), StandardCharsets.UTF_16LE);
+        assertThat(simulate().code()).isZero();
+
+        for (String odd : List.of(POLICY.replace("policy: ", "policy:\u00a0"), POLICY.replace("  - ", "\u00a0 - "),
+                POLICY.replace("age >", "age\u00a0>"))) {
+            Files.writeString(policy, odd);
+            assertThat(simulate().err()).contains("no-break space (U+00A0)");
+        }
+    }
+
+    private List<String> warnings(String... more) throws Exception {
+        return AdminClient
+                .read(simulate(Stream.concat(Stream.of("--json"), Stream.of(more)).toArray(String[]::new)).out(),
+                        BillAnswer.class)
+                .warnings();
+    }
+
+    private String book(String currency, String provider, String region, String storageClass) throws Exception {
+        return Files.writeString(folder.resolve("book.yaml"), """
+                apiVersion: spillway/v1
+                prices: %s
+                currency: %s
+                source: our contract
+                date: 2026-12-01
+                regions:
+                  %s:
+                    classes:
+                      %s: { storage: 0.001 }
+                """.formatted(provider, currency, region, storageClass)).toString();
     }
 
     private CommandRun simulate(String... more) {

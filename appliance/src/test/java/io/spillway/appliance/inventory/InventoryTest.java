@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.zip.GZIPOutputStream;
 
+import io.spillway.appliance.inventory.Inventory.Hints;
 import io.spillway.appliance.inventory.Inventory.InventoryException;
 import io.spillway.appliance.inventory.Inventory.Item;
 import org.junit.jupiter.api.Test;
@@ -21,7 +22,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 class InventoryTest {
     private static final Instant TIME = Instant.parse("2026-03-01T10:20:30Z");
-    private static final Item FILM = new Item("", "films/a, b.mov", 5_000_000_000L, TIME, null);
+    private static final Item FILM = new Item("", "films/a, b.mov", 5_000_000_000L, TIME, null, null);
 
     @TempDir
     private Path folder;
@@ -60,10 +61,11 @@ class InventoryTest {
                   "fileSchema": "Bucket, Key, VersionId, IsLatest, IsDeleteMarker, Size, LastModifiedDate",
                   "files": [ { "key": "media/all/data/1.csv.gz", "size": 1, "MD5checksum": "f1" } ] }
                 """);
-        Item film = new Item("media", FILM.key(), FILM.size(), TIME, null);
+        Item film = new Item("media", FILM.key(), FILM.size(), TIME, null, null);
 
         List<Item> listed = new ArrayList<>();
-        assertThat(Inventory.read(manifest, listed::add)).isEqualTo(new Inventory.Left(0, List.of(), 2));
+        assertThat(Inventory.read(manifest, Hints.NONE, listed::add))
+                .isEqualTo(new Inventory.Left(0, List.of(), 2, List.of(), false));
         assertThat(listed).containsExactly(film);
         assertThat(items(rows)).containsExactly(film);
     }
@@ -93,7 +95,7 @@ class InventoryTest {
                 """);
         List<Item> listed = new ArrayList<>();
 
-        Inventory.Left left = Inventory.read(file, listed::add);
+        Inventory.Left left = Inventory.read(file, Hints.NONE, listed::add);
 
         assertThat(listed).extracting(Item::key).containsExactly("a");
         assertThat(left.unread()).isEqualTo(6);
@@ -110,19 +112,19 @@ class InventoryTest {
         refused("{ \"fileSchema\": \"Key, Size, LastModifiedDate\", \"files\": [ { \"key\": \"x/y.csv\" } ] }",
                 "names x/y.csv, which is not there");
         assertThatExceptionOfType(InventoryException.class).isThrownBy(() -> Inventory.read(folder.resolve("none"),
-                _ -> {})).withMessageContaining("there is no inventory");
+                Hints.NONE, _ -> {})).withMessageContaining("there is no inventory");
     }
 
     private void refused(String text, String message) throws IOException {
         Path file = Files.writeString(folder.resolve("wrong"), text);
-        assertThatExceptionOfType(InventoryException.class).isThrownBy(() -> Inventory.read(file, _ -> {}))
+        assertThatExceptionOfType(InventoryException.class).isThrownBy(() -> Inventory.read(file, Hints.NONE, _ -> {}))
                 .withMessageContaining(message);
     }
 
     private List<Item> items(String text) throws Exception {
         Path file = Files.writeString(folder.resolve("list"), text);
         List<Item> listed = new ArrayList<>();
-        assertThat(Inventory.read(file, listed::add).reasons()).isEmpty();
+        assertThat(Inventory.read(file, Hints.NONE, listed::add).reasons()).isEmpty();
         return listed;
     }
 

@@ -16,14 +16,17 @@ import io.spillway.policy.price.Tariff;
  * What a policy moves in the twelve months from the bill's first instant on, and what that costs.
  *
  * @param objects that were looked at, and their {@code bytes}
- * @param lately bytes of those that were written in the last 28 days
+ * @param lately bytes that come in 28 days, as the last 28 show without bulk imports
  * @param rules that move something, in the order of the policy
  * @param weeks what moves when; the first is due at once
  * @param warnings what an author should know before the policy is in force
+ * @param unread why objects are missing in it, if any are
  */
 public record Bill(long objects, long bytes, long lately, Sum total, List<RuleBill> rules, List<Week> weeks,
-        List<String> warnings) {
+        List<String> warnings, List<String> unread) {
+
     public Bill {
+        unread = List.copyOf(unread);
         rules = List.copyOf(rules);
         weeks = List.copyOf(weeks);
         warnings = List.copyOf(warnings);
@@ -32,13 +35,18 @@ public record Bill(long objects, long bytes, long lately, Sum total, List<RuleBi
     static Bill of(long objects, long bytes, long lately, List<RuleBill> rules, List<Week> weeks,
             List<String> warnings) {
         return new Bill(objects, bytes, lately, Sum.of(rules.stream().map(RuleBill::sum).toList()), rules, weeks,
-                warnings);
+                warnings, List.of());
     }
 
     /** The same bill with more to know before. */
     public Bill with(List<String> more) {
-        return new Bill(objects, bytes, lately, total, rules, weeks, Stream.concat(warnings.stream(), more.stream())
-                .toList());
+        return new Bill(objects, bytes, lately, total, rules, weeks,
+                Stream.concat(warnings.stream(), more.stream()).toList(), unread);
+    }
+
+    /** The same bill, of which some objects could not be read. */
+    public Bill lacking(List<String> reasons) {
+        return new Bill(objects, bytes, lately, total, rules, weeks, warnings, reasons);
     }
 
     /** One bill for several policies. */
@@ -49,7 +57,8 @@ public record Bill(long objects, long bytes, long lately, Sum total, List<RuleBi
                         bills.stream().mapToLong(Bill::lately).sum(),
                         bills.stream().flatMap(bill -> bill.rules().stream()).toList(),
                         bills.stream().flatMap(bill -> bill.weeks().stream()).toList(),
-                        bills.stream().flatMap(bill -> bill.warnings().stream()).toList());
+                        bills.stream().flatMap(bill -> bill.warnings().stream()).distinct().toList())
+                        .lacking(bills.stream().flatMap(bill -> bill.unread().stream()).toList());
     }
 
     /**

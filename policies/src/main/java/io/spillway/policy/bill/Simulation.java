@@ -9,9 +9,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.IntFunction;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 import io.spillway.policy.Policy;
 import io.spillway.policy.Rule;
@@ -22,9 +25,11 @@ import io.spillway.policy.bill.Bill.Week;
 import io.spillway.policy.bill.Line.Way;
 import io.spillway.policy.bill.Terms.Growth;
 import io.spillway.policy.due.Moves;
+import io.spillway.policy.due.Outlook;
 import io.spillway.policy.due.Outlook.Due;
 import io.spillway.policy.due.Outlooks;
 import io.spillway.policy.due.Outlooks.Alike;
+import io.spillway.policy.evaluation.RuleNotices;
 import io.spillway.policy.fact.Facts;
 import io.spillway.policy.price.Money;
 import io.spillway.policy.price.Tariff;
@@ -53,14 +58,16 @@ public final class Simulation {
     private final Map<Where, Line> lines = new LinkedHashMap<>();
     private Where latest = new Where("", "");
     private @Nullable Line latestLine;
-    private final IdentityHashMap<Alike, Lot> examples = new IdentityHashMap<>();
+    /** What objects to come are like, by the week in which these were written. */
+    private final List<IdentityHashMap<Alike, Lot>> examples = Stream.generate(IdentityHashMap<Alike, Lot>::new)
+            .limit(Arrivals.WEEKS).toList();
     /** The targets that objects of the groups go to when they are written anew. */
     private final IdentityHashMap<Alike, String> destinations = new IdentityHashMap<>();
-    /** Objects written since then tell how many come. */
-    private final Instant recently;
+    private final Arrivals arrivals;
+    private final RuleNotices notices;
+    private final boolean expires;
     private double objects;
     private double bytes;
-    private long lately;
 
     private record Where(String rule, String target) {}
 
@@ -68,11 +75,13 @@ public final class Simulation {
         this.policy = policy;
         this.terms = terms;
         this.months = new Months(terms.from());
-        this.recently = terms.from().minus(Duration.ofDays(DAYS_LATELY));
+        this.arrivals = new Arrivals(terms.from());
+        this.notices = new RuleNotices(policy, terms.from());
+        this.expires = policy.rules().stream().anyMatch(rule -> rule.then() instanceof Action.Expire);
         this.outlooks = new Outlooks(policy);
         this.several = policy.rules().stream().map(Rule::then).filter(Action.Tier.class::isInstance).map(
                 action -> ((Action.Tier) action).target()).distinct().count() > 1
-                || policy.rules().stream().anyMatch(rule -> rule.then() instanceof Action.Expire);
+                || expires;
     }
 
     /** Counts one object. */
@@ -97,12 +106,35 @@ public final class Simulation {
             follow((instant, moves) -> alike.nextDue(facts, instant, moves), target.orElse(Line.HERE),
                     later(target.isPresent() ? Instant.MIN : stays.orElse(Instant.MIN)),
                     to -> lot(size, to).times(weight), false);
+        } else if (expires) {
+            // An empty object or a delete marker never moves, but rules delete it.
+            Outlook.of(policy, facts).nextDue(later(stays.orElse(Instant.MIN)), Action.Expire.class::isInstance)
+                    .filter(due -> due.at().isBefore(months.end()))
+                    .ifPresent(due -> line(due, Line.HERE).expire(lot(0, Line.HERE).times(weight), later(due.at()),
+                            false));
         }
-        boolean isNew = facts.createdKnown().orElseThrow().isAfter(recently);
-        lately += isNew ? Math.round(size * weight) : 0;
-        if (size > 0 && isExample(isNew) && (examples.size() < MOST_GROUPS || examples.containsKey(alike))) {
-            examples.merge(alike, lot(size, alike).times(weight), Lot::plus);
+        notices.add(facts, weight);
+        if (size > 0 && facts.place().isCurrent()) {
+            int week = arrivals.week(facts.createdKnown().orElseThrow());
+            arrivals.add(week, size * weight);
+            switch (terms.growth()) {
+                case Growth.Monthly _ -> example(0, alike, size, weight);
+                case Growth.AsLately _ when week < Arrivals.WEEKS -> example(week, alike, size, weight);
+                case Growth.AsLately _,Growth.None _ -> {
+                }
+            }
         }
+    }
+
+    private void example(int week, Alike alike, long size, double weight) {
+        if (examples.get(week).size() < MOST_GROUPS || examples.get(week).containsKey(alike)) {
+            examples.get(week).merge(alike, lot(size, alike).times(weight), Lot::plus);
+        }
+    }
+
+    /** Whether a rule matches objects by the time since they were written. */
+    public boolean dependsOnAge() {
+        return notices.dependsOnAge();
     }
 
     /** Answers what is due next of what moves an object. */
@@ -196,45 +228,42 @@ public final class Simulation {
                 .nextDue(terms.from(), Moves.FROM_HERE).map(Simulation::target).orElse("")));
     }
 
-    private boolean isExample(boolean isNew) {
-        return switch (terms.growth()) {
-            case Growth.None _ -> false;
-            case Growth.Monthly _ -> true;
-            case Growth.AsLately _ -> isNew;
-        };
-    }
-
     /** Adds up what was counted, and lets objects like the examples be written each week. */
-    private void settle() {
+    private void settle(Arrivals all) {
         lines.values().forEach(Line::settle);
-        for (int week = 0; week < WEEKS_IN_YEAR && !examples.isEmpty(); week++) {
+        IdentityHashMap<Alike, Lot> coming = new IdentityHashMap<>();
+        IntStream.range(0, Arrivals.WEEKS)
+                .filter(week -> !(terms.growth() instanceof Growth.AsLately) || all.isTrend(week))
+                .forEach(week -> examples.get(week).forEach((alike, lot) -> coming.merge(alike, lot, Lot::plus)));
+        for (int week = 0; week < WEEKS_IN_YEAR && !coming.isEmpty(); week++) {
             // In the middle of each week, as if they came all through it.
             Instant written = terms.from().plus(Duration.ofHours(168L * week + 84));
-            double factor = factor(week);
-            examples.forEach((alike, lot) -> follow(alike.written(written)::nextDue, Line.HERE, written,
+            double factor = factor(week, all);
+            coming.forEach((alike, lot) -> follow(alike.written(written)::nextDue, Line.HERE, written,
                     _ -> lot.times(factor), true));
         }
         lines.values().forEach(Line::settle);
-        examples.clear();
+        examples.forEach(Map::clear);
     }
 
-    private double factor(int week) {
+    private double factor(int week, Arrivals all) {
         return switch (terms.growth()) {
             case Growth.None _ -> 0;
             case Growth.Monthly(double share) -> Math.pow(1 + share, (week + 1) * 12 / WEEKS_IN_YEAR)
                     - Math.pow(1 + share, week * 12 / WEEKS_IN_YEAR);
-            case Growth.AsLately _ -> 7.0 / DAYS_LATELY;
+            case Growth.AsLately _ -> 1.0 / all.trendWeeks();
         };
     }
 
     /** The bill over everything that was added to any of the parts, which are of no use afterwards. */
     public static Bill bill(List<Simulation> parts) {
         Simulation whole = parts.getFirst();
-        parts.forEach(Simulation::settle);
+        parts.subList(1, parts.size()).forEach(part -> whole.arrivals.join(part.arrivals));
+        parts.forEach(part -> part.settle(whole.arrivals));
         for (Simulation part : parts.subList(1, parts.size())) {
             whole.objects += part.objects;
             whole.bytes += part.bytes;
-            whole.lately += part.lately;
+            whole.notices.join(part.notices);
             part.lines.forEach((where, line) -> whole.lines.computeIfAbsent(where,
                     _ -> new Line(line.action, line.target, whole.terms, whole.months, 0)).join(line));
         }
@@ -261,7 +290,26 @@ public final class Simulation {
                 }
             });
         }
-        return Bill.of(Math.round(objects), Math.round(bytes), lately, rules, weeks, warnings);
+        Set<String> acting = rules.stream().map(RuleBill::rule).collect(Collectors.toSet());
+        warnings.addAll(notices.found(acting));
+        if (terms.growth() instanceof Growth.AsLately && arrivals.trendWeeks() < Arrivals.WEEKS) {
+            warnings.add(
+                    "data that came in bulk in the last 28 days is not taken as a trend; a trend needs three like weeks");
+        }
+        policy.rules().stream().filter(rule -> !acting.contains(rule.name()))
+                .forEach(rule -> idle(rule).ifPresent(warnings::add));
+        return Bill.of(Math.round(objects), Math.round(bytes), arrivals.trend(), rules, weeks, warnings);
+    }
+
+    /** Why a rule has no line in the bill, where no other warning says so. */
+    private Optional<String> idle(Rule rule) {
+        if (rule.pressure() != null) {
+            return Optional.of("rule \"" + rule.name() + "\" is not in the bill: it acts only when the disks fill up");
+        }
+        return rule.isHold() || rule.then() instanceof Action.Store || !notices.matches(rule.name())
+                ? Optional.empty()
+                : Optional.of("rule \"" + rule.name() + "\" does nothing within a year: the objects that it matches are"
+                        + " in place already, or another rule decides over them");
     }
 
     private Optional<Tariff> tariff(Line line) {

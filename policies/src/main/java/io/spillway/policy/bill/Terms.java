@@ -20,11 +20,20 @@ import io.spillway.policy.price.Tariff;
  * @param until when the objects are deleted, if they are
  * @param layout of the objects in targets
  * @param bytesPerSecond that moves may take; 0 where nobody said
+ * @param warnings about the prices
  */
 public record Terms(Instant from, Map<String, Tariff> targets, Map<String, Stored> already, Optional<Tariff> here,
         Map<String, List<Tariff>> alternatives, double readShare, Growth growth, Optional<Instant> until,
-        RemoteLayout layout, double bytesPerSecond) {
+        RemoteLayout layout, double bytesPerSecond, List<String> warnings) {
+
+    public Terms(Instant from, Map<String, Tariff> targets, Map<String, Stored> already, Optional<Tariff> here,
+            Map<String, List<Tariff>> alternatives, double readShare, Growth growth, Optional<Instant> until,
+            RemoteLayout layout, double bytesPerSecond) {
+        this(from, targets, already, here, alternatives, readShare, growth, until, layout, bytesPerSecond, List.of());
+    }
+
     public Terms {
+        warnings = List.copyOf(warnings);
         targets = Map.copyOf(targets);
         already = Map.copyOf(already);
         alternatives = Map.copyOf(alternatives);
@@ -51,7 +60,7 @@ public record Terms(Instant from, Map<String, Tariff> targets, Map<String, Store
         /** So much more each month, from 0 to 1; all objects are taken as examples. */
         record Monthly(double share) implements Growth {}
 
-        /** As in the last 28 days, whose objects are written again every 28 days. */
+        /** As in the last 28 days, without the weeks that held a bulk import. */
         record AsLately() implements Growth {}
     }
 }

@@ -91,7 +91,7 @@ public final class PolicyChecker {
         } catch (MalformedYamlException e) {
             problems.add(e.position(), String.valueOf(e.getMessage()), e.remedy());
         }
-        return new CheckResult.Rejected(problems.inOrder());
+        return new CheckResult.Rejected(problems.inOrder(text));
     }
 
     /**

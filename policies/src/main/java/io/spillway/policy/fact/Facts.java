@@ -224,7 +224,11 @@ public record Facts(@Nullable String account, @Nullable String container, @Nulla
 
     /** A text as a policy writes it. */
     public static String quoted(String text) {
-        return "\"" + text.replace("\\", "\\\\").replace("\"", "\\\"") + "\"";
+        StringBuilder quoted = new StringBuilder("\"");
+        text.replace("\\", "\\\\").replace("\"", "\\\"").chars()
+                .forEach(one -> quoted
+                        .append(Character.isISOControl(one) ? "\\x%02x".formatted(one) : Character.toString(one)));
+        return quoted.append('"').toString();
     }
 
     /** The facts that are strings and have a name. */

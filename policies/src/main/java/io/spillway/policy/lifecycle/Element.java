@@ -16,6 +16,9 @@ record Element(String name, String text, List<Element> children) {
     /** No lifecycle configuration nests deeper than six. */
     private static final int MAX_DEPTH = 8;
 
+    /** S3's words before the reason. */
+    static final String MALFORMED = "The XML you provided was not well-formed or did not validate against our published schema: ";
+
     Element {
         children = List.copyOf(children);
     }
@@ -65,8 +68,7 @@ record Element(String name, String text, List<Element> children) {
     }
 
     static LifecycleException malformed(String reason) {
-        return new LifecycleException(Kind.MALFORMED_XML, "The XML you provided was not well-formed or did not validate"
-                + " against our published schema: " + reason);
+        return new LifecycleException(Kind.MALFORMED_XML, MALFORMED + reason);
     }
 
     /** Refuses children of other names, and a second one of a name that comes once. */

@@ -17,6 +17,7 @@ import io.spillway.policy.lifecycle.Lifecycle.Expiration;
 import io.spillway.policy.lifecycle.Lifecycle.Filter;
 import io.spillway.policy.lifecycle.Lifecycle.FormerTransition;
 import io.spillway.policy.lifecycle.Lifecycle.LifecycleRule;
+import io.spillway.policy.lifecycle.Lifecycle.SmallObjects;
 import io.spillway.policy.lifecycle.Lifecycle.Transition;
 import io.spillway.policy.lifecycle.Lifecycle.When;
 
@@ -57,13 +58,17 @@ public final class LifecycleConversion {
     private final List<Written> rules = new ArrayList<>();
     private final Set<String> leftOut = new LinkedHashSet<>();
 
-    private LifecycleConversion(UnaryOperator<String> targets) {
+    private final SmallObjects small;
+
+    private LifecycleConversion(UnaryOperator<String> targets, SmallObjects small) {
+        this.small = small;
         this.targets = targets;
     }
 
     /** Whether somebody has pasted a lifecycle configuration where a policy belongs. */
     public static boolean isLifecycle(String text) {
-        return text.stripLeading().startsWith("<");
+        return text.stripLeading().startsWith("<")
+                || LifecycleJson.isJson(text) && !text.contains("apiVersion") && text.contains("\"Status\"");
     }
 
     /**
@@ -71,15 +76,18 @@ public final class LifecycleConversion {
      *
      * @param targets the name of the target for each storage class
      */
-    public static Converted convert(String xml, String name, List<String> buckets, UnaryOperator<String> targets)
+    public static Converted convert(String document, String name, List<String> buckets, UnaryOperator<String> targets)
             throws NoLifecycleException {
-        LifecycleConversion written = new LifecycleConversion(targets);
-        int[] unnamed = {0};
+        ExportedLifecycle read;
         try {
-            LifecycleReader.read(xml, () -> "unnamed " + ++unnamed[0]).rules().forEach(written::add);
+            read = ExportedLifecycle.read(document);
         } catch (LifecycleException e) {
-            throw new NoLifecycleException("the text is no lifecycle configuration: " + e.getMessage());
+            throw new NoLifecycleException("the text is no lifecycle configuration: "
+                    + String.valueOf(e.getMessage()).replace(Element.MALFORMED, ""));
         }
+        LifecycleConversion written = new LifecycleConversion(targets, read.small());
+        written.leftOut.addAll(read.leftOut());
+        read.lifecycle().rules().forEach(written::add);
         return written.text(name, buckets);
     }
 
@@ -104,17 +112,24 @@ public final class LifecycleConversion {
         });
         rule.formerExpiration().ifPresent(expiration -> add(expiration.days(), rule.id() + ", old versions", objects,
                 former(expiration.days(), expiration.newer()), "expire: {}"));
-        List<String> moved = new ArrayList<>(objects);
-        if (!rule.filter().hasSize()) {
-            moved.add(SMALLEST);
-        }
         for (Transition transition : rule.transitions()) {
-            add(rule, transition.when(), moved, tier(transition.storageClass()));
+            add(rule, transition.when(), moved(rule, transition.storageClass()), tier(transition.storageClass()));
         }
         for (FormerTransition transition : rule.formerTransitions()) {
-            add(transition.days(), rule.id() + ", old versions", moved, former(transition.days(), transition.newer()),
+            add(transition.days(), rule.id() + ", old versions", moved(rule, transition.storageClass()),
+                    former(transition.days(), transition.newer()),
                     tier(transition.storageClass()));
         }
+    }
+
+    /** MinIO moves objects of any size to its tiers. */
+    private List<String> moved(LifecycleRule rule, String storageClass) {
+        List<String> moved = objects(rule.filter());
+        if (!rule.filter().hasSize() && Lifecycle.STORAGE_CLASSES.contains(storageClass)
+                && !small.mayGo(storageClass)) {
+            moved.add(SMALLEST);
+        }
+        return moved;
     }
 
     private String tier(String storageClass) {

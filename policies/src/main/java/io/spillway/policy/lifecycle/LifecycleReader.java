@@ -48,13 +48,24 @@ public final class LifecycleReader {
 
     private final Supplier<String> names;
 
-    private LifecycleReader(Supplier<String> names) {
+    private final boolean anyClass;
+
+    private LifecycleReader(Supplier<String> names, boolean anyClass) {
+        this.anyClass = anyClass;
         this.names = names;
     }
 
     /** @param names gives an id to each rule without one */
     public static Lifecycle read(String document, Supplier<String> names) throws LifecycleException {
-        Element root = Element.root(document);
+        return new LifecycleReader(names, false).read(Element.root(document));
+    }
+
+    /** For rules of another system, which may name its own tiers where S3 has storage classes. */
+    static Lifecycle withAnyClass(Element root, Supplier<String> names) throws LifecycleException {
+        return new LifecycleReader(names, true).read(root);
+    }
+
+    private Lifecycle read(Element root) throws LifecycleException {
         // Some of Amazon's own examples write the root so.
         if (!root.name().equalsIgnoreCase("LifecycleConfiguration")) {
             throw Element.malformed("the root element must be LifecycleConfiguration");
@@ -68,11 +79,11 @@ public final class LifecycleReader {
             throw request("The number of lifecycle rules must not exceed the allowed limit of " + MOST_RULES
                     + " rules. There are " + root.children().size());
         }
-        LifecycleReader reader = new LifecycleReader(names);
+
         List<LifecycleRule> rules = new ArrayList<>();
         Set<String> ids = new HashSet<>();
         for (Element element : root.children()) {
-            LifecycleRule rule = reader.rule(element);
+            LifecycleRule rule = rule(element);
             if (!ids.add(rule.id())) {
                 throw argument("Rule ID must be unique. Found same ID for more than one rule: \"" + rule.id() + "\"");
             }
@@ -242,7 +253,7 @@ public final class LifecycleReader {
         return text.map(Long::valueOf);
     }
 
-    private static List<Transition> transitions(Element rule, String id) throws LifecycleException {
+    private List<Transition> transitions(Element rule, String id) throws LifecycleException {
         List<Transition> transitions = new ArrayList<>();
         for (Element transition : rule.all("Transition")) {
             transition.requireOnly(Set.of("Days", "Date", "StorageClass"), Set.of());
@@ -252,9 +263,9 @@ public final class LifecycleReader {
         return transitions;
     }
 
-    private static String storageClass(Element transition, String id) throws LifecycleException {
+    private String storageClass(Element transition, String id) throws LifecycleException {
         String name = transition.textOf("StorageClass").map(String::strip).orElse("");
-        if (!Lifecycle.STORAGE_CLASSES.contains(name)) {
+        if (anyClass ? !name.matches("[A-Za-z0-9][A-Za-z0-9_-]*") : !Lifecycle.STORAGE_CLASSES.contains(name)) {
             throw Element.malformed("the StorageClass of a " + transition.name() + " is one of "
                     + String.join(", ", Lifecycle.STORAGE_CLASSES) + "; in rule \"" + id + "\" it is \"" + name
                     + "\"");
@@ -279,7 +290,7 @@ public final class LifecycleReader {
                 rule, found.get(), id)));
     }
 
-    private static List<FormerTransition> formerTransitions(Element rule, String id) throws LifecycleException {
+    private List<FormerTransition> formerTransitions(Element rule, String id) throws LifecycleException {
         List<FormerTransition> transitions = new ArrayList<>();
         for (Element transition : rule.all("NoncurrentVersionTransition")) {
             transition.requireOnly(Set.of(NONCURRENT_DAYS, NEWER, "StorageClass"), Set.of());

@@ -57,9 +57,7 @@ public record Pushdown(Predicate candidates, boolean exact) {
                 // Unknown of every current version, so neither this nor its negation ever matches one.
                 return new Pushdown(Predicate.never(), true);
             }
-            if (node.fact() == ElapsedFact.FILE_AGE) {
-                return unanswered();
-            }
+
             return stored(new Predicate.ElapsedIs(node.fact(), signed(node.relation()), node.duration()));
         }
 
@@ -70,7 +68,7 @@ public record Pushdown(Predicate candidates, boolean exact) {
 
         @Override
         public Pushdown mtime(Predicate.MtimeIs node) {
-            return unanswered();
+            return stored(new Predicate.MtimeIs(signed(node.relation()), node.instant()));
         }
 
         @Override

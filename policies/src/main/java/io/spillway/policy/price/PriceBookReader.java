@@ -5,6 +5,7 @@ import java.time.LocalDate;
 import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -19,6 +20,7 @@ import io.spillway.policy.price.Tariff.Step;
 import io.spillway.policy.price.Tariff.Unread;
 import io.spillway.policy.price.Tariff.Watched;
 import io.spillway.policy.yaml.Fields;
+import io.spillway.policy.yaml.Problem;
 import io.spillway.policy.yaml.Problems;
 import io.spillway.policy.yaml.Yaml;
 import io.spillway.policy.yaml.YamlReader;
@@ -39,6 +41,7 @@ final class PriceBookReader {
 
     private final PriceBooks known;
     private final Problems problems = new Problems();
+    private final List<PriceNotice> notices = new ArrayList<>();
 
     PriceBookReader(PriceBooks known) {
         this.known = known;
@@ -49,25 +52,34 @@ final class PriceBookReader {
             List<Tariff> classes = Fields.of("a price book", YamlReader.read(text), BOOK, Set.of(), problems)
                     .map(this::book).orElse(List.of());
             if (problems.isEmpty()) {
-                return new Read.Accepted(known.with(classes), classes);
+                return new Read.Accepted(known.with(classes, notices), classes);
             }
         } catch (MalformedYamlException e) {
             problems.add(e.position(), String.valueOf(e.getMessage()), e.remedy());
         }
-        return new Read.Rejected(problems.inOrder());
+        return new Read.Rejected(problems.inOrder(text));
     }
 
     private List<Tariff> book(Fields fields) {
         fields.requireVersion();
         Optional<String> provider = name(fields, "prices", "write the provider, as in \"prices: aws\"");
-        Optional<String> currency = name(fields, "currency", "write the currency, as in \"currency: USD\"");
+        Optional<String> currency = name(fields, "currency", "write the currency, as in \"currency: USD\"")
+                .map(code -> code.toUpperCase(Locale.ROOT));
         Optional<String> source = fields.requiredText("source", "say where the prices come from")
                 .map(Yaml.Scalar::text);
         Optional<String> date = fields.requiredText("date", "write the day of the prices, as in 2026-10-15")
                 .flatMap(this::date);
-        long gigabyte = fields.has("gigabyte") ? fields.size("gigabyte").orElse(1L) : 1L << 30;
-        Duration month = fields.optionalText("month", "write calendar, or a number of hours").filter(
-                written -> !written.text().equals("calendar")).flatMap(this::hours).orElse(Duration.ZERO);
+        // Prices that a contract leaves out are for the provider's own gigabyte and month, and so are its own unless it says otherwise.
+        Optional<Book> usual = known.all().stream().map(Tariff::book)
+                .filter(book -> provider.filter(book.provider()::equalsIgnoreCase).isPresent()).findFirst();
+        long gigabyte = fields.has("gigabyte")
+                ? fields.size("gigabyte").orElse(1L)
+                : usual.map(Book::gigabyte).orElse(1L << 30);
+        Duration month = fields.has("month")
+                ? fields.optionalText("month", "write calendar, or a number of hours")
+                        .filter(written -> !written.text().equals("calendar")).flatMap(this::hours)
+                        .orElse(Duration.ZERO)
+                : usual.map(Book::month).orElse(Duration.ZERO);
         List<Tariff> classes = new ArrayList<>();
         fields.required("regions", "write each region with its classes").ifPresent(node -> {
             if (provider.isPresent() && currency.isPresent() && source.isPresent() && date.isPresent()) {
@@ -86,6 +98,7 @@ final class PriceBookReader {
                     .ifPresent(node -> entries("\"classes\"", node).forEach(entry -> {
                         requireName("a storage class", entry);
                         Place place = new Place(book.provider(), region.key(), entry.key());
+                        notice(place, book, entry);
                         Fields.of("a storage class", entry.value(), CLASS, Set.of(), problems).ifPresent(
                                 prices -> classes.add(tariff(place, book, prices, download)));
                     }));
@@ -94,7 +107,7 @@ final class PriceBookReader {
 
     /** What is not written comes from the prices that are known; where there are none, it is unknown. */
     private Tariff tariff(Place place, Book book, Fields prices, Optional<Download> download) {
-        Optional<Tariff> former = known.find(place);
+        Optional<Tariff> former = known.find(place).map(old -> isSameCurrency(old, book) ? old : old.withoutAmounts());
         Money put = price(prices, "put", former.map(Tariff::put));
         return new Tariff(place, book,
                 prices.optional("storage").map(this::steps).or(() -> former.map(Tariff::storage))
@@ -110,6 +123,22 @@ final class PriceBookReader {
                 prices.optional("watched").map(this::watched).or(() -> former.map(Tariff::watched))
                         .orElse(Watched.NOT),
                 download.or(() -> former.map(Tariff::download)).orElse(Download.UNKNOWN));
+    }
+
+    private void notice(Place place, Book book, Yaml.Entry entry) {
+        Optional<Tariff> former = known.find(place);
+        if (former.isEmpty()) {
+            PriceNotice.ofNew(place, entry.at().line(), entry.at().column(), known).ifPresent(notices::add);
+        } else if (!isSameCurrency(former.get(), book)) {
+            notices.add(new PriceNotice(new Problem(entry.at().line(), entry.at().column(),
+                    "the known prices of %s are in %s, so those that this book leaves out are unknown".formatted(place,
+                            former.get().book().currency()),
+                    "give every price that matters in " + book.currency()), place, Optional.of(place), false));
+        }
+    }
+
+    private static boolean isSameCurrency(Tariff tariff, Book book) {
+        return tariff.book().currency().equals(book.currency());
     }
 
     private List<Restore> restores(Yaml node) {

@@ -11,6 +11,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 import io.spillway.policy.language.Suggestion;
 import io.spillway.policy.yaml.Problem;
@@ -22,20 +23,23 @@ public final class PriceBooks {
     /** By place in small letters, so that nobody has to know how a provider writes its names. */
     private final Map<String, Tariff> tariffs;
 
-    private PriceBooks(Map<String, Tariff> tariffs) {
+    private final List<PriceNotice> notices;
+
+    private PriceBooks(Map<String, Tariff> tariffs, List<PriceNotice> notices) {
+        this.notices = List.copyOf(notices);
         this.tariffs = Map.copyOf(tariffs);
     }
 
     /** The books that come with Spillway. */
     public static PriceBooks ours() {
-        PriceBooks books = new PriceBooks(Map.of());
+        PriceBooks books = new PriceBooks(Map.of(), List.of());
         for (String name : OURS) {
             books = switch (books.with(text(name))) {
                 case Read.Accepted(PriceBooks more, _) -> more;
                 case Read.Rejected(List<Problem> problems) -> throw new IllegalStateException(name + ": " + problems);
             };
         }
-        return books;
+        return new PriceBooks(books.tariffs, List.of());
     }
 
     private static String text(String name) {
@@ -74,10 +78,15 @@ public final class PriceBooks {
         }
     }
 
-    PriceBooks with(List<Tariff> more) {
+    PriceBooks with(List<Tariff> more, List<PriceNotice> doubts) {
         Map<String, Tariff> all = new TreeMap<>(tariffs);
         more.forEach(tariff -> all.put(key(tariff.place()), tariff));
-        return new PriceBooks(all);
+        return new PriceBooks(all, Stream.concat(notices.stream(), doubts.stream()).toList());
+    }
+
+    /** What may be a mistake in the books that were added to ours. */
+    public List<PriceNotice> notices() {
+        return notices;
     }
 
     public Optional<Tariff> find(Place place) {

@@ -105,6 +105,28 @@ public record Tariff(Place place, Book book, List<Step> storage, Money put, Mone
         }
     }
 
+    /** The same terms for a book in another currency: what was free stays free, and every other price is unknown. */
+    Tariff withoutAmounts() {
+        return new Tariff(place, book, unpriced(storage), unpriced(put), unpriced(part), unpriced(get),
+                unpriced(retrieval),
+                restores.stream()
+                        .map(one -> new Restore(one.speed(), one.hours(), unpriced(one.retrieval()),
+                                unpriced(one.requests())))
+                        .toList(),
+                least, new Overhead(overhead.own(), overhead.index(), unpriced(overhead.indexPrice())),
+                new Watched(watched.from(), unpriced(watched.fee()),
+                        watched.unread().stream().map(one -> new Unread(one.days(), unpriced(one.price()))).toList()),
+                new Download(download.free(), download.freeShare(), unpriced(download.steps())));
+    }
+
+    private static List<Step> unpriced(List<Step> steps) {
+        return steps.stream().map(step -> new Step(step.upTo(), unpriced(step.price()))).toList();
+    }
+
+    private static Money unpriced(Money price) {
+        return price.amount() == 0 ? price : Money.UNKNOWN;
+    }
+
     /** Objects under this size are paid in another way than the rest. */
     public long smallBelow() {
         return Math.max(least.size(), watched.from());

@@ -124,7 +124,7 @@ public final class PolicyCases {
         } catch (MalformedYamlException e) {
             problems.add(e.position(), String.valueOf(e.getMessage()), e.remedy());
         }
-        return new Read.Rejected(problems.inOrder());
+        return new Read.Rejected(problems.inOrder(text));
     }
 
     private static Optional<Case> one(Yaml item, Policy policy, Problems problems) {

@@ -26,4 +26,9 @@ public final class Problems {
     public List<Problem> inOrder() {
         return found.stream().sorted(Comparator.comparingInt(Problem::line).thenComparingInt(Problem::column)).toList();
     }
+
+    /** As {@link #inOrder()}, each with a look-alike character in its line of the text, if there is one. */
+    public List<Problem> inOrder(String text) {
+        return inOrder().stream().map(problem -> OddCharacters.blamed(problem, text)).toList();
+    }
 }

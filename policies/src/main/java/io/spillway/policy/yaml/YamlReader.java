@@ -7,12 +7,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 
 import io.spillway.policy.yaml.Yaml.Position;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.api.lowlevel.Parse;
 import org.snakeyaml.engine.v2.common.ScalarStyle;
 import org.snakeyaml.engine.v2.events.AliasEvent;
+import org.snakeyaml.engine.v2.events.CollectionEndEvent;
+import org.snakeyaml.engine.v2.events.CollectionStartEvent;
 import org.snakeyaml.engine.v2.events.DocumentEndEvent;
 import org.snakeyaml.engine.v2.events.DocumentStartEvent;
 import org.snakeyaml.engine.v2.events.Event;
@@ -25,6 +28,7 @@ import org.snakeyaml.engine.v2.events.SequenceStartEvent;
 import org.snakeyaml.engine.v2.events.StreamEndEvent;
 import org.snakeyaml.engine.v2.exceptions.Mark;
 import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
+import org.snakeyaml.engine.v2.exceptions.ReaderException;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 
 /** Reads one document from the parser's events. */
@@ -46,18 +50,64 @@ public final class YamlReader {
 
     /** The document's root. */
     public static Yaml read(String text) throws MalformedYamlException {
+        return parse(text, YamlReader::document);
+    }
+
+    /** Holds a text to the same syntax and limits, for a reader that takes anchors, tags and empty files too. */
+    public static void requireWellFormed(String text) throws MalformedYamlException {
+        int _ = parse(text, YamlReader::documents);
+    }
+
+    private interface Pass<T> {
+        T over(YamlReader reader) throws MalformedYamlException;
+    }
+
+    private int documents() throws MalformedYamlException {
+        int documents = 0;
+        int depth = 0;
+        while (events.hasNext()) {
+            Event event = events.next();
+            depth += event instanceof CollectionStartEvent ? 1 : event instanceof CollectionEndEvent ? -1 : 0;
+            requireDepth(event, depth);
+            if (event instanceof DocumentStartEvent && ++documents > 1) {
+                throw fault(event, "a second document begins here", "keep one document in one file");
+            }
+        }
+        return documents;
+    }
+
+    private void requireDepth(Event event, int depth) throws MalformedYamlException {
+        if (depth > MAX_DEPTH) {
+            throw fault(event, "nested more than " + MAX_DEPTH + " levels deep",
+                    "a policy needs six levels, and other files need no more");
+        }
+    }
+
+    private static <T> T parse(String text, Pass<T> pass) throws MalformedYamlException {
         if (text.length() > 2 * MAX_LENGTH || text.codePointCount(0, text.length()) > MAX_LENGTH) {
             throw new MalformedYamlException(new Position(1, 1), "the file is longer than " + MAX_LENGTH
-                    + " characters", "split it into several policies");
+                    + " characters", "shorten it; a policy can be split into several");
         }
         YamlReader reader = new YamlReader(text);
         try {
-            return reader.document();
+            return pass.over(reader);
         } catch (MarkedYamlEngineException e) {
             Position place = e.getProblemMark().map(mark -> reader.source.position(mark.getIndex())).orElse(
                     new Position(1, 1));
+            // The parser stumbles in the line of such a character or in one of the next two.
+            Optional<Problem> odd = IntStream.of(0, 1, 2).map(back -> place.line() - back).filter(line -> line > 0)
+                    .mapToObj(line -> OddCharacters.in(text, line)).flatMap(Optional::stream).findFirst();
+            if (odd.isPresent()) {
+                throw new MalformedYamlException(new Position(odd.get().line(), odd.get().column()),
+                        "not valid YAML: the line has " + odd.get().message(), odd.get().remedy());
+            }
             throw new MalformedYamlException(place, "not valid YAML: " + e.getProblem(),
                     "check indentation and quotes around this place; quote a text that holds \": \" or \" #\"");
+        } catch (ReaderException e) {
+            throw new MalformedYamlException(
+                    reader.source.position(text.codePointCount(0, Math.max(0, text.indexOf(e.getCodePoint())))),
+                    "not valid YAML: the control character U+%04X is not allowed".formatted(e.getCodePoint()),
+                    "delete it, and save the file as plain UTF-8 text");
         } catch (YamlEngineException e) {
             throw new MalformedYamlException(new Position(1, 1),
                     "not valid YAML: " + String.valueOf(e.getMessage()).lines().findFirst()
@@ -82,9 +132,7 @@ public final class YamlReader {
     }
 
     private Yaml node(Event event, int depth) throws MalformedYamlException {
-        if (depth > MAX_DEPTH) {
-            throw fault(event, "nested more than " + MAX_DEPTH + " levels deep", "a policy needs six levels");
-        }
+        requireDepth(event, depth);
         refuseReferences(event);
         return switch (event) {
             case ScalarEvent scalar -> scalar(scalar);

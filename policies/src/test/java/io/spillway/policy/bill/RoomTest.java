@@ -15,7 +15,8 @@ class RoomTest {
     private static final Instant NOW = Instant.parse("2026-12-21T00:00:00Z");
 
     private static Room room(long free, Week... weeks) {
-        return Room.of(new Bill(9, 900, 400, Bill.Sum.of(List.of()), List.of(), List.of(weeks), List.of()), NOW, free);
+        return Room.of(new Bill(9, 900, 400, Bill.Sum.of(List.of()), List.of(), List.of(weeks), List.of(), List.of()),
+                NOW, free);
     }
 
     private static Week out(int week, long bytes, long expected) {
@@ -47,7 +48,8 @@ class RoomTest {
 
     @Test
     void nothingIsFullWhereNothingComes() {
-        Room room = Room.of(new Bill(0, 0, 0, Bill.Sum.of(List.of()), List.of(), List.of(), List.of()), NOW, 1);
+        Room room = Room.of(new Bill(0, 0, 0, Bill.Sum.of(List.of()), List.of(), List.of(), List.of(), List.of()), NOW,
+                1);
 
         assertThat(room.staying()).isEmpty();
         assertThat(room.moving()).isEmpty();

@@ -105,4 +105,43 @@ class LifecycleConversionTest {
     void whatMovesNothingIsRefused(String xml) {
         assertThatExceptionOfType(NoLifecycleException.class).isThrownBy(() -> convert(xml));
     }
+
+    @Test
+    void theJsonOfTheAwsCliSaysWhatTheXmlSays() throws Exception {
+        assertThat(
+                convert("""
+                        {"TransitionDefaultMinimumObjectSize": "all_storage_classes_128K", "Rules": [
+                          {"ID": "Bob's \\"logs\\"", "Status": "Enabled",
+                           "Filter": {"And": {"Prefix": "logs/\\"a\\"/", "ObjectSizeGreaterThan": 4096}},
+                           "Transitions": [{"Days": 30, "StorageClass": "STANDARD_IA"}, {"Days": 90, "StorageClass": "GLACIER_IR"}],
+                           "Expiration": {"Days": 365}},
+                          {"Status": "Enabled", "Filter": {}, "Transitions": [{"Days": 400, "StorageClass": "GLACIER_IR"}]},
+                          {"ID": "off", "Status": "Disabled", "Prefix": "", "Transitions": [{"Days": 1, "StorageClass": "GLACIER"}]},
+                          {"ID": "tagged", "Status": "Enabled", "Filter": {"And": {"Tags": [{"Key": "a", "Value": "b"}]}},
+                           "Transitions": [{"Days": 1, "StorageClass": "GLACIER_IR"}]}]}
+                        """))
+                .isEqualTo(convert(LOGS));
+    }
+
+    @Test
+    void theJsonOfMcHasTiersAndActionsOfItsOwn() throws Exception {
+        Converted converted = convert("""
+                {"status": "success", "config": {"Rules": [{"ID": "r", "Status": "Enabled",
+                  "Expiration": {"Days": 45, "ExpiredObjectDeleteMarker": true}, "DelMarkerExpiration": {"Days": 3},
+                  "Transition": {"StorageClass": "WARM", "Days": 7}}]}}
+                """);
+
+        assertThat(converted.text()).contains("'object.age >= days(45)'", "'object.isDeleteMarker'",
+                "'object.age >= days(7)'\n    then: { tier: warm }");
+        assertThat(converted.leftOut()).containsExactly("rule \"r\" has MinIO's DelMarkerExpiration");
+    }
+
+    @Test
+    void aMisspeltFilterDoesNotWidenARule() {
+        for (String filter : List.of("\"filter\": {\"Prefix\": \"a\"}", "\"Filter\": {\"prefix\": \"a\"}",
+                "\"Filter\": \"a\"")) {
+            assertThatExceptionOfType(NoLifecycleException.class).isThrownBy(() -> convert(
+                    "{\"Rules\": [{\"Status\": \"Enabled\", " + filter + ", \"Expiration\": {\"Days\": 1}}]}"));
+        }
+    }
 }

@@ -1,10 +1,12 @@
 package io.spillway.tier.plan;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Queue;
 import java.util.Set;
 import java.util.TreeSet;
@@ -17,11 +19,14 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 
+import io.spillway.cluster.api.object.FileTimes;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.Candidates;
 import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
 import io.spillway.cluster.api.transition.Candidates.Outline;
 import io.spillway.cluster.api.transition.Candidates.Outlines;
+import io.spillway.cluster.api.transition.Candidates.Placed;
+import io.spillway.cluster.api.transition.Candidates.PlacedWalk;
 import io.spillway.policy.Policy;
 import io.spillway.policy.Policy.PolicyVersion;
 import io.spillway.policy.bill.Bill;
@@ -30,6 +35,7 @@ import io.spillway.policy.bill.Terms;
 import io.spillway.policy.fact.Facts;
 import io.spillway.policy.fact.Facts.Place;
 import io.spillway.tier.run.GovernedContainers;
+import io.spillway.tier.run.ObjectFacts;
 
 /**
  * What a policy would cost over the catalogue as it is now. Reads every object of some buckets and changes nothing.
@@ -42,6 +48,8 @@ public record PolicyBill(Candidates candidates, Predicate<ContainerEntry> covers
     /** The bill of fewer objects is there before somebody could have read an estimate. */
     private static final long QUICK = 200_000;
     private static final int SAMPLE = 50_000;
+    private static final int PAGE = 500;
+    private static final int SAMPLED_PARTS = 16;
 
     /** For the buckets that the policy governs. */
     public static PolicyBill of(Candidates candidates, PolicyVersion version, Terms terms) {
@@ -64,7 +72,12 @@ public record PolicyBill(Candidates candidates, Predicate<ContainerEntry> covers
     }
 
     /** A part of a bucket that one thread takes. */
-    private record Piece(ContainerEntry container, Outlines outlines) {}
+    private record Piece(ContainerEntry container, Pages pages) {}
+
+    private interface Pages {
+        /** Counts the next page, and returns how many objects it had; empty at the end. */
+        OptionalInt countNext(Simulation simulation) throws ObjectStoreException;
+    }
 
     /** Some objects of a bucket that holds so many. */
     private record Sample(ContainerEntry container, List<Outline> outlines, long objects) {}
@@ -79,7 +92,10 @@ public record PolicyBill(Candidates candidates, Predicate<ContainerEntry> covers
         Set<String> unread = new ConcurrentSkipListSet<>();
         GovernedContainers.each(candidates, covers, Optional.empty(), container -> {
             for (Outlines part : outlines(container, unread)) {
-                pieces.add(new Piece(container, part));
+                pieces.add(new Piece(container, current(container, part)));
+            }
+            if (policy.judgesOld(false)) {
+                pieces.add(new Piece(container, old(container)));
             }
             return course.goesOn();
         });
@@ -95,7 +111,7 @@ public record PolicyBill(Candidates candidates, Predicate<ContainerEntry> covers
             for (Future<Simulation> part : parts) {
                 done.add(part.get());
             }
-            return Simulation.bill(done).with(List.copyOf(unread));
+            return Simulation.bill(done).with(List.copyOf(unread)).lacking(List.copyOf(unread));
         } catch (ExecutionException e) {
             throw new IllegalStateException("a defect in the bill of policy " + policy.name(), e.getCause());
         } catch (InterruptedException e) {
@@ -104,13 +120,60 @@ public record PolicyBill(Candidates candidates, Predicate<ContainerEntry> covers
         }
     }
 
+    private Pages current(ContainerEntry container, Outlines part) {
+        return simulation -> {
+            List<Outline> page = part.next();
+            page.forEach(outline -> simulation.add(facts(container, outline), outline.target(), outline.stays()));
+            return page.isEmpty() ? OptionalInt.empty() : OptionalInt.of(page.size());
+        };
+    }
+
+    /** Noncurrent versions and delete markers. */
+    private Pages old(ContainerEntry container) {
+        PlacedWalk walk = candidates.placed(container.ref());
+        return simulation -> {
+            Optional<List<Placed>> page = walk.next(PAGE);
+            for (Placed old : page.orElse(List.of())) {
+                simulation.add(ObjectFacts.of(container, old.version()).withPlace(old.place()), old.version().target(),
+                        old.version().stays());
+            }
+            return page.map(found -> OptionalInt.of(found.size())).orElseGet(OptionalInt::empty);
+        };
+    }
+
     private List<Outlines> outlines(ContainerEntry container, Set<String> unread) {
         try {
-            return candidates.outlines(container.ref());
+            return needsMetadata(container)
+                    ? candidates.outlinesWithMetadata(container.ref())
+                    : candidates.outlines(container.ref());
         } catch (ObjectStoreException e) {
             unread.add(unread(container, e));
             return List.of();
         }
+    }
+
+    /**
+     * Reading metadata takes several times as long. A policy that goes by age needs it only for the notice that the files are
+     * much older, so of a large bucket it is read only if a sample has such files.
+     */
+    private boolean needsMetadata(ContainerEntry container) throws ObjectStoreException {
+        if (policy.asksForMetadata() || policy.rules().stream().anyMatch(rule -> rule.when().asksForMtime())) {
+            return true;
+        }
+        if (terms.growth() instanceof Terms.Growth.AsLately) {
+            return false;
+        }
+        if (candidates.standing(container.ref()).objects() <= SAMPLE) {
+            return true;
+        }
+        List<Outlines> parts = candidates.outlinesWithMetadata(container.ref());
+        for (int part = 0; part < parts.size(); part += Math.ceilDiv(parts.size(), SAMPLED_PARTS)) {
+            if (parts.get(part).next().stream().anyMatch(outline -> FileTimes.mtime(outline.metadata())
+                    .filter(outline.created().minus(Duration.ofDays(1))::isAfter).isPresent())) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private static String unread(ContainerEntry container, ObjectStoreException e) {
@@ -121,13 +184,10 @@ public record PolicyBill(Candidates candidates, Predicate<ContainerEntry> covers
         Simulation simulation = new Simulation(policy, terms);
         for (Piece piece = pieces.poll(); piece != null && course.goesOn(); piece = pieces.poll()) {
             try {
-                List<Outline> page = piece.outlines().next();
-                while (!page.isEmpty() && course.goesOn()) {
-                    for (Outline outline : page) {
-                        simulation.add(facts(piece.container(), outline), outline.target(), outline.stays());
-                    }
-                    course.looked(objects.addAndGet(page.size()));
-                    page = piece.outlines().next();
+                OptionalInt page = piece.pages().countNext(simulation);
+                while (page.isPresent() && course.goesOn()) {
+                    course.looked(objects.addAndGet(page.getAsInt()));
+                    page = piece.pages().countNext(simulation);
                 }
             } catch (ObjectStoreException e) {
                 unread.add(unread(piece.container(), e));
@@ -182,8 +242,9 @@ public record PolicyBill(Candidates candidates, Predicate<ContainerEntry> covers
     }
 
     private static Facts facts(ContainerEntry container, Outline outline) {
-        return new Facts(container.account().value(), container.name().value(), outline.key(), outline.size(),
+        Facts facts = new Facts(container.account().value(), container.name().value(), outline.key(), outline.size(),
                 outline.created(), outline.lastRead().orElse(null), outline.tags().pairs(), outline.lockedUntil(),
                 Place.CURRENT);
+        return ObjectFacts.withMetadata(facts, outline.metadata());
     }
 }

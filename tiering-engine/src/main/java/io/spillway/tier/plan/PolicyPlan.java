@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.spillway.cluster.api.name.ContainerName;
@@ -36,6 +37,7 @@ import io.spillway.policy.due.Moves;
 import io.spillway.policy.due.Outlook;
 import io.spillway.policy.due.Outlook.Due;
 import io.spillway.policy.evaluation.Evaluator;
+import io.spillway.policy.evaluation.RuleNotices;
 import io.spillway.policy.evaluation.Verdict;
 import io.spillway.policy.fact.Facts;
 import io.spillway.tier.run.GovernedContainers;
@@ -97,10 +99,11 @@ public record PolicyPlan(Candidates candidates, Transitions transitions, SiteCop
      * @param uncopied buckets in which objects are due to expire and stay, since no copy of theirs counts
      * @param examples a few effects of each kind
      * @param problems buckets that could not be read
+     * @param notices of rules that match nothing, or that depend on which age they read
      */
     public record Found(Buckets buckets, long objects, Map<String, RuleEffect> rules, Amount holdsEnding,
             Amount movesEnding, Map<String, Amount> fetched, List<Braked> braked, List<Uncopied> uncopied,
-            List<Effect> examples, List<String> problems) {}
+            List<Effect> examples, List<String> problems, List<String> notices) {}
 
     /** @param reason why, and what can be done */
     public record Uncopied(ContainerName bucket, long objects, String reason) {}
@@ -155,7 +158,10 @@ public record PolicyPlan(Candidates candidates, Transitions transitions, SiteCop
             return goesOn.getAsBoolean();
         });
         return new Found(buckets(), count.objects, count.rules, count.holdsEnding, count.movesEnding, count.fetched,
-                count.braked, count.uncopied, count.examples, problems);
+                count.braked, count.uncopied, count.examples, problems,
+                count.notices.map(notices -> notices.found(count.rules.keySet().stream()
+                        .filter(rule -> !RuleEffect.NONE.equals(count.rules.get(rule))).collect(Collectors.toSet())))
+                        .orElse(List.of()));
     }
 
     private void findOld(ContainerEntry container, Count count, LongConsumer looked, BooleanSupplier goesOn)
@@ -316,6 +322,7 @@ public record PolicyPlan(Candidates candidates, Transitions transitions, SiteCop
     private final class Count {
         private final Map<String, RuleEffect> rules;
         private final List<Effect> examples = new ArrayList<>();
+        private final Optional<RuleNotices> notices = to.map(version -> new RuleNotices(version.policy(), instant));
         private final Map<String, Integer> shown = new LinkedHashMap<>();
         private Amount holdsEnding = Amount.NONE;
         private Amount movesEnding = Amount.NONE;
@@ -337,6 +344,9 @@ public record PolicyPlan(Candidates candidates, Transitions transitions, SiteCop
         void add(ContainerEntry container, Facts facts, Candidate candidate) throws ObjectStoreException {
             objects++;
             long size = candidate.generation().length();
+            if (governs(to, container)) {
+                notices.orElseThrow().add(facts, 1);
+            }
             boolean isCurrent = facts.place().isCurrent();
             all = all.plus(size);
             current = isCurrent ? current.plus(size) : current;

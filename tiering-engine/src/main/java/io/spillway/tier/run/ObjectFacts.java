@@ -1,5 +1,8 @@
 package io.spillway.tier.run;
 
+import java.util.Map;
+
+import io.spillway.cluster.api.object.FileTimes;
 import io.spillway.cluster.api.transition.Candidates.Candidate;
 import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
 import io.spillway.policy.fact.Facts;
@@ -13,6 +16,12 @@ public final class ObjectFacts {
                 candidate.generation().key().value()).withSize(candidate.generation().length())
                 .withCreated(candidate.created()).withTags(candidate.tags().pairs())
                 .withLockedUntil(candidate.lockedUntil());
+        facts = withMetadata(facts, candidate.metadata());
         return candidate.lastRead().map(facts::withLastRead).orElse(facts);
+    }
+
+    /** The facts with the user metadata, and with the time of the file that a client recorded there. */
+    public static Facts withMetadata(Facts facts, Map<String, String> metadata) {
+        return facts.withMetadata(metadata).withMtime(FileTimes.mtime(metadata).orElse(null));
     }
 }

@@ -151,7 +151,7 @@ final class CandidateCondition implements PredicateVisitor<String> {
 
     @Override
     public String mtime(Predicate.MtimeIs node) {
-        throw unanswered(node);
+        return fileTimes ? time(FileTimeTable.TIME, node.relation(), nanos(node.instant())) : ALWAYS;
     }
 
     @Override

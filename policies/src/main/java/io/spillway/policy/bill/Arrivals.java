@@ -1,0 +1,56 @@
+package io.spillway.policy.bill;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.stream.IntStream;
+
+/**
+ * The bytes that were written in each of the last four weeks, and which of those weeks show a trend. A week that brought far
+ * more than the usual one held a bulk import, and says nothing of the weeks to come.
+ */
+final class Arrivals {
+
+    static final int WEEKS = 4;
+
+    private static final long WEEK = Duration.ofDays(7).toSeconds();
+    /** Steady work varies less than this from week to week. */
+    private static final int BULK = 4;
+
+    private final Instant now;
+    private final double[] bytes = new double[WEEKS];
+
+    Arrivals(Instant now) {
+        this.now = now;
+    }
+
+    /** The week of an instant, 0 for the latest; {@link #WEEKS} for all before them. */
+    int week(Instant written) {
+        return Math.clamp((now.getEpochSecond() - written.getEpochSecond()) / WEEK, 0, WEEKS);
+    }
+
+    void add(int week, double more) {
+        if (week < WEEKS) {
+            bytes[week] += more;
+        }
+    }
+
+    void join(Arrivals other) {
+        Arrays.setAll(bytes, week -> bytes[week] + other.bytes[week]);
+    }
+
+    /** The usual week is the second smallest: one import may reach into two weeks, and one week may be a holiday. */
+    boolean isTrend(int week) {
+        return bytes[week] <= BULK * Arrays.stream(bytes).sorted().toArray()[1];
+    }
+
+    long trendWeeks() {
+        return IntStream.range(0, WEEKS).filter(this::isTrend).count();
+    }
+
+    /** Bytes that come in four weeks at the trend. */
+    long trend() {
+        return Math.round(IntStream.range(0, WEEKS).filter(this::isTrend).mapToDouble(week -> bytes[week]).sum() * WEEKS
+                / trendWeeks());
+    }
+}

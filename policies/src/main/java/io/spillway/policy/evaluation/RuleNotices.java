@@ -1,0 +1,145 @@
+package io.spillway.policy.evaluation;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.stream.Stream;
+
+import io.spillway.policy.Policy;
+import io.spillway.policy.Rule;
+import io.spillway.policy.fact.Facts;
+import io.spillway.policy.fact.Facts.ElapsedFact;
+import io.spillway.policy.fact.Truth;
+import io.spillway.policy.predicate.MemoryEvaluation;
+import io.spillway.policy.predicate.Predicate;
+import io.spillway.policy.predicate.Relation;
+
+/**
+ * What sums over many objects would hide from a policy's author: rules that match nothing, and rules whose result depends on
+ * whether age counts from the upload or from the file's own time. For one thread.
+ */
+public final class RuleNotices {
+
+    private static final Duration AHEAD = Duration.ofDays(365);
+    /** The two ages give very different results if they differ for this share of the objects that either of them matches. */
+    private static final double VERY_DIFFERENT = 0.1;
+
+    private final Instant now;
+    private final Instant later;
+    private final List<Count> counts;
+    private final List<Count> aged;
+    private double objects;
+
+    private static final class Count {
+        private final Rule rule;
+        /** As its author wrote it. */
+        private final Predicate condition;
+        private final boolean readsAge;
+        private boolean matched;
+        private boolean unknown;
+        private double byUpload;
+        private double byFile;
+
+        Count(Policy policy, Rule rule) {
+            this.rule = rule;
+            Predicate minStay = new Predicate.ElapsedIs(ElapsedFact.AGE, Relation.GREATER_OR_EQUAL, policy.minStay());
+            this.condition = rule.when() instanceof Predicate.And(List<Predicate> parts)
+                    && parts.getLast().equals(minStay)
+                            ? Predicate.and(parts.subList(0, parts.size() - 1))
+                            : rule.when();
+            this.readsAge = condition.leaves().anyMatch(leaf -> leaf instanceof Predicate.CreatedIs
+                    || leaf instanceof Predicate.ElapsedIs(ElapsedFact fact, _, _) && fact == ElapsedFact.AGE);
+        }
+    }
+
+    public RuleNotices(Policy policy, Instant now) {
+        this.now = now;
+        this.later = now.plus(AHEAD);
+        this.counts = policy.rules().stream().filter(rule -> rule.pressure() == null)
+                .map(rule -> new Count(policy, rule))
+                .toList();
+        // An author who uses both in one rule knows the difference.
+        this.aged = counts.stream().filter(count -> count.readsAge != count.condition.asksForMtime()).toList();
+    }
+
+    /** @param weight how many objects this one stands for */
+    public void add(Facts facts, double weight) {
+        objects += weight;
+        for (Count count : counts) {
+            if (!count.matched) {
+                Truth truth = count.rule.matches(new MemoryEvaluation(facts, now));
+                count.unknown |= truth == Truth.UNKNOWN;
+                count.matched = truth == Truth.TRUE
+                        || count.rule.matches(new MemoryEvaluation(facts, later)) == Truth.TRUE;
+            }
+        }
+        for (Count count : aged) {
+            if (count.rule.judges(facts.place())) {
+                boolean byUpload = holds(count, facts.mtime() == null ? facts : facts.withMtime(null));
+                count.byUpload += byUpload ? weight : 0;
+                count.byFile += (facts.mtime() == null ? byUpload : holds(count, asOldAsItsFile(facts))) ? weight : 0;
+            }
+        }
+    }
+
+    private boolean holds(Count count, Facts facts) {
+        return count.condition.accept(new MemoryEvaluation(facts, now)) == Truth.TRUE;
+    }
+
+    private static Facts asOldAsItsFile(Facts facts) {
+        return facts.withLastRead(facts.start(ElapsedFact.IDLE).orElseThrow())
+                .withCreated(facts.mtimeKnown().orElseThrow());
+    }
+
+    /** Adds what another thread has counted for the same policy. */
+    public void join(RuleNotices other) {
+        objects += other.objects;
+        for (int rule = 0; rule < counts.size(); rule++) {
+            Count mine = counts.get(rule);
+            Count theirs = other.counts.get(rule);
+            mine.matched |= theirs.matched;
+            mine.unknown |= theirs.unknown;
+            mine.byUpload += theirs.byUpload;
+            mine.byFile += theirs.byFile;
+        }
+    }
+
+    /** Whether the rule matches some object now or in a year, even where another rule decides. */
+    public boolean matches(String rule) {
+        return counts.stream().anyMatch(count -> count.matched && count.rule.name().equals(rule));
+    }
+
+    /** Whether a rule matches objects now by their {@code object.age} or {@code object.created}. */
+    public boolean dependsOnAge() {
+        return aged.stream().anyMatch(count -> count.readsAge && count.byUpload > 0);
+    }
+
+    /** @param acting rules that are known to move or delete something, perhaps only between now and a year from now */
+    public List<String> found(Set<String> acting) {
+        Stream<String> unmatched = counts.stream()
+                .filter(count -> objects > 0 && !count.matched && !acting.contains(count.rule.name()))
+                .map(this::unmatched);
+        Stream<String> ages = aged.stream().filter(count -> Math.abs(count.byFile - count.byUpload) > VERY_DIFFERENT
+                * Math.max(count.byFile, count.byUpload)).map(RuleNotices::ages);
+        return Stream.concat(unmatched, ages).toList();
+    }
+
+    private String unmatched(Count count) {
+        return String.format(Locale.ROOT, "rule \"%s\" matched nothing: none of %,.0f objects, now or in a year%s; %s",
+                count.rule.name(), objects, count.rule.isHold() ? ", so it holds nothing" : "",
+                count.unknown
+                        ? "it reads a fact that they lack, such as a tag"
+                        : "if it should, compare its condition with the keys, sizes and times");
+    }
+
+    private static String ages(Count count) {
+        return String.format(Locale.ROOT, count.readsAge
+                ? "rule \"%s\" matches %,.0f objects now by object.age, which counts from the upload, and would match %,.0f by"
+                        + " object.fileAge, which counts from the time of the file that the client recorded"
+                : "rule \"%1$s\" matches %3$,.0f objects now by object.fileAge, which counts from the time of the file that the"
+                        + " client recorded, and would match %2$,.0f by object.age, which counts from the upload",
+                count.rule.name(), count.byUpload, count.byFile);
+    }
+}

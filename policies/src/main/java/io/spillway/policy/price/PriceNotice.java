@@ -1,0 +1,79 @@
+package io.spillway.policy.price;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+import io.spillway.policy.language.Suggestion;
+import io.spillway.policy.yaml.Problem;
+
+/**
+ * Something in a valid price book that its author may not have meant.
+ *
+ * @param meant the known place that the notice is about, if there is one
+ * @param misspelt whether the book's place is that one for certain, so that its prices would never be used
+ */
+public record PriceNotice(Problem problem, Place place, Optional<Place> meant, boolean misspelt) {
+
+    private static final Map<String, String> PROVIDERS = Map.of("amazon", "aws", "s3", "aws", "awss3", "aws",
+            "amazons3",
+            "aws", "backblaze", "b2", "backblazeb2", "b2");
+    private static final Pattern AWS_REGION = Pattern
+            .compile("[a-z]{2,4}(-gov|-iso[a-z]?|-de)?-(north|south|east|west|central){1,2}-[0-9]+");
+
+    private static final Set<String> AWS_CLASSES = Set.of("STANDARD", "INTELLIGENT_TIERING", "STANDARD_IA",
+            "ONEZONE_IA",
+            "GLACIER_IR", "GLACIER", "DEEP_ARCHIVE", "REDUCED_REDUNDANCY", "EXPRESS_ONEZONE", "OUTPOSTS");
+
+    /** For a place that had no prices before. Empty if it is like no known one. */
+    static Optional<PriceNotice> ofNew(Place place, int line, int column, PriceBooks known) {
+        List<Place> places = known.all().stream().map(Tariff::place).toList();
+        Optional<Place> same = places.stream().filter(other -> letters(other).equals(letters(place))).findFirst();
+        boolean misspelt = same.isPresent() || place.provider().equalsIgnoreCase("aws")
+                && !(AWS_REGION.matcher(place.region().toLowerCase(Locale.ROOT)).matches()
+                        && AWS_CLASSES.contains(place.storageClass().toUpperCase(Locale.ROOT)));
+        Optional<Place> meant = same.or(() -> Suggestion.nearest(place.toString(), places.stream()
+                .filter(other -> misspelt
+                        || isNear(place.provider(), other.provider()) && isNear(place.region(), other.region())
+                                && isNear(place.storageClass(), other.storageClass()))
+                .map(Place::toString).toList()).flatMap(Place::parse));
+        if (meant.isEmpty() && !misspelt) {
+            return Optional.empty();
+        }
+        String remedy = meant.map(near -> "did you mean " + near + "?")
+                .orElse("write region and class as AWS does, such as us-east-1 and GLACIER_IR");
+        return Optional.of(new PriceNotice(new Problem(line, column,
+                place + (misspelt ? " is misspelt, so it" : " is a new place, so it") + " changes no known price",
+                remedy),
+                place, meant, misspelt));
+    }
+
+    private static boolean isNear(String written, String known) {
+        return Suggestion.nearest(written, List.of(known)).isPresent();
+    }
+
+    private static String letters(Place place) {
+        String provider = letters(place.provider());
+        return PROVIDERS.getOrDefault(provider, provider) + ":" + letters(place.region()) + ":"
+                + letters(place.storageClass());
+    }
+
+    private static String letters(String name) {
+        return name.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]", "");
+    }
+
+    /** Whether it matters to a bill that takes its prices from these places. */
+    public boolean concerns(Collection<Place> used) {
+        return misspelt
+                || meant.filter(used::contains).isPresent() && (meant.get().equals(place) || !used.contains(place));
+    }
+
+    /** As one sentence. */
+    public String text() {
+        return "in the price book, " + problem.message() + "; " + problem.remedy();
+    }
+}
