@@ -9,27 +9,30 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 
 import io.spillway.bench.Measurement.Figure;
 import io.spillway.bench.cloud.S3Fake;
 
 /**
- * What clients notice of a move. They ask now and then, as people do. Times in which objects move take turns with times in which none
- * do, so that whatever else the machine does meets both.
+ * What clients notice of a move, and what the move loses to them. They ask now and then, as people do. In each turn they ask while
+ * nothing moves; then one batch of objects moves beside them, and an equal one moves alone.
  *
- * @param objects small ones that move meanwhile, which must take longer than the clients do
+ * @param objects small ones in each batch
+ * @param quiet how long clients ask while nothing moves
  */
-record BesideUsers(Bed bed, long objects) implements Scenario {
+record BesideUsers(Bed bed, long objects, Duration quiet) implements Scenario {
     private static final Size SMALL = Size.parse("16KiB");
     private static final Size LARGE = Size.parse("64MiB");
-    private static final int SMALL_TO_A_LARGE = 500;
+    private static final int SMALL_TO_A_LARGE = 2_000;
     private static final int USERS = 4;
     private static final Duration PAUSE = Duration.ofMillis(20);
-    private static final int TURNS = 4;
-    /** Local bytes are removed every ten seconds, and on two cores a pack goes every eight. */
-    private static final Duration TURN = Duration.ofSeconds(16);
-    /** For the last pack to arrive, and for its local bytes to go. */
-    private static final Duration ENDING = Duration.ofSeconds(25);
+    private static final int TURNS = 3;
+    /** Clients ask in slices of this length, since nobody knows how long a batch will take. */
+    private static final Duration SLICE = Duration.ofSeconds(2);
+    private static final Duration LOOK = Duration.ofMillis(250);
     private static final Duration LONGEST = Duration.ofMinutes(10);
     private static final String WAITING = "beside-users";
     private static final String MOVED = "spillway_tier_moved_bytes_total";
@@ -44,7 +47,7 @@ record BesideUsers(Bed bed, long objects) implements Scenario {
         for (Size size : List.of(SMALL, LARGE)) {
             try (S3Fake s3 = S3Fake.start()) {
                 round("S3", (data, folder) -> Tier.toS3(bed.launcher(), data, folder, s3), size,
-                        size.equals(SMALL) ? objects : objects / SMALL_TO_A_LARGE, report);
+                        size.equals(SMALL) ? objects : Math.max(4, objects / SMALL_TO_A_LARGE), report);
             }
         }
         round("the same disk", (data, folder) -> Tier.of(bed.launcher(), data, folder), SMALL, objects, report);
@@ -55,45 +58,87 @@ record BesideUsers(Bed bed, long objects) implements Scenario {
         bed.withFolder("data", data -> {
             try (Appliance appliance = bed.start(data, Tier.AT_ONCE.toArray(String[]::new))) {
                 bed.warmUp(appliance);
-                S3Load waiting = appliance.load(WAITING);
-                waiting.createBucket();
-                Body body = new Body(size.bytes());
-                long bytes = new Load("to be moved", 4, count, LONGEST, OptionalLong.empty())
-                        .run(() -> waiting.puts(body)).bytes();
-                bed.withFolder("tier", folder -> measure("objects of %s move to %s".formatted(size, where), appliance,
-                        targets.add(data, folder), bytes, report));
+                bed.withFolder("tier", folder -> measure("objects of %s move to %s".formatted(size, where),
+                        new Batches(appliance, targets.add(data, folder), size, count), report));
             }
         });
     }
 
-    private static void measure(String meanwhile, Appliance appliance, Tier tier, long waiting, Report report)
-            throws IOException, InterruptedException {
-        Users users = new Users(appliance);
-        tier.hold();
-        tier.beginToMoveEverything(WAITING);
+    private void measure(String meanwhile, Batches batches, Report report) throws IOException, InterruptedException {
+        Users users = new Users(batches.appliance());
         // The first turn is the compiler's.
         for (int turn = 0; turn <= TURNS; turn++) {
-            users.ask("", ENDING);
-            double before = appliance.metric(MOVED);
-            Asked alone = users.ask("before " + meanwhile, TURN);
-            if (turn > 0 && appliance.metric(MOVED) > before) {
-                throw new IOException("objects moved while none should");
-            }
-            tier.goOn();
-            users.askUntilMoved(before);
-            before = appliance.metric(MOVED);
-            Asked beside = users.ask("while " + meanwhile, TURN);
-            double after = appliance.metric(MOVED);
-            tier.hold();
-            if (after >= waiting) {
-                throw new IOException("all objects had moved before the clients were done; take more by --moved");
-            }
+            long bytes = batches.hold(WAITING + "-" + turn);
+            // The local files of the last batch go meanwhile.
+            users.ask("", quiet);
+            long end = System.nanoTime() + quiet.toNanos();
+            Asked before = users.askUntil("before " + meanwhile, () -> System.nanoTime() - end > 0);
+            FutureTask<Double> moving = new FutureTask<>(() -> batches.move(bytes));
+            Thread.ofPlatform().daemon().start(moving);
+            users.askUntil("", () -> batches.hasBegun().get() || moving.isDone());
+            Asked beside = users.askUntil("while " + meanwhile, moving::isDone);
+            double besideRate = rate(moving);
+            long more = batches.hold(WAITING + "-alone-" + turn);
+            Thread.sleep(quiet);
+            double fullRate = batches.move(more);
             if (turn > 0) {
-                // Each turn counts as a round, so that the report shows how much quiet turns differ among themselves.
-                List.of(alone.put(), alone.get(), beside.put(), beside.get()).forEach(report::add);
-                report.add(new Figure(meanwhile + " beside clients", "MiB/s",
-                        (after - before) / (1 << 20) / TURN.toSeconds()));
+                // Each turn counts as a round, so that the report shows how much turns differ among themselves.
+                List.of(before.put(), before.get(), beside.put(), beside.get()).forEach(report::add);
+                report.add(new Figure(meanwhile + " beside clients", "MiB/s", besideRate));
+                report.add(new Figure(meanwhile + " alone", "MiB/s", fullRate));
+                report.add(new Figure(meanwhile + ": rate beside clients", "x the full rate", besideRate / fullRate));
+                report.add(new Figure(meanwhile + ": p99 of PUT", "x the quiet p99",
+                        p99(beside.put()) / p99(before.put())));
+                report.add(new Figure(meanwhile + ": p99 of GET", "x the quiet p99",
+                        p99(beside.get()) / p99(before.get())));
             }
+        }
+    }
+
+    private static double p99(Measurement requests) {
+        return requests.latencies().percentileMillis(0.99);
+    }
+
+    private static double rate(FutureTask<Double> moving) throws IOException, InterruptedException {
+        try {
+            return moving.get();
+        } catch (ExecutionException e) {
+            throw new IOException("the move ended early: " + e.getCause(), e);
+        }
+    }
+
+    /** Objects that wait until they are let go. */
+    private record Batches(Appliance appliance, Tier tier, Size size, long count, AtomicBoolean hasBegun) {
+        Batches(Appliance appliance, Tier tier, Size size, long count) {
+            this(appliance, tier, size, count, new AtomicBoolean());
+        }
+
+        /** Stores a batch and plans its move. Returns its bytes. */
+        long hold(String bucket) throws IOException, InterruptedException {
+            hasBegun.set(false);
+            tier.hold();
+            S3Load waiting = appliance.load(bucket);
+            waiting.createBucket();
+            Body body = new Body(size.bytes());
+            long bytes = new Load("to be moved", 4, count, LONGEST, OptionalLong.empty()).run(() -> waiting.puts(body))
+                    .bytes();
+            tier.beginToMoveEverything(bucket);
+            return bytes;
+        }
+
+        /** Lets the batch go, and returns the MiB a second from then until all of it is in the target. */
+        double move(long bytes) throws IOException, InterruptedException {
+            double before = appliance.metric(MOVED);
+            tier.goOn();
+            long begin = System.nanoTime();
+            hasBegun.set(true);
+            while (appliance.metric(MOVED) < before + bytes) {
+                if (System.nanoTime() - begin > LONGEST.toNanos()) {
+                    throw new IOException("a batch has not moved in " + LONGEST + "; take fewer objects by --moved");
+                }
+                Thread.sleep(LOOK);
+            }
+            return bytes * 1e9 / (1 << 20) / (System.nanoTime() - begin);
         }
     }
 
@@ -129,14 +174,14 @@ record BesideUsers(Bed bed, long objects) implements Scenario {
             }
         }
 
-        /** Without clients, the moves would go at full speed. */
-        void askUntilMoved(double before) throws IOException, InterruptedException {
-            for (long second = 0; appliance.metric(MOVED) == before; second++) {
-                if (second > LONGEST.toSeconds()) {
-                    throw new IOException("nothing has moved in " + LONGEST);
-                }
-                ask("", Duration.ofSeconds(1));
+        /** The slice in which it ended is left out, unless it was the only one. */
+        Asked askUntil(String meanwhile, BooleanSupplier isOver) throws IOException, InterruptedException {
+            Asked all = ask(meanwhile, SLICE);
+            while (!isOver.getAsBoolean()) {
+                Asked more = ask(meanwhile, SLICE);
+                all = isOver.getAsBoolean() ? all : new Asked(all.put().and(more.put()), all.get().and(more.get()));
             }
+            return all;
         }
 
         private static Load load(String method, String meanwhile, Duration time) {

@@ -68,7 +68,7 @@ final class MeasureCommand implements Callable<Integer> {
     private Optional<Path> earlier = Optional.empty();
     @Option(names = "--rounds", defaultValue = "3", description = "default: ${DEFAULT-VALUE}")
     private int rounds;
-    @Option(names = "--seconds", defaultValue = "10", description = "of each load of sizes; default: ${DEFAULT-VALUE}")
+    @Option(names = "--seconds", defaultValue = "10", description = "of each load of sizes, and of each quiet time of users; default: ${DEFAULT-VALUE}")
     private int seconds;
     @Option(names = "--objects", description = "in the one container; default: 100000 for MANY, CALLS and SITES, 20000 for REPAIR, 1000000 for VERSIONS, 10000000 for POLICY and WAITING")
     private Optional<Long> objects = Optional.empty();
@@ -122,7 +122,7 @@ final class MeasureCommand implements Callable<Integer> {
             case LARGE -> new LargeObject(bed, large);
             case IDLE -> new Idle(bed);
             case TIER -> new MoveOut(bed, moved.orElse(100_000L));
-            case USERS -> new BesideUsers(bed, moved.orElse(50_000L));
+            case USERS -> new BesideUsers(bed, moved.orElse(50_000L), Duration.ofSeconds(seconds));
             case CLOUD -> new CloudUploads(bed, moved.orElse(16L));
             case CALLS -> new CloudCalls(bed, objects.orElse(100_000L));
             case VERSIONS -> new Versions(bed, objects.orElse(1_000_000L));

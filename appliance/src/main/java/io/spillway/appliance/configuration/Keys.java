@@ -75,7 +75,7 @@ final class Keys {
                     + "A place is a target, or the local volumes.");
     static final Key<Optional<DataSize>> BESIDE_CLIENTS = new Key<>("tier.beside-clients", SINGLE,
             ValueType.optional(ValueType.SIZE), "",
-            "How much of small objects moves in a second while clients use the appliance; without it 1 MiB for each core, 10 MiB at most."
+            "How much of small objects moves in a second while clients use the appliance; without it, as much as keeps the clients' p99 within 1.5 times the quiet one."
                     + " Large ones are read eight times as fast."
                     + " Moves go at full speed when no client is there, or the disks are 90 % full."
                     + " With 0B, nothing begins to move until clients have been quiet for a second.");

@@ -14,7 +14,7 @@ import io.spillway.tier.move.PackLimits;
 
 /** How bytes are moved out and back, how long what is left over stays, and what storage costs besides the usual prices. */
 public record TierConfiguration(Duration releaseGrace, Duration garbageGrace, Duration longestUpload,
-        Duration eraseWithin, int parallelMoves, DataSize besideClients, Duration interval,
+        Duration eraseWithin, int parallelMoves, Optional<DataSize> besideClients, Duration interval,
         Duration backupInterval, AuditSettings audit,
         Optional<Path> contract,
         Optional<String> disks) {
@@ -37,10 +37,10 @@ public record TierConfiguration(Duration releaseGrace, Duration garbageGrace, Du
             throw new IllegalArgumentException(
                     Keys.LONGEST_UPLOAD.name() + " is zero; give uploads time, such as 1d");
         }
-        if (besideClients.bytes() > 0 && besideClients.bytes() < LEAST_BESIDE_CLIENTS.bytes()) {
+        if (besideClients.filter(rate -> rate.bytes() > 0 && rate.bytes() < LEAST_BESIDE_CLIENTS.bytes()).isPresent()) {
             throw new IllegalArgumentException(
                     "%s is %s, so that a pack would wait for long; write %s or more, or 0B to have all moves wait for clients"
-                            .formatted(Keys.BESIDE_CLIENTS.name(), besideClients, LEAST_BESIDE_CLIENTS));
+                            .formatted(Keys.BESIDE_CLIENTS.name(), besideClients.orElseThrow(), LEAST_BESIDE_CLIENTS));
         }
         if (!interval.isPositive()) {
             throw new IllegalArgumentException(Keys.TIER_INTERVAL.name() + " is zero; write a duration such as 30s");
@@ -61,22 +61,23 @@ public record TierConfiguration(Duration releaseGrace, Duration garbageGrace, Du
                 settings.get(Keys.LONGEST_UPLOAD),
                 settings.get(Keys.ERASE_WITHIN),
                 settings.get(Keys.PARALLEL_MOVES),
-                settings.get(Keys.BESIDE_CLIENTS)
-                        .orElseGet(() -> usualBesideClients()),
+                settings.get(Keys.BESIDE_CLIENTS),
                 settings.get(Keys.TIER_INTERVAL), settings.get(Keys.BACKUP_INTERVAL),
                 new AuditSettings(settings.get(Keys.AUDIT_EVERY), settings.get(Keys.AUDIT_REQUESTS),
                         settings.get(Keys.AUDIT_BYTES).bytes(), settings.get(Keys.ERASE_WITHIN)),
                 settings.get(Keys.PRICES_CONTRACT), settings.get(Keys.PRICES_DISKS));
     }
 
-    /** Moves then take a few hundredths of the processors. Beyond ten cores the disks are the limit. */
-    private static DataSize usualBesideClients() {
+    /** Where the adaptive rate begins. Moves then take a few hundredths of the processors. Beyond ten cores the disks are the limit. */
+    private static DataSize initialBesideClients() {
         return new DataSize(Math.min(Runtime.getRuntime().availableProcessors(), 10) * LEAST_BESIDE_CLIENTS.bytes());
     }
 
     /** The same as the engine takes it. */
     public EngineSettings engine() {
-        return new EngineSettings(parallelMoves, besideClients.bytes(), interval,
+        return new EngineSettings(parallelMoves,
+                besideClients.orElseGet(TierConfiguration::initialBesideClients).bytes(), besideClients.isEmpty(),
+                interval,
                 new MoveSettings(releaseGrace, longestUpload, MoveSettings.DEFAULT.maxAttempts(), packs()),
                 new CollectSettings(longestUpload, atMostGrace(CollectSettings.DEFAULT.retry()),
                         atMostGrace(backupInterval), garbageGrace),

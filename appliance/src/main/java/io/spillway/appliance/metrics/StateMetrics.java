@@ -101,6 +101,9 @@ public final class StateMetrics {
                 "What a job has counted on this node: parts of objects that it examined, made anew, or that wait, are damaged or lost.",
                 jobs);
         gauge("alarms", "Alarms that stand, by what they are about.", alarms());
+        gauge("tier.rate.limit.bytes",
+                "Bytes of small objects that may move in a second while clients use this node; +Inf at full speed.",
+                Map.of(Tags.empty(), sources.engine().clients().rate()));
         gauge("policies", "Policies in force.", Map.of(Tags.empty(), sources.policies().count()));
         gauge("policies.paused", "Policies that are paused; S3 lifecycles that were paused together count as one.",
                 Map.of(Tags.empty(), sources.policies().paused().size()));

@@ -42,6 +42,7 @@ import io.spillway.appliance.log.RequestLog;
 import io.spillway.appliance.metrics.Metrics;
 import io.spillway.appliance.metrics.StateMetrics;
 import io.spillway.appliance.node.Appliance.StartException;
+import io.spillway.appliance.tier.ClientLatency;
 import io.spillway.appliance.tier.RegisteredPolicies;
 import io.spillway.appliance.tier.TargetClasses;
 import io.spillway.cluster.ClusterConfiguration;
@@ -190,12 +191,14 @@ final class ApplianceStart {
                 certificates(),
                 data.resolve(NodeFolders.DIRECTORY), logs::dropped, pair::lag, clock)));
         RequestLog requestLog = new RequestLog();
+        ClientLatency latency = new ClientLatency(routes.engine().clients());
         S3Gateway gateway = parts.add("the S3 gateway",
                 startGateway(cluster.store(), keys,
                         new TargetClasses(routes.policies(), routes.engine(), routes.recalls()),
                         door(pair), request -> {
                             metrics.ended(request);
                             requestLog.ended(request);
+                            latency.ended(request);
                         }));
         // Its calls wait for something to hear, and would keep the gateway open.
         parts.add("the calls of the other site", pair);

@@ -1,6 +1,7 @@
 package io.spillway.appliance.configuration;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -50,7 +51,7 @@ class ConfigurationTest {
         assertThat(configuration.store().idleUploads()).isEqualTo(Duration.ofDays(7));
         assertThat(configuration.tier()).isEqualTo(new TierConfiguration(Duration.ofHours(1), Duration.ofDays(7),
                 Duration.ofDays(1), Duration.ofDays(90), 8,
-                new DataSize(Math.min(Runtime.getRuntime().availableProcessors(), 10) << 20), Duration.ofSeconds(30),
+                Optional.empty(), Duration.ofSeconds(30),
                 Duration.ofDays(1), new AuditSettings(Duration.ofDays(30), 100_000, 10L << 30), Optional.empty(),
                 Optional.empty()));
         assertThat(configuration.s3()).isEqualTo(
@@ -157,7 +158,7 @@ class ConfigurationTest {
         assertThat(configuration.store().keptChanges()).isEqualTo(5000);
         assertThat(configuration.store().longestRetention()).isEqualTo(Duration.ofDays(365));
         assertThat(configuration.tier()).isEqualTo(new TierConfiguration(Duration.ofHours(2), Duration.ofDays(14),
-                Duration.ofDays(2), Duration.ofDays(60), 8, new DataSize(1 << 30), Duration.ofSeconds(10),
+                Duration.ofDays(2), Duration.ofDays(60), 8, Optional.of(new DataSize(1 << 30)), Duration.ofSeconds(10),
                 Duration.ofHours(12), new AuditSettings(Duration.ofDays(7), 500, 1 << 30, Duration.ofDays(60)),
                 Optional.of(Path.of("/etc/prices.yaml")), Optional.of("12.50")));
         assertThat(configuration.s3()).isEqualTo(
@@ -264,6 +265,27 @@ class ConfigurationTest {
     void anEmptyFileChangesNothing() throws Exception {
         assertThat(new Configuration.Builder().file(file("# nothing yet\n")).build())
                 .isEqualTo(new Configuration.Builder().build());
+    }
+
+    @Test
+    void aFileHasTheLimitsAndMessagesOfAPolicy() throws Exception {
+        refused("data: " + "[".repeat(10_000), "line 1, column 22: nested more than 16 levels deep");
+        refused("s3:\n\u00a0\u00a0region: eu-west-3\n", "line 2 has a no-break space");
+        refused("s3:\n\tregion: eu-west-3\n", "(TAB) for indentation");
+        refused("data: \u201cd\u201d\n", "left double quotation mark");
+        refused("#".repeat(600 << 10), "is over 512 KiB");
+
+        Path file = Files.writeString(folder.resolve("old.yaml"), "data: d\n# Büro\n", StandardCharsets.ISO_8859_1);
+        assertThatExceptionOfType(ConfigurationException.class)
+                .isThrownBy(() -> new Configuration.Builder().file(file).build())
+                .withMessageContaining("is not UTF-8 text: line 2");
+    }
+
+    private void refused(String text, String message) throws IOException {
+        Path file = file(text);
+        assertThatExceptionOfType(ConfigurationException.class)
+                .isThrownBy(() -> new Configuration.Builder().file(file).build())
+                .withMessageContaining(message);
     }
 
     @Test

@@ -54,6 +54,7 @@ record EngineParts(AlarmBook alarms, TargetCircuitBreaker breaker, IntentJournal
         var alarms = new AlarmBook(clock);
         var breaker = new TargetCircuitBreaker(clock, alarms, node.turn()::place);
         var clients = ClientsFirst.whileThereIsRoom(ports.store().inUse(), settings.besideClients(),
+                settings.adaptive(),
                 ports.store().pool().use(), System::nanoTime);
         var journal = new IntentJournal(directory.transitions(), failpoints, tools.random(), clock,
                 clients);

@@ -11,12 +11,15 @@ import io.spillway.tier.move.MoveSettings;
  *
  * @param parallelMoves {@code tier.parallel-moves}: the most moves to one target at a time, and recalls; each holds a few buffers
  * @param besideClients {@code tier.beside-clients}: bytes of small objects that move in a second while clients use the store
+ * @param adaptive whether that is only where the rate begins, to follow the clients' latency from there
  * @param interval {@code tier.interval}: how long it rests when it is not woken
  */
-public record EngineSettings(int parallelMoves, long besideClients, Duration interval, MoveSettings move,
+public record EngineSettings(int parallelMoves, long besideClients, boolean adaptive, Duration interval,
+        MoveSettings move,
         CollectSettings collect,
         AuditSettings audit) {
-    public static final EngineSettings DEFAULT = new EngineSettings(8, 10 << 20, Duration.ofSeconds(30),
+    public static final EngineSettings DEFAULT = new EngineSettings(8, 10 << 20, /* adaptive= */ true,
+            Duration.ofSeconds(30),
             MoveSettings.DEFAULT,
             CollectSettings.DEFAULT, AuditSettings.DEFAULT);
 

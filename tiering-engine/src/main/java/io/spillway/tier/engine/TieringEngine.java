@@ -33,6 +33,7 @@ import io.spillway.tier.audit.Auditor;
 import io.spillway.tier.backup.BackupReport;
 import io.spillway.tier.backup.FullBackup;
 import io.spillway.tier.collect.RemoteCollector;
+import io.spillway.tier.pace.ClientsFirst;
 import io.spillway.tier.recall.RecallJobs;
 import io.spillway.tier.recall.RecallRequests;
 import io.spillway.tier.run.Expirer;
@@ -200,6 +201,11 @@ public final class TieringEngine implements AutoCloseable {
     /** Whether the engine works on this node, and not on another one. */
     public boolean isOurTurn() {
         return ports.node().turn().isOurs();
+    }
+
+    /** How moves give way to clients; it is to be told of their requests. */
+    public ClientsFirst clients() {
+        return parts.clients();
     }
 
     /** Has the engine look for work at once. */

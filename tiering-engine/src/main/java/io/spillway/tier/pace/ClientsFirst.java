@@ -3,9 +3,11 @@ package io.spillway.tier.pace;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.DoubleSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -14,7 +16,8 @@ import io.spillway.tier.pack.PackContent;
 
 /**
  * Holds moves back while clients use the store. A move takes the directory, the processors and perhaps a disk, and requests wait for
- * them. So moves begin at a pace, and all work is done in short steps with rests between them.
+ * them. So moves begin at a pace, and all work is done in short steps with rests between them. The rate is fixed, or follows the clients'
+ * latency ({@link AdaptiveRate}).
  */
 public final class ClientsFirst {
     /** For engines that share the store with nobody. */
@@ -36,6 +39,7 @@ public final class ClientsFirst {
 
     private final BooleanSupplier inUse;
     private final long perSecond;
+    private final Optional<AdaptiveRate> adaptive;
     private final Turns packs;
     private final Turns streams;
 
@@ -44,21 +48,39 @@ public final class ClientsFirst {
      * @param perSecond bytes of packs that may move meanwhile; with 0, nothing begins to move until clients are gone
      */
     public ClientsFirst(BooleanSupplier inUse, long perSecond) {
+        this(inUse, perSecond, Optional.empty());
+    }
+
+    private ClientsFirst(BooleanSupplier inUse, long perSecond, Optional<AdaptiveRate> adaptive) {
         this.inUse = inUse;
         this.perSecond = perSecond;
-        this.packs = new Turns(perSecond);
-        this.streams = new Turns(Math.max(LEAST_STREAMED, (double) STREAMED * perSecond));
+        this.adaptive = adaptive;
+        this.packs = new Turns(this::rate);
+        this.streams = new Turns(() -> Math.max(LEAST_STREAMED, STREAMED * rate()));
+    }
+
+    /** Bytes of small objects that may move in a second while clients are there; infinite if they are not held back. */
+    public double rate() {
+        return adaptive.map(AdaptiveRate::perSecond).orElse((double) perSecond);
+    }
+
+    /** A client's request has ended. */
+    public void request(AdaptiveRate.Kind kind, Duration latency) {
+        adaptive.ifPresent(rate -> rate.request(kind, latency));
     }
 
     /**
      * Moves give way only while the disks have room: a write that fails is worse than one that waits. With a pace of 0 they always do.
      *
+     * @param adaptive whether {@code perSecond} is only where the rate begins
      * @param nanos the clock that only goes on
      */
-    public static ClientsFirst whileThereIsRoom(BooleanSupplier inUse, long perSecond, Supplier<PoolUse> disks,
+    public static ClientsFirst whileThereIsRoom(BooleanSupplier inUse, long perSecond, boolean adaptive,
+            Supplier<PoolUse> disks,
             LongSupplier nanos) {
         Room room = new Room(disks, nanos);
-        return new ClientsFirst(() -> inUse.getAsBoolean() && (perSecond == 0 || room.isLeft()), perSecond);
+        return new ClientsFirst(() -> inUse.getAsBoolean() && (perSecond == 0 || room.isLeft()), perSecond,
+                adaptive ? Optional.of(new AdaptiveRate(perSecond, nanos)) : Optional.empty());
     }
 
     /**
@@ -70,16 +92,18 @@ public final class ClientsFirst {
      * @param isOver whether nobody is to wait any longer
      */
     public void await(boolean isPack, long bytes, Runnable goesOn, BooleanSupplier isOver) {
+        pauseToMeasure();
         if (!areThere()) {
             return;
         }
         long turn = perSecond == 0
                 ? 0
                 : packs.take(isPack ? bytes : Math.clamp(bytes / STREAMED, Math.min(bytes, STEP_BYTES), LONGEST_TURN));
-        while ((perSecond == 0 || turn - System.nanoTime() > 0) && areThere() && !isOver.getAsBoolean()) {
+        while ((perSecond == 0 || packs.nanosUntil(turn) > 0) && areThere() && !isOver.getAsBoolean()) {
+            adaptive.ifPresent(AdaptiveRate::waiting);
             try {
                 TimeUnit.NANOSECONDS
-                        .sleep(perSecond == 0 ? LOOK.toNanos() : Math.min(LOOK.toNanos(), turn - System.nanoTime()));
+                        .sleep(perSecond == 0 ? LOOK.toNanos() : Math.min(LOOK.toNanos(), packs.nanosUntil(turn)));
             } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
                 return;
@@ -88,9 +112,18 @@ public final class ClientsFirst {
         }
     }
 
-    /** Whether clients use the store now. */
+    private void pauseToMeasure() {
+        if (adaptive.isPresent() && inUse.getAsBoolean()) {
+            // A thread's earlier unpark may end a park at once.
+            while (adaptive.get().pause() > 0 && !Thread.currentThread().isInterrupted()) {
+                LockSupport.parkNanos(adaptive.get().pause());
+            }
+        }
+    }
+
+    /** Whether clients use the store now, and moves have to give way to them. */
     public boolean areThere() {
-        boolean there = inUse.getAsBoolean();
+        boolean there = inUse.getAsBoolean() && Double.isFinite(rate());
         if (!there) {
             // Packs that go before their turn must not keep later ones waiting.
             packs.forget();
@@ -104,8 +137,11 @@ public final class ClientsFirst {
      * @param begun when the step began, by {@link System#nanoTime}
      */
     public void restAfter(long begun) {
+        adaptive.ifPresent(rate -> rate.worked(0));
         if (inUse.getAsBoolean()) {
-            LockSupport.parkNanos(Math.min(RESTS * (System.nanoTime() - begun), LONGEST_REST.toNanos()));
+            // The rests shrink as an adaptive rate grows, or they alone would keep moves at a fifth of their speed.
+            double rests = adaptive.isEmpty() ? RESTS : RESTS * Math.min(1, perSecond / rate());
+            LockSupport.parkNanos(Math.min((long) (rests * (System.nanoTime() - begun)), LONGEST_REST.toNanos()));
         }
     }
 
@@ -123,9 +159,13 @@ public final class ClientsFirst {
             @Override
             public int read(byte[] into, int from, int length) throws IOException {
                 if (read >= STEP_BYTES) {
-                    if (inUse.getAsBoolean() && System.nanoTime() - end < 0) {
-                        LockSupport.parkNanos(streams.take(read) - System.nanoTime());
+                    if (System.nanoTime() - end < 0) {
+                        pauseToMeasure();
+                        if (areThere()) {
+                            LockSupport.parkNanos(streams.nanosUntil(streams.take(read)));
+                        }
                     }
+                    adaptive.ifPresent(rate -> rate.worked(read));
                     read = 0;
                 }
                 int more = in.read(into, from, length);
@@ -160,24 +200,36 @@ public final class ClientsFirst {
         }
     }
 
-    /** Hands out times at which to begin, so that all together keep a pace. */
+    /** Hands out turns, counted in bytes, so that those who wait already feel a change of the rate. */
     private static final class Turns {
-        private final double perSecond;
-        private long next = System.nanoTime();
+        private final DoubleSupplier perSecond;
+        private long issued;
+        private double served;
+        private long servedAt = System.nanoTime();
 
-        Turns(double perSecond) {
+        Turns(DoubleSupplier perSecond) {
             this.perSecond = perSecond;
         }
 
         synchronized void forget() {
-            next = System.nanoTime();
+            served = (double) issued;
         }
 
         synchronized long take(long bytes) {
+            serve();
+            issued += bytes;
+            return issued - bytes;
+        }
+
+        synchronized long nanosUntil(long turn) {
+            serve();
+            return (long) (Math.max(0, turn - served) * 1e9 / perSecond.getAsDouble());
+        }
+
+        private void serve() {
             long now = System.nanoTime();
-            long turn = next - now < 0 ? now : next;
-            next = turn + (long) (bytes * 1e9 / perSecond);
-            return turn;
+            served = Math.min((double) issued, served + Math.max(1, now - servedAt) * perSecond.getAsDouble() / 1e9);
+            servedAt = now;
         }
     }
 }

@@ -54,7 +54,7 @@ public record RequestedMoves(Candidates candidates, Transitions transitions, Int
                                 + target + " takes no objects now; see: spillway target list", RETRY));
         // One cause for all writes of an hour: the engine packs and tracks intents by their cause.
         Cause cause = new Cause.ByRequest("storage-class", now.truncatedTo(ChronoUnit.HOURS));
-        Optional<Intent> _ = journal.plan(container.ref(), candidate.generation(), cause,
+        journal.planAtOnce(container.ref(), candidate.generation(), cause,
                 new Movement.Tier(open.name(), open.fingerprint(), open.storageClass(), Duration.ZERO,
                         candidate.target()));
     }

@@ -273,7 +273,7 @@ public final class TestNode implements AutoCloseable {
                 new OnePolicy(), SiteCopies.NONE,
                 new TieringPorts.Node(CLUSTER, TieringPorts.Turn.always(new Epoch(directory.drawTerm(), NODE)),
                         folder.resolve("scratch")));
-        var settings = new EngineSettings(2, 1 << 20, Duration.ofMinutes(1),
+        var settings = new EngineSettings(2, 1 << 20, /* adaptive= */ false, Duration.ofMinutes(1),
                 new MoveSettings(RELEASE_GRACE, LONGEST_UPLOAD, 5, setup.packs()),
                 new CollectSettings(LONGEST_UPLOAD, Duration.ofHours(1), Duration.ofDays(1), GARBAGE_GRACE),
                 setup.audit());

@@ -7,6 +7,7 @@ import java.io.OutputStream;
 import java.io.SequenceInputStream;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -95,8 +96,9 @@ class ClientsFirstTest {
     void movesStopGivingWayWhenTheDisksAreNearlyFullUnlessTheyAreToWaitAlways() {
         var free = new AtomicLong(11);
         var clock = new AtomicLong();
-        var paced = ClientsFirst.whileThereIsRoom(inUse::get, 1, () -> new PoolUse(100, free.get()), clock::get);
-        var waiting = ClientsFirst.whileThereIsRoom(inUse::get, 0, () -> new PoolUse(100, free.get()), clock::get);
+        var paced = ClientsFirst.whileThereIsRoom(inUse::get, 1, false, () -> new PoolUse(100, free.get()), clock::get);
+        var waiting = ClientsFirst.whileThereIsRoom(inUse::get, 0, false, () -> new PoolUse(100, free.get()),
+                clock::get);
         assertThat(paced.areThere()).isTrue();
 
         free.set(9);
@@ -134,5 +136,24 @@ class ClientsFirstTest {
             inUse.set(false);
             assertThat(ended.await(10, TimeUnit.SECONDS)).isTrue();
         }
+    }
+
+    @Test
+    void anAdaptiveRateStopsGivingWayToClientsThatNoticeNothingAndAFixedOneDoesNot() {
+        var clock = new AtomicLong();
+        var adaptive = ClientsFirst.whileThereIsRoom(inUse::get, 1 << 20, true, () -> new PoolUse(100, 50), clock::get);
+        var fixed = ClientsFirst.whileThereIsRoom(inUse::get, 1 << 20, false, () -> new PoolUse(100, 50), clock::get);
+
+        for (int second = 0; second < 15; second++) {
+            for (ClientsFirst pace : List.of(adaptive, fixed)) {
+                pace.request(AdaptiveRate.Kind.READ, Duration.ofMillis(1));
+                pace.restAfter(System.nanoTime());
+            }
+            clock.addAndGet(Duration.ofSeconds(1).toNanos());
+        }
+
+        assertThat(adaptive.areThere()).isFalse();
+        assertThat(fixed.areThere()).isTrue();
+        assertThat(fixed.rate()).isEqualTo(1 << 20);
     }
 }

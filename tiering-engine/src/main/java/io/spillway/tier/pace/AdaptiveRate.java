@@ -1,0 +1,177 @@
+package io.spillway.tier.pace;
+
+import java.time.Duration;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.function.LongSupplier;
+
+/**
+ * The rate at which moves take what clients leave. The goal is a p99 of at most 1.5 times the quiet one, which is the same as
+ * fewer than one request in a hundred above that limit. So the rate follows an error budget: each request earns a little
+ * credit, each slow one costs one. Once a second the rate rises while there is credit, and is halved when slow requests
+ * have overdrawn it. Unlike a p99 of each second, that works at a few requests a second too.
+ *
+ * <p>The quiet latency comes from requests that met no move. If there were none for a while, moves pause for a few seconds.
+ */
+public final class AdaptiveRate {
+
+    /** Requests whose latencies are compared with each other. */
+    public enum Kind {
+        READ, WRITE, BUCKET, DOWNLOAD, UPLOAD
+    }
+
+    private static final double SLOWDOWN = 1.5;
+    /** Clients see the network and their own work on top of what is measured here, and notice no less than this. */
+    private static final long UNNOTICED = Duration.ofMillis(1).toNanos();
+    /** The share of requests that may be slow, with a margin below one in a hundred. */
+    private static final double BUDGET = 0.008;
+    /** Credit that can be saved: one stall of the disk meets several requests, and must not halve the rate. */
+    private static final double MOST_CREDIT = 8;
+    /** Debt is forgiven beyond this many seconds of earnings, so that the rate recovers from trouble that was not the moves'. */
+    private static final int LONGEST_DEBT = 10;
+    private static final int LEAST_SAMPLES = 20;
+
+    /** Below this a pack would wait for long. */
+    private static final double LEAST = 1 << 20;
+    /** From here on moves are not held back at all. */
+    private static final double FULL = 1 << 30;
+    private static final double CAUTIOUS_RISE = 1.25;
+
+    private static final long WINDOW = Duration.ofSeconds(1).toNanos();
+    /** What a move wrote keeps the disk busy for about this long. */
+    private static final long SETTLING = Duration.ofMillis(500).toNanos();
+    /** Pauses to measure cost moves a tenth of their time. */
+    private static final long PAUSE = Duration.ofSeconds(3).toNanos();
+    private static final long PAUSE_EVERY = Duration.ofSeconds(30).toNanos();
+    /** Without a request for this long, the clients that are there use other nodes, and their latency is not known. */
+    private static final long BLIND = Duration.ofSeconds(5).toNanos();
+
+    private final double initial;
+    private final LongSupplier nanos;
+    private final Map<Kind, Tracked> kinds = new EnumMap<>(Kind.class);
+    private double rate;
+    /** The rate doubles until clients are slowed for the first time. */
+    private double rise = 2;
+    private long windowBegin;
+    private long bytesInWindow;
+    private long lastWork;
+    private long lastWanted;
+    private long lastRequest;
+    private long lastQuiet;
+    private long pauseEnd;
+
+    /** Each kind has a budget of its own, or many fast reads would hide slow writes. */
+    private static final class Tracked {
+        private final QuietLatency quiet = new QuietLatency();
+        private long limit = Long.MAX_VALUE;
+        private double credit = MOST_CREDIT / 2;
+        private int requests;
+        private int slow;
+
+        /** Returns whether slow requests of the window have overdrawn the credit. */
+        boolean settle() {
+            // The longest of n quiet requests is exceeded by one in n, whatever the moves do.
+            double earned = requests * Math.max(BUDGET, 1 / Math.max(1, quiet.samples()));
+            credit = Math.clamp(credit + (requests == 0 ? 1.0 / LONGEST_DEBT : earned) - slow,
+                    -Math.max(1, LONGEST_DEBT * earned), MOST_CREDIT + earned);
+            boolean overdrawn = credit < 0 && slow > earned;
+            requests = 0;
+            slow = 0;
+            long p99 = quiet.p99();
+            limit = quiet.samples() < LEAST_SAMPLES
+                    ? Long.MAX_VALUE
+                    : Math.max((long) (SLOWDOWN * p99), p99 + UNNOTICED);
+            return overdrawn;
+        }
+    }
+
+    /**
+     * @param initial bytes a second at first, and while the clients' latency is not known
+     * @param nanos a monotonic clock
+     */
+    public AdaptiveRate(long initial, LongSupplier nanos) {
+        this.initial = (double) initial;
+        this.rate = (double) initial;
+        this.nanos = nanos;
+        this.windowBegin = nanos.getAsLong();
+        this.lastWork = windowBegin - PAUSE_EVERY;
+        this.lastWanted = lastWork;
+        this.lastRequest = lastWork;
+        this.lastQuiet = lastWork;
+        this.pauseEnd = lastWork;
+    }
+
+    /** A client's request has ended. */
+    public synchronized void request(Kind kind, Duration latency) {
+        long now = advance();
+        long took = latency.toNanos();
+        Tracked tracked = kinds.computeIfAbsent(kind, _ -> new Tracked());
+        lastRequest = now;
+        if (now - took - lastWork > SETTLING) {
+            tracked.quiet.add(took);
+            lastQuiet = now;
+        }
+        // The time between two packs counts too: clients judge all their requests together.
+        if (now - lastWanted < WINDOW) {
+            tracked.requests++;
+            tracked.slow += took > tracked.limit ? 1 : 0;
+        }
+    }
+
+    /** A move has done a step of so many bytes. */
+    synchronized void worked(long bytes) {
+        lastWork = advance();
+        lastWanted = lastWork;
+        bytesInWindow += bytes;
+    }
+
+    /** A move waits for its turn. */
+    synchronized void waiting() {
+        lastWanted = advance();
+    }
+
+    /** Bytes of small objects that may move in a second; infinite at full speed. */
+    public synchronized double perSecond() {
+        long now = advance();
+        return now - lastRequest > BLIND ? Math.min(initial, rate) : rate >= FULL ? Double.POSITIVE_INFINITY : rate;
+    }
+
+    /** Nanoseconds for which moves are to pause, so that the quiet latency is measured; 0 if they go on. */
+    synchronized long pause() {
+        long now = advance();
+        return Math.max(0, pauseEnd - now);
+    }
+
+    private long advance() {
+        long now = nanos.getAsLong();
+        if (now - windowBegin >= WINDOW) {
+            steer(now);
+            windowBegin = now;
+            bytesInWindow = 0;
+        }
+        return now;
+    }
+
+    private void steer(long now) {
+        boolean overdrawn = false;
+        boolean inDebt = false;
+        for (Tracked tracked : kinds.values()) {
+            overdrawn |= tracked.settle();
+            inDebt |= tracked.credit < 0;
+        }
+        if (now - lastRequest > BLIND || lastWork - windowBegin < 0) {
+            return;
+        }
+        if (overdrawn) {
+            // Half of what really moved: the rate may be far above what disks and target can do.
+            double moved = bytesInWindow * 1e9 / (now - windowBegin);
+            rate = Math.max(LEAST, Math.min(rate, moved > 0 ? Math.max(moved, rate / 8) : rate) / 2);
+            rise = CAUTIOUS_RISE;
+        } else if (!inDebt) {
+            rate = Math.min(FULL, rate * rise);
+        }
+        if (now - lastQuiet >= PAUSE_EVERY && now - pauseEnd >= PAUSE_EVERY) {
+            pauseEnd = now + PAUSE;
+        }
+    }
+}
