@@ -1,0 +1,63 @@
+package io.spillway.transfer;
+
+/**
+ * Something that the report lists by name.
+ *
+ * @param name relative to the root of the transfer
+ */
+public record Finding(Kind kind, String name, String detail) {
+    /** The names are stored, and appear in the API in lower case. */
+    public enum Kind {
+        SYMBOLIC_LINK(false, "symbolic links: copied as links, not followed"),
+
+        EMPTY_FOLDER(false, "empty folders: copied as empty objects whose keys end in a slash"),
+
+        ESCAPED_NAME(false, "names that are not UTF-8: escaped in the key, restored by export"),
+
+        SPECIAL_FILE(false, "sockets, pipes and devices: left out"),
+
+        OWN_FOLDER(false, "folders of the appliance itself: left out"),
+
+        VANISHED(false, "deleted at the source meanwhile: left out"),
+
+        UNVERIFIED(false, "copied, but the source's ETag or part sizes could not be verified"),
+
+        OWNER_NOT_SET(false, "exported without their owner, which only root can set"),
+
+        UNREADABLE(true, "unreadable: not copied"),
+
+        UNWRITABLE(true, "could not be written: not copied"),
+
+        UNSTABLE(true, "kept changing while they were read: not copied"),
+
+        BAD_NAME(true, "names that the destination cannot hold: not copied"),
+
+        TOO_LARGE(true, "too large: not copied"),
+
+        ARCHIVED(true, "in an archive storage class: not copied until restored"),
+
+        NEWER(true, "newer at the destination: kept; --overwrite replaces them"),
+
+        MISSING(true, "missing from the copy"),
+
+        DIFFERENT(true, "different in the copy");
+
+        private final boolean problem;
+        private final String outcome;
+
+        Kind(boolean problem, String outcome) {
+            this.problem = problem;
+            this.outcome = outcome;
+        }
+
+        /** Whether the copy lacks something that the operator asked for. */
+        public boolean isProblem() {
+            return problem;
+        }
+
+        /** What these are, and what happens to them. */
+        public String outcome() {
+            return outcome;
+        }
+    }
+}

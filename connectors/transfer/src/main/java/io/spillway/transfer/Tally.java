@@ -1,0 +1,105 @@
+package io.spillway.transfer;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** The results of one item, or the sums of one phase. Not thread-safe. */
+public final class Tally {
+    private final Map<Count, Amount> amounts = new EnumMap<>(Count.class);
+    /** At most one entry for each rule of the two policies that can govern a bucket. */
+    private final Map<Effect, Amount> effects = new LinkedHashMap<>();
+    private final Map<Finding.Kind, Long> found = new EnumMap<>(Finding.Kind.class);
+    private final List<Finding> findings = new ArrayList<>();
+
+    /** The names are stored. */
+    public enum Count {
+        /** Everything at the source that can be copied. */
+        TOTAL,
+        /** Delete markers, which are part of {@link #TOTAL}. */
+        MARKERS,
+        /** In a plan: absent at the destination. */
+        NEW,
+        /** In a plan: to be replaced or updated. */
+        CHANGED,
+        /** The destination has it already. */
+        UNCHANGED, COPIED, IDENTICAL, DIFFERENT,
+        /** Absent from the copy because a policy has expired it there. */
+        EXPIRED,
+        /** Current objects of the bucket whose keys the source has too. */
+        SHARED,
+        /** Current objects of the bucket whose keys the source lacks. */
+        EXTRA
+    }
+
+    public record Amount(long objects, long bytes) {
+        public static final Amount NONE = new Amount(0, 0);
+
+        public Amount plus(Amount other) {
+            return new Amount(objects + other.objects, bytes + other.bytes);
+        }
+    }
+
+    /**
+     * What a rule would do with an object as soon as it has arrived.
+     *
+     * @param target where the rule moves it; empty if the rule expires it
+     */
+    public record Effect(String policy, String rule, Optional<String> target) {
+        public boolean expires() {
+            return target.isEmpty();
+        }
+    }
+
+    /** Counts one object. */
+    public void add(Count count, long bytes) {
+        add(count, new Amount(1, bytes));
+    }
+
+    public void add(Count count, Amount amount) {
+        amounts.merge(count, amount, Amount::plus);
+    }
+
+    public void add(Effect effect, Amount amount) {
+        effects.merge(effect, amount, Amount::plus);
+    }
+
+    /** Counts findings without listing them. */
+    public void add(Finding.Kind kind, long number) {
+        found.merge(kind, number, Long::sum);
+    }
+
+    /** Counts and lists a finding. */
+    public void report(Finding.Kind kind, String name, String detail) {
+        add(kind, 1);
+        findings.add(new Finding(kind, name, detail));
+    }
+
+    /** Adds the other's numbers, but not its list of findings. */
+    public Tally addAll(Tally other) {
+        other.amounts.forEach(this::add);
+        other.effects.forEach(this::add);
+        other.found.forEach(this::add);
+        return this;
+    }
+
+    public Amount get(Count count) {
+        return amounts.getOrDefault(count, Amount.NONE);
+    }
+
+    public Map<Effect, Amount> effects() {
+        return Collections.unmodifiableMap(effects);
+    }
+
+    public Map<Finding.Kind, Long> found() {
+        return Collections.unmodifiableMap(found);
+    }
+
+    public List<Finding> findings() {
+        return Collections.unmodifiableList(findings);
+    }
+}

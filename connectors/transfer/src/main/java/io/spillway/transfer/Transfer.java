@@ -1,0 +1,80 @@
+package io.spillway.transfer;
+
+import java.util.List;
+import java.util.Optional;
+
+import io.spillway.cluster.api.object.ObjectStoreException;
+
+/**
+ * One kind of copy between a bucket and something outside the appliance. A job lists the items three times: to plan, to copy, and
+ * to compare. No method changes the source.
+ *
+ * <p>Trouble with one item is a {@link Finding} in its tally. An exception means that the job as a whole cannot go on; the job
+ * retries from its last checkpoint, so every step must be safe to repeat.
+ */
+public interface Transfer extends AutoCloseable {
+    /** Checks that the transfer can run, and changes nothing. Returns what the operator should know before it starts. */
+    List<Notice> check() throws TransferException, ObjectStoreException;
+
+    /** Creates or configures the destination. Called each time copying starts or resumes. */
+    void prepare() throws TransferException, ObjectStoreException;
+
+    /**
+     * Lists the source in a stable order, with bounded memory.
+     *
+     * @param after the {@link Item#name} to continue behind, which need not exist any more; empty for the beginning
+     */
+    Items items(String after) throws TransferException, ObjectStoreException;
+
+    /** Adds to a finished comparison what its items cannot tell. */
+    void conclude(Tally compared) throws ObjectStoreException;
+
+    @Override
+    default void close() {}
+
+    /**
+     * A sentence of the plan.
+     *
+     * @param warning whether the operator has to confirm it
+     */
+    record Notice(String text, boolean warning) {}
+
+    /** Used by one thread. */
+    interface Items {
+        Optional<Item> next() throws TransferException, ObjectStoreException;
+    }
+
+    /** A file, or a key with all its versions. Different items are handled concurrently. */
+    interface Item {
+        /** Relative to the root of the transfer. */
+        String name();
+
+        /** How many entries it holds in memory. */
+        default int weight() {
+            return 1;
+        }
+
+        void plan(Tally tally) throws TransferException, ObjectStoreException;
+
+        /** Copies what the destination lacks. The copy is durable when this returns. */
+        void copy(Tally tally) throws TransferException, ObjectStoreException;
+
+        void compare(Tally tally) throws TransferException, ObjectStoreException;
+    }
+
+    /** An item that cannot be copied. The plan and the copy list it, and the comparison leaves it out. */
+    record Skipped(String name, Finding.Kind kind, String detail) implements Item {
+        @Override
+        public void plan(Tally tally) {
+            tally.report(kind, name, detail);
+        }
+
+        @Override
+        public void copy(Tally tally) {
+            tally.report(kind, name, detail);
+        }
+
+        @Override
+        public void compare(Tally tally) {}
+    }
+}

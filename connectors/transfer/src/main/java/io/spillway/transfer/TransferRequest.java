@@ -1,0 +1,94 @@
+package io.spillway.transfer;
+
+import java.net.URI;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.name.ContainerName;
+
+/**
+ * What an import or export copies.
+ *
+ * @param account owns the bucket, or will own it if the import creates it
+ * @param prefix of the keys in the bucket; empty, or ending in a slash
+ * @param excludes patterns of names to leave out, see {@link Excludes}
+ */
+public record TransferRequest(Route route, AccountName account, ContainerName bucket, String prefix,
+        List<String> excludes, Set<Option> options) {
+    public TransferRequest {
+        prefix = asFolder(prefix);
+        excludes = List.copyOf(excludes);
+        options = Set.copyOf(options);
+    }
+
+    /** A prefix names a folder, as in {@code aws s3 sync}: {@code 2019} does not match {@code 2019-old/}. */
+    private static String asFolder(String prefix) {
+        return prefix.isEmpty() || prefix.endsWith("/") ? prefix : prefix + "/";
+    }
+
+    public enum Option {
+        /** Replaces what is newer at the destination, too. */
+        OVERWRITE,
+        /** Reads files to compare their contents; without it, equal size and time count as equal contents. */
+        CHECKSUM,
+        /** Stores an object for every folder, not only for empty ones. */
+        ALL_FOLDERS
+    }
+
+    /** The direction, and the end that is not the appliance. */
+    public sealed interface Route {
+        record FromFolder(Folder folder) implements Route {}
+
+        record ToFolder(Folder folder) implements Route {}
+
+        /**
+         * A bucket of another service.
+         *
+         * @param endpoint empty for AWS
+         * @param authorities PEM certificates to trust instead of the system's
+         */
+        record FromS3(String bucket, String prefix, Optional<URI> endpoint, String region,
+                Optional<String> authorities) implements Route {
+            public FromS3 {
+                prefix = asFolder(prefix);
+            }
+        }
+    }
+
+    /**
+     * A folder on the leader.
+     *
+     * @param path absolute and without symbolic links
+     * @param inode tells the folder from an empty mount point, and from a folder of the same name on another node
+     * @param granted whether a local command line named it, so that the configuration need not allow it
+     */
+    public record Folder(String path, long inode, boolean granted) {}
+
+    public boolean has(Option option) {
+        return options.contains(option);
+    }
+
+    public boolean isExport() {
+        return route instanceof Route.ToFolder;
+    }
+
+    /** As the command line writes it. */
+    public String source() {
+        return switch (route) {
+            case Route.FromFolder(Folder folder) -> folder.path();
+            case Route.FromS3 s3 -> "s3://" + path(s3.bucket(), s3.prefix());
+            case Route.ToFolder _ -> path(bucket.value(), prefix);
+        };
+    }
+
+    /** As the command line writes it. */
+    public String destination() {
+        return route instanceof Route.ToFolder(Folder folder) ? folder.path() : path(bucket.value(), prefix);
+    }
+
+    private static String path(String bucket, String prefix) {
+        return prefix.isEmpty() ? bucket : bucket + "/" + prefix;
+    }
+}

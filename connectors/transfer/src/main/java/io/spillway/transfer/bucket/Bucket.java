@@ -1,0 +1,133 @@
+package io.spillway.transfer.bucket;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.name.VersionId;
+import io.spillway.cluster.api.object.Containers.Versioning;
+import io.spillway.cluster.api.object.ObjectContent;
+import io.spillway.cluster.api.object.ObjectReader.ListRequest;
+import io.spillway.cluster.api.object.ObjectReader.Listing;
+import io.spillway.cluster.api.object.ObjectReader.VersionListRequest;
+import io.spillway.cluster.api.object.ObjectReader.VersionListing;
+import io.spillway.cluster.api.object.ObjectRef;
+import io.spillway.cluster.api.object.ObjectStat;
+import io.spillway.cluster.api.object.ObjectStore;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.object.RequestContext;
+import io.spillway.cluster.api.object.RequestContext.Principal.SystemPrincipal;
+import io.spillway.policy.fact.Facts;
+import io.spillway.transfer.Tally;
+import io.spillway.transfer.Tally.Count;
+import io.spillway.transfer.TransferRequest;
+
+/** Reads the bucket of a transfer. These reads are the appliance's own, so they do not reset {@code object.idle}. */
+public final class Bucket {
+    /** Most keys have few versions, and the rest of a page is wasted. */
+    private static final int FIRST_VERSIONS = 4;
+    private static final RequestContext CONTEXT = new RequestContext(new SystemPrincipal("transfer"), "transfer",
+            Instant.MAX);
+
+    private final ObjectStore store;
+    private final TransferRequest request;
+    private final ContainerName name;
+
+    public Bucket(ObjectStore store, TransferRequest request) {
+        this.store = store;
+        this.request = request;
+        this.name = request.bucket();
+    }
+
+    public boolean exists() throws ObjectStoreException {
+        try {
+            store.statContainer(CONTEXT, name);
+            return true;
+        } catch (ObjectStoreException.NoSuchContainer _) {
+            return false;
+        }
+    }
+
+    public Versioning versioning() throws ObjectStoreException {
+        return store.versioning(CONTEXT, name);
+    }
+
+    public boolean locks() throws ObjectStoreException {
+        return store.objectLock(CONTEXT, name).isPresent();
+    }
+
+    /** The key of a name; empty if it would be too long. */
+    public Optional<ObjectKey> key(String relative) {
+        try {
+            return Optional.of(new ObjectKey(request.prefix() + relative));
+        } catch (IllegalArgumentException _) {
+            return Optional.empty();
+        }
+    }
+
+    /** The current object. A bucket that is still to be created has none. */
+    public Optional<ObjectStat> current(ObjectKey key) throws ObjectStoreException {
+        return find(ObjectRef.current(name, key));
+    }
+
+    public Optional<ObjectStat> find(ObjectRef ref) throws ObjectStoreException {
+        try {
+            return Optional.of(store.stat(CONTEXT, ref));
+        } catch (ObjectStoreException.NoSuchKey | ObjectStoreException.NoSuchVersion
+                | ObjectStoreException.NoSuchContainer _) {
+            return Optional.empty();
+        }
+    }
+
+    public ObjectContent open(ObjectKey key) throws ObjectStoreException {
+        return store.get(CONTEXT, ObjectRef.current(name, key));
+    }
+
+    /** The newest versions and delete markers of one key, about {@code limit} at most, oldest first. */
+    public List<VersionListing.Entry> versions(ObjectKey key, int limit) throws ObjectStoreException {
+        List<VersionListing.Entry> versions = new ArrayList<>();
+        VersionListRequest page = new VersionListRequest(key.value(), "", "", Optional.empty(), FIRST_VERSIONS);
+        try {
+            while (true) {
+                VersionListing listing = store.listVersions(CONTEXT, name, page);
+                listing.entries().stream().filter(entry -> entry.key().equals(key)).forEach(versions::add);
+                Optional<VersionId> next = listing.nextVersion();
+                if (!listing.nextKey().equals(Optional.of(key.value())) || versions.size() >= limit) {
+                    return versions.reversed();
+                }
+                page = new VersionListRequest(key.value(), "", key.value(), next, ListRequest.MAX_LIMIT);
+            }
+        } catch (ObjectStoreException.NoSuchContainer _) {
+            return List.of();
+        }
+    }
+
+    /** A page of the current objects under the prefix, behind a key. */
+    public Listing list(String afterKey) throws ObjectStoreException {
+        return store.list(CONTEXT, name, new ListRequest(request.prefix(), "", afterKey, ListRequest.MAX_LIMIT));
+    }
+
+    /** Counts the current objects under the prefix that a comparison has not met. */
+    public void countExtra(Tally compared) throws ObjectStoreException {
+        long objects = -compared.get(Count.SHARED).objects();
+        long bytes = -compared.get(Count.SHARED).bytes();
+        Optional<String> after = Optional.of("");
+        while (after.isPresent()) {
+            Listing page = list(after.get());
+            objects += page.objects().size();
+            bytes += page.objects().stream().mapToLong(ObjectStat::size).sum();
+            after = page.next();
+        }
+        if (objects > 0) {
+            compared.add(Count.EXTRA, new Tally.Amount(objects, Math.max(0, bytes)));
+        }
+    }
+
+    public Facts facts(ObjectKey key, Map<String, String> metadata) {
+        return Facts.of(request.account().value(), name.value(), key.value());
+    }
+}

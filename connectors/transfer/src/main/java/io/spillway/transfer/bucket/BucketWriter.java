@@ -1,0 +1,176 @@
+package io.spillway.transfer.bucket;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.Semaphore;
+
+import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.object.Checksum.ChecksumAlgorithm;
+import io.spillway.cluster.api.object.Containers.Versioning;
+import io.spillway.cluster.api.object.KeyRights;
+import io.spillway.cluster.api.object.ObjectHistory;
+import io.spillway.cluster.api.object.ObjectLock;
+import io.spillway.cluster.api.object.ObjectRef;
+import io.spillway.cluster.api.object.ObjectSource;
+import io.spillway.cluster.api.object.ObjectStat;
+import io.spillway.cluster.api.object.ObjectStore;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.object.ObjectWriter.PutRequest;
+import io.spillway.cluster.api.object.RequestContext;
+import io.spillway.cluster.api.object.RequestContext.Principal.AccountPrincipal;
+import io.spillway.cluster.api.object.Tags;
+import io.spillway.transfer.Throttle;
+import io.spillway.transfer.TransferException;
+import io.spillway.transfer.TransferRequest;
+
+/** Writes an import's objects on behalf of the bucket's account, so that its quotas, events and site replication apply. */
+public final class BucketWriter {
+    /** Bytes that pass the throttle before a write begins, so that small objects never sleep while they hold a buffer. */
+    private static final long PREPAID = 1 << 20;
+    private static final long LARGE = 8 << 20;
+    /** More streams make a disk seek, and lose more work in a crash. */
+    private static final int LARGE_AT_ONCE = 4;
+
+    private final ObjectStore store;
+    private final ContainerName name;
+    private final RequestContext context;
+    private final FreeSpace space;
+    private final Throttle throttle;
+    private final Instant created;
+    private final Semaphore large = new Semaphore(LARGE_AT_ONCE, true);
+
+    /** @param created when the job was created */
+    public BucketWriter(ObjectStore store, TransferRequest request, String job, Instant created, FreeSpace space,
+            Throttle throttle) {
+        this.store = store;
+        this.name = request.bucket();
+        this.context = new RequestContext(new AccountPrincipal(request.account(), "import", KeyRights.ALL), job,
+                Instant.MAX);
+        this.space = space;
+        this.throttle = throttle;
+        this.created = created;
+    }
+
+    public ContainerName name() {
+        return name;
+    }
+
+    public void createIfAbsent() throws ObjectStoreException {
+        try {
+            store.statContainer(context, name);
+        } catch (ObjectStoreException.NoSuchContainer _) {
+            try {
+                store.createContainer(context, name, Optional.empty());
+            } catch (ObjectStoreException.ContainerExists e) {
+                if (!e.byCaller()) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    public void enableVersioning() throws ObjectStoreException {
+        store.setVersioning(context, name, Versioning.ENABLED);
+    }
+
+    public void enableLocks() throws ObjectStoreException {
+        store.setObjectLock(context, name, ObjectLock.Settings.PLAIN);
+    }
+
+    /** Why an object of this size can never be stored; empty if it can. */
+    public Optional<String> tooLarge(long size) {
+        if (size <= LARGE) {
+            return Optional.empty();
+        }
+        if (size > ObjectHistory.MAX_BYTES) {
+            return Optional.of("an object has at most 5 TiB");
+        }
+        return size > space.largest() ? Optional.of("it is larger than the local disks") : Optional.empty();
+    }
+
+    /** Whether this job wrote a version, before a crash took it back to its last checkpoint. */
+    public boolean wrote(ObjectStat stat) {
+        return stat.version().written().isAfter(created);
+    }
+
+    /** Waits until an object of this size may be written. The source is to be opened only afterwards. */
+    public Write begin(long size) throws TransferException.NoSpace {
+        Write write = new Write(size);
+        try {
+            space.begin(size);
+            write.admitted = true;
+            throttle.pass(Math.min(size, PREPAID));
+            return write;
+        } catch (TransferException.NoSpace | RuntimeException e) {
+            write.close();
+            throw e;
+        }
+    }
+
+    public void putMarker(ObjectKey key, Instant modified) throws ObjectStoreException {
+        store.importMarker(context, name, key, modified);
+    }
+
+    public void tag(ObjectRef ref, Tags tags) throws ObjectStoreException {
+        store.tag(context, ref, tags);
+    }
+
+    /** Never bypasses a retention that is in force here. */
+    public void lock(ObjectRef ref, ObjectLock.Change change) throws ObjectStoreException {
+        store.lock(context, ref, change, ObjectLock.Bypass.NONE);
+    }
+
+    /** The permission to write one object. */
+    public final class Write implements AutoCloseable {
+        private final long size;
+        private boolean admitted;
+
+        private Write(long size) {
+            this.size = size;
+            if (size > LARGE) {
+                large.acquireUninterruptibly();
+            }
+        }
+
+        public ObjectStat put(PutRequest request, ObjectHistory history, ObjectSource source) throws ObjectStoreException, IOException {
+            return store.importObject(context, request, history, new ObjectSource() {
+                private long credit = Math.min(size, PREPAID);
+
+                @Override
+                public OptionalLong length() {
+                    return source.length();
+                }
+
+                @Override
+                public int read(ByteBuffer target) throws IOException {
+                    int read = source.read(target);
+                    if (read > 0) {
+                        throttle.pass(Math.max(0, read - credit));
+                        credit = Math.max(0, credit - read);
+                    }
+                    return read;
+                }
+
+                @Override
+                public Map<ChecksumAlgorithm, byte[]> expected() {
+                    return source.expected();
+                }
+            });
+        }
+
+        @Override
+        public void close() {
+            if (admitted) {
+                space.end(size);
+            }
+            if (size > LARGE) {
+                large.release();
+            }
+        }
+    }
+}

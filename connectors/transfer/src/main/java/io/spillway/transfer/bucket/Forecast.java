@@ -1,0 +1,55 @@
+package io.spillway.transfer.bucket;
+
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+import io.spillway.policy.evaluation.Evaluator;
+import io.spillway.policy.fact.Facts;
+import io.spillway.policy.Policy.PolicyVersion;
+import io.spillway.policy.Rule.Action;
+import io.spillway.policy.evaluation.Verdict;
+import io.spillway.transfer.Tally;
+import io.spillway.transfer.Tally.Effect;
+
+/** What the policies in force would do with an object as soon as it has arrived. */
+public record Forecast(List<PolicyVersion> policies, InstantSource clock) {
+    /** Whether any policy governs the bucket; otherwise an object's facts need not be fetched. */
+    public boolean matters() {
+        return !policies.isEmpty();
+    }
+
+    public void count(Facts facts, Tally tally) {
+        of(facts).ifPresent(effect -> tally.add(effect, new Tally.Amount(1, facts.sizeKnown().orElse(0))));
+    }
+
+    public boolean expires(Facts facts) {
+        return of(facts).filter(Effect::expires).isPresent();
+    }
+
+    /** An expiry wins over a move. */
+    private Optional<Effect> of(Facts facts) {
+        Instant now = clock.instant();
+        Optional<Effect> move = Optional.empty();
+        for (PolicyVersion policy : policies) {
+            if (Evaluator.evaluate(policy, facts, now) instanceof Verdict.Apply verdict) {
+                // A lock protects an old version. The current one is hidden by a delete marker all the same.
+                if (verdict.then() instanceof Action.Expire && (facts.place().isCurrent() || !isLocked(facts, now))) {
+                    return Optional.of(new Effect(verdict.policy(), verdict.rule(), Optional.empty()));
+                }
+                if (verdict.then() instanceof Action.Tier tier && move.isEmpty()
+                        && !facts.sizeKnown().equals(OptionalLong.of(0))) {
+                    move = Optional.of(new Effect(verdict.policy(), verdict.rule(), Optional.of(tier.target())));
+                }
+            }
+        }
+        return move;
+    }
+
+    private static boolean isLocked(Facts facts, Instant now) {
+        Instant until = facts.lockedUntil();
+        return until != null && until.isAfter(now);
+    }
+}

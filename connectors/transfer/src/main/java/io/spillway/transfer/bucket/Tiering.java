@@ -1,0 +1,27 @@
+package io.spillway.transfer.bucket;
+
+import java.util.List;
+import java.util.Optional;
+
+import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.policy.Policy.PolicyVersion;
+
+/** What an import needs from the tiering engine, so that an archive larger than the local disks can flow through to its target. */
+public interface Tiering {
+    /** The policy that governs a bucket and the bucket's S3 lifecycle, as far as they exist. The bucket need not exist. */
+    List<PolicyVersion> governing(AccountName account, ContainerName bucket) throws ObjectStoreException;
+
+    /** Asks for a run of a policy now, and returns at once. Returns the reason if it cannot run. */
+    Optional<String> run(PolicyVersion policy);
+
+    /** Releases the local copies of objects under a prefix that are verified in a target, even if a rule would keep them longer. */
+    void releaseEarly(ContainerName bucket, String prefix) throws ObjectStoreException, InterruptedException;
+
+    /** The local disks, as of the last second. */
+    Capacity capacity();
+
+    /** In bytes of objects: an object with two copies counts once. */
+    record Capacity(long total, long free) {}
+}

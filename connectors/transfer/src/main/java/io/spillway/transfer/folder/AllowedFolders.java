@@ -1,0 +1,115 @@
+package io.spillway.transfer.folder;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.Supplier;
+
+import io.spillway.transfer.TransferException;
+import io.spillway.transfer.TransferException.Refused;
+import io.spillway.transfer.TransferRequest.Folder;
+
+/**
+ * Decides which folders of this node transfers of one direction may use.
+ *
+ * @param setting the key of the configuration that lists the roots
+ * @param roots everything below them is allowed
+ * @param own the data directory, volumes and folder targets, which are never allowed
+ */
+public record AllowedFolders(String setting, List<Path> roots, Supplier<List<Path>> own) {
+    /** The number by which a command line and the leader make sure that they mean the same folder. */
+    public static long inode(Path folder) throws IOException {
+        return (long) Files.getAttribute(folder, "unix:ino");
+    }
+
+    /**
+     * Resolves a folder that a request names. Only a folder that is allowed is told to be missing, so that the API does not reveal
+     * what exists elsewhere.
+     *
+     * @param granted the inode that a local command line sees there; empty for other callers
+     */
+    public Folder admit(String text, OptionalLong granted) throws Refused {
+        if (!text.startsWith("/") || text.indexOf('\0') >= 0) {
+            throw new Refused("the folder " + text + " is not an absolute path; the appliance has another working directory");
+        }
+        Path path = real(FileNames.path(text).normalize());
+        requireAllowed(path, granted.isPresent());
+        try {
+            long inode = inode(path);
+            if (!Files.isDirectory(path)) {
+                throw new Refused(text + " is not a folder");
+            }
+            if (granted.orElse(inode) != inode) {
+                throw new Refused("the leader sees another folder at " + text
+                        + " than this command does; mount the share at the same path on every node, or run the command on the leader");
+            }
+            return new Folder(FileNames.text(path), inode, granted.isPresent());
+        } catch (IOException e) {
+            throw new Refused("the appliance cannot open the folder " + text + " (" + Posix.reason(e)
+                    + "); it must exist on the leader, and the user and sandbox of the service must have access to it");
+        }
+    }
+
+    /** Creates the destination of an export if it is allowed and its parent exists. */
+    public void create(String text) throws Refused {
+        if (text.startsWith("/") && text.indexOf('\0') < 0) {
+            Path path = real(FileNames.path(text).normalize());
+            requireAllowed(path, /* granted= */ false);
+            try {
+                Files.createDirectories(path);
+            } catch (IOException e) {
+                throw new Refused("the appliance cannot create the folder " + text + " (" + Posix.reason(e) + ")");
+            }
+        }
+    }
+
+    /** The folder of a job, if this node allows it and still sees the one that was planned. */
+    Path open(Folder folder) throws TransferException {
+        Path path = FileNames.path(folder.path());
+        requireAllowed(path, folder.granted());
+        String trouble;
+        try {
+            if (path.toRealPath().equals(path) && inode(path) == folder.inode()) {
+                return path;
+            }
+            trouble = "it is not the folder that was planned";
+        } catch (IOException e) {
+            trouble = Posix.reason(e);
+        }
+        throw new TransferException.Unreachable("the leader cannot use " + folder.path() + " (" + trouble
+                + "); mount it again, or repeat the command, which copies only what is missing");
+    }
+
+    /** The appliance's own folders, without symbolic links. */
+    Set<Path> ownFolders() {
+        Set<Path> folders = new HashSet<>();
+        own.get().forEach(folder -> folders.add(real(folder)));
+        return folders;
+    }
+
+    private void requireAllowed(Path path, boolean granted) throws Refused {
+        if (!granted && roots.stream().map(AllowedFolders::real).noneMatch(path::startsWith)) {
+            throw new Refused("the configuration does not allow this folder; add it to " + setting
+                    + (roots.isEmpty() ? "" : " (now " + roots + ")")
+                    + ", or run the command with --data on the appliance's machine");
+        }
+        if (ownFolders().stream().anyMatch(path::startsWith)) {
+            throw new Refused(FileNames.text(path)
+                    + " belongs to the appliance's data directory, a volume or a target; name another folder");
+        }
+    }
+
+    /** Follows symbolic links as far as the path exists. */
+    private static Path real(Path path) {
+        try {
+            return path.toRealPath();
+        } catch (IOException _) {
+            Path parent = path.getParent();
+            return parent == null ? path : real(parent).resolve(parent.relativize(path));
+        }
+    }
+}

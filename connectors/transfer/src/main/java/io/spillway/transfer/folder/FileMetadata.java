@@ -1,0 +1,111 @@
+package io.spillway.transfer.folder;
+
+import java.math.BigDecimal;
+import java.math.RoundingMode;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+
+/**
+ * Owner, group, mode and times of a file as an object's user metadata. It is written under the names of rclone and of AWS DataSync,
+ * and read from those and from the names of s3fs and s3cmd. A value that cannot be parsed counts as absent.
+ */
+record FileMetadata(Optional<Integer> mode, Optional<Integer> uid, Optional<Integer> gid, Optional<Instant> modified,
+        Optional<Instant> accessed) {
+    private static final Pattern NUMBER = Pattern.compile("-?\\d{1,21}(\\.\\d{1,12})?");
+    private static final Set<Integer> TYPES = Set.of(FileStatus.FILE, FileStatus.FOLDER, FileStatus.LINK);
+    private static final int NANO_DIGITS = 9;
+    private static final int MILLI_DIGITS = 3;
+
+    static Map<String, String> write(FileStatus file) {
+        String mode = Integer.toOctalString(file.mode());
+        String uid = Integer.toUnsignedString(file.uid());
+        String gid = Integer.toUnsignedString(file.gid());
+        return Map.of("mtime", seconds(file.modified()).stripTrailingZeros().toPlainString(),
+                "atime", file.accessed().toString(), "mode", mode, "uid", uid, "gid", gid,
+                "file-mtime", seconds(file.modified()).unscaledValue() + "ns",
+                "file-atime", seconds(file.accessed()).unscaledValue() + "ns",
+                "file-permissions", mode, "file-owner", uid, "file-group", gid);
+    }
+
+    private static BigDecimal seconds(Instant time) {
+        return BigDecimal.valueOf(time.getEpochSecond()).add(BigDecimal.valueOf(time.getNano(), NANO_DIGITS));
+    }
+
+    /** @param folder whether the key ends in a slash */
+    static FileMetadata read(Map<String, String> metadata, boolean folder) {
+        Map<String, String> all = new HashMap<>();
+        for (String pair : metadata.getOrDefault("s3cmd-attrs", "").split("/", -1)) {
+            int colon = pair.indexOf(':');
+            if (colon > 0) {
+                all.put(pair.substring(0, colon), pair.substring(colon + 1));
+            }
+        }
+        all.putAll(metadata);
+        return new FileMetadata(
+                parse(all, "file-permissions", text -> Integer.parseUnsignedInt(text, 8))
+                        .or(() -> mode(all, 8, folder)).or(() -> mode(all, 10, folder)),
+                id(all, "file-owner", "uid"), id(all, "file-group", "gid"), time(all, "mtime"), time(all, "atime"));
+    }
+
+    /** rclone writes the mode in octal, s3fs and s3cmd in decimal. Only the right base gives a type that fits the key. */
+    private static Optional<Integer> mode(Map<String, String> all, int base, boolean folder) {
+        return parse(all, "mode", text -> Integer.parseUnsignedInt(text, base))
+                .filter(mode -> TYPES.contains(mode & ~07777) && ((mode & FileStatus.TYPE) == FileStatus.FOLDER) == folder
+                        || base == 8 && (mode & ~07777) == 0);
+    }
+
+    private static Optional<Integer> id(Map<String, String> all, String name, String other) {
+        return parse(all, name, Integer::parseUnsignedInt).or(() -> parse(all, other, Integer::parseUnsignedInt));
+    }
+
+    /** rclone's name comes first: {@code rclone touch} updates only that one. */
+    private static Optional<Instant> time(Map<String, String> all, String name) {
+        return parse(all, name,
+                text -> NUMBER.matcher(text).matches() ? instant(text, 0) : OffsetDateTime.parse(text).toInstant())
+                .or(() -> parse(all, "file-" + name, text -> text.endsWith("ns")
+                        ? instant(text.substring(0, text.length() - 2), NANO_DIGITS)
+                        : instant(text, MILLI_DIGITS)));
+    }
+
+    private static Instant instant(String number, int fractionDigits) {
+        if (!NUMBER.matcher(number).matches()) {
+            throw new NumberFormatException(number);
+        }
+        BigDecimal seconds = new BigDecimal(number).movePointLeft(fractionDigits);
+        BigDecimal whole = seconds.setScale(0, RoundingMode.FLOOR);
+        return Instant.ofEpochSecond(whole.longValueExact(),
+                seconds.subtract(whole).movePointRight(NANO_DIGITS).longValue());
+    }
+
+    private static <T> Optional<T> parse(Map<String, String> all, String name, Function<String, T> parser) {
+        try {
+            return Optional.ofNullable(all.get(name)).map(parser);
+        } catch (NumberFormatException | ArithmeticException | DateTimeException _) {
+            return Optional.empty();
+        }
+    }
+
+    boolean isLink() {
+        return mode.filter(bits -> (bits & FileStatus.TYPE) == FileStatus.LINK).isPresent();
+    }
+
+    /** The first attribute in which a file differs. The access time does not count, since every reader changes it. */
+    Optional<String> difference(FileStatus file) {
+        if (!modified.equals(Optional.of(file.modified()))) {
+            return Optional.of("modification time");
+        }
+        if (!mode.equals(Optional.of(file.mode()))) {
+            return Optional.of("mode");
+        }
+        return uid.equals(Optional.of(file.uid())) && gid.equals(Optional.of(file.gid()))
+                ? Optional.empty()
+                : Optional.of("owner");
+    }
+}

@@ -1,0 +1,57 @@
+package io.spillway.transfer.folder;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Objects;
+
+/**
+ * What {@code stat} tells of a file.
+ *
+ * @param mode type and permissions, as in {@code st_mode}
+ */
+record FileStatus(int mode, int uid, int gid, long size, Instant modified, Instant accessed, Instant changed) {
+    static final int TYPE = 0170000;
+    static final int FILE = 0100000;
+    static final int FOLDER = 0040000;
+    static final int LINK = 0120000;
+
+    /** Of the entry itself, also if it is a symbolic link. */
+    static FileStatus of(Path path) throws IOException {
+        return read(path, LinkOption.NOFOLLOW_LINKS);
+    }
+
+    static FileStatus read(Path path, LinkOption... options) throws IOException {
+        Map<String, Object> all = Files.readAttributes(path,
+                "unix:mode,uid,gid,size,lastModifiedTime,lastAccessTime,ctime", options);
+        return new FileStatus((int) get(all, "mode"), (int) get(all, "uid"), (int) get(all, "gid"),
+                (long) get(all, "size"), time(all, "lastModifiedTime"), time(all, "lastAccessTime"), time(all, "ctime"));
+    }
+
+    private static Object get(Map<String, Object> all, String name) {
+        return Objects.requireNonNull(all.get(name), name);
+    }
+
+    private static Instant time(Map<String, Object> all, String name) {
+        return ((FileTime) get(all, name)).toInstant();
+    }
+
+    int type() {
+        return mode & TYPE;
+    }
+
+    /** The bytes of its object: a folder has none, and a link has its target. */
+    long length() {
+        return type() == FOLDER ? 0 : size;
+    }
+
+    /** The change time also reveals a writer that restores the modification time. */
+    boolean isUnchanged(FileStatus later) {
+        return mode == later.mode && size == later.size && modified.equals(later.modified)
+                && changed.equals(later.changed);
+    }
+}

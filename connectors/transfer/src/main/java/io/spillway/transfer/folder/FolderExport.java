@@ -1,0 +1,272 @@
+package io.spillway.transfer.folder;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.object.ObjectContent;
+import io.spillway.cluster.api.object.ObjectReader.Listing;
+import io.spillway.cluster.api.object.ObjectStat;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.transfer.Excludes;
+import io.spillway.transfer.Finding.Kind;
+import io.spillway.transfer.Tally;
+import io.spillway.transfer.Tally.Count;
+import io.spillway.transfer.Throttle;
+import io.spillway.transfer.Transfer;
+import io.spillway.transfer.TransferException;
+import io.spillway.transfer.TransferRequest;
+import io.spillway.transfer.TransferRequest.Folder;
+import io.spillway.transfer.TransferRequest.Option;
+import io.spillway.transfer.bucket.Bucket;
+
+/** Copies the current objects of a bucket into a folder, with their times, modes and owners. Deletes nothing there. */
+public final class FolderExport implements Transfer {
+    /** Below this, a write that failed is taken for a full disk. */
+    private static final long NEARLY_FULL = 1 << 20;
+
+    private final TransferRequest request;
+    private final Folder folder;
+    private final AllowedFolders allowed;
+    private final Bucket bucket;
+    private final Throttle throttle;
+
+    public FolderExport(TransferRequest request, Folder folder, AllowedFolders allowed, Bucket bucket,
+            Throttle throttle) {
+        this.request = request;
+        this.folder = folder;
+        this.allowed = allowed;
+        this.bucket = bucket;
+        this.throttle = throttle;
+    }
+
+    @Override
+    public List<Notice> check() throws TransferException {
+        if (!Files.isWritable(allowed.open(folder))) {
+            throw new TransferException.Refused("the appliance cannot write to " + folder.path()
+                    + "; give the user of the service write access, and under systemd add the folder to ReadWritePaths");
+        }
+        return List.of();
+    }
+
+    /** The free space of the destination. */
+    public long freeBytes() throws TransferException {
+        try {
+            return Files.getFileStore(allowed.open(folder)).getUsableSpace();
+        } catch (IOException e) {
+            throw unreachable(e);
+        }
+    }
+
+    private TransferException unreachable(IOException e) {
+        return new TransferException.Unreachable("the folder " + folder.path() + " fails: " + Posix.reason(e));
+    }
+
+    @Override
+    public void prepare() {}
+
+    @Override
+    public Items items(String after) throws TransferException {
+        Path root = allowed.open(folder);
+        Destination destination;
+        try {
+            destination = new Destination(root, FileStatus.of(root).mode() & 0777, allowed.ownFolders());
+        } catch (IOException e) {
+            throw unreachable(e);
+        }
+        Excludes excludes = new Excludes(request.excludes());
+        return new Items() {
+            private final Deque<Item> page = new ArrayDeque<>();
+            /** The object whose key is the prefix itself stands for the export's folder, and is passed over. */
+            private Optional<String> next = Optional.of(request.prefix() + after);
+
+            @Override
+            public Optional<Item> next() throws TransferException, ObjectStoreException {
+                while (page.isEmpty() && next.isPresent()) {
+                    // An unmounted share must not be replaced by files in its mount point.
+                    Path _ = allowed.open(folder);
+                    Listing listing = bucket.list(next.get());
+                    next = listing.next();
+                    for (ObjectStat object : listing.objects()) {
+                        String name = object.ref().key().value().substring(request.prefix().length());
+                        if (!excludes.matches(name)) {
+                            page.add(ExportedFile.objection(name, object.size())
+                                    .<Item>map(why -> new Skipped(name, Kind.BAD_NAME, why))
+                                    .orElseGet(() -> new Exported(name, object.ref().key(), destination)));
+                        }
+                    }
+                }
+                return Optional.ofNullable(page.poll());
+            }
+        };
+    }
+
+    @Override
+    public void conclude(Tally compared) {}
+
+    /** The export's folder, its permissions, and the appliance's own folders, which may lie inside it. */
+    private record Destination(Path root, int permissions, Set<Path> own) {}
+
+    private final class Exported implements Item {
+        private final String name;
+        private final ObjectKey key;
+        private final Destination destination;
+
+        Exported(String name, ObjectKey key, Destination destination) {
+            this.name = name;
+            this.key = key;
+            this.destination = destination;
+        }
+
+        @Override
+        public String name() {
+            return name;
+        }
+
+        private ExportedFile file(ObjectStat object) {
+            return new ExportedFile(destination.root(), destination.permissions(), name, object);
+        }
+
+        private boolean isForbidden(ExportedFile file) {
+            return destination.own().stream().anyMatch(file.path()::startsWith);
+        }
+
+        /** What copying has to do; empty if the object is left out, which the tally then lists. */
+        private Optional<Count> examine(ObjectStat object, ExportedFile file, Tally tally) throws IOException {
+            tally.add(Count.TOTAL, object.size());
+            if (isForbidden(file)) {
+                tally.report(Kind.UNWRITABLE, name, "it would be inside a folder of the appliance");
+                return Optional.empty();
+            }
+            Optional<FileStatus> existing = file.existing();
+            if (existing.isEmpty()) {
+                return Optional.of(Count.NEW);
+            }
+            if (file.difference(existing.get(), object.size()).isEmpty()) {
+                return Optional.of(Count.UNCHANGED);
+            }
+            if (isKept(file, existing.get())) {
+                tally.report(Kind.NEWER, name, "the file was modified " + existing.get().modified());
+                return Optional.empty();
+            }
+            return Optional.of(Count.CHANGED);
+        }
+
+        private boolean isKept(ExportedFile file, FileStatus existing) {
+            return !request.has(Option.OVERWRITE) && file.isOlderThan(existing);
+        }
+
+        @Override
+        public void plan(Tally tally) throws ObjectStoreException {
+            Optional<ObjectStat> object = bucket.current(key);
+            if (object.isPresent()) {
+                try {
+                    Optional<Count> work = examine(object.get(), file(object.get()), tally);
+                    work.ifPresent(count -> tally.add(count, object.get().size()));
+                    if (object.get().isArchived() && work.filter(count -> count != Count.UNCHANGED).isPresent()) {
+                        reportArchived(tally);
+                    }
+                } catch (IOException e) {
+                    tally.report(Kind.UNWRITABLE, name, Posix.reason(e));
+                }
+            }
+        }
+
+        private void reportArchived(Tally tally) {
+            tally.report(Kind.ARCHIVED, name, "restore it with spillway recall");
+        }
+
+        @Override
+        public void copy(Tally tally) throws TransferException, ObjectStoreException {
+            Optional<ObjectStat> object = bucket.current(key);
+            if (object.isEmpty()) {
+                tally.report(Kind.VANISHED, name, "");
+                return;
+            }
+            try {
+                ExportedFile file = file(object.get());
+                Optional<Count> work = examine(object.get(), file, tally);
+                if (work.equals(Optional.of(Count.UNCHANGED)) && hasContents(file, object.get())) {
+                    tally.add(Count.UNCHANGED, object.get().size());
+                } else if (work.isPresent()) {
+                    write(tally);
+                }
+            } catch (ObjectStoreException.NoSuchKey _) {
+                tally.report(Kind.VANISHED, name, "");
+            } catch (ObjectStoreException.Archived _) {
+                reportArchived(tally);
+            } catch (ObjectStoreException.Damaged | ObjectStoreException.Shredded e) {
+                tally.report(Kind.UNREADABLE, name, String.valueOf(e.getMessage()));
+            } catch (IOException e) {
+                if (freeBytes() < object.get().size() + NEARLY_FULL) {
+                    throw new TransferException.Unreachable("the disk of " + folder.path() + " is full; make space there");
+                }
+                tally.report(Kind.UNWRITABLE, name, Posix.reason(e));
+            }
+        }
+
+        private void write(Tally tally) throws IOException, ObjectStoreException {
+            // A client may have replaced the object since it was examined.
+            try (ObjectContent content = bucket.open(key)) {
+                ExportedFile file = file(content.stat());
+                if (!file.write(content, throttle)) {
+                    tally.report(Kind.OWNER_NOT_SET, name, "");
+                }
+                tally.add(Count.COPIED, content.stat().size());
+                if (file.type() == FileStatus.LINK) {
+                    tally.report(Kind.SYMBOLIC_LINK, name, "");
+                }
+            }
+        }
+
+        /** An ETag that an import brought from an encrypted source is no MD5, and cannot be told from a difference. */
+        private boolean hasContents(ExportedFile file, ObjectStat object) throws IOException {
+            return !request.has(Option.CHECKSUM) || SourceFile
+                    .etag(file.path(), FileStatus.of(file.path()), object.partSizes(), throttle).equals(object.etag());
+        }
+
+        @Override
+        public void compare(Tally tally) throws ObjectStoreException {
+            Optional<ObjectStat> found = bucket.current(key);
+            if (found.isEmpty()) {
+                return;
+            }
+            ObjectStat object = found.get();
+            ExportedFile file = file(object);
+            tally.add(Count.TOTAL, object.size());
+            try {
+                Optional<FileStatus> existing = isForbidden(file) ? Optional.empty() : settled(file, tally);
+                Optional<String> difference = existing.flatMap(status -> file.difference(status, object.size()));
+                if (existing.isEmpty()) {
+                    tally.report(Kind.MISSING, name, "");
+                } else if (difference.isEmpty() && hasContents(file, object)) {
+                    tally.add(Count.IDENTICAL, object.size());
+                    return;
+                } else if (difference.isEmpty() || !isKept(file, existing.get())) {
+                    tally.report(Kind.DIFFERENT, name, difference.orElse("contents"));
+                }
+            } catch (IOException e) {
+                tally.report(Kind.MISSING, name, Posix.reason(e));
+            }
+            tally.add(Count.DIFFERENT, object.size());
+        }
+
+        /** A folder gets its time and mode only now: writing into it changes the one, and the other may forbid writing. */
+        private Optional<FileStatus> settled(ExportedFile file, Tally tally) throws IOException {
+            Optional<FileStatus> existing = file.existing();
+            if (file.type() != FileStatus.FOLDER || existing.filter(it -> it.type() == FileStatus.FOLDER).isEmpty()) {
+                return existing;
+            }
+            if (!file.setAttributes(file.path())) {
+                tally.report(Kind.OWNER_NOT_SET, name, "");
+            }
+            return file.existing();
+        }
+    }
+}

@@ -1,0 +1,312 @@
+package io.spillway.transfer.folder;
+
+import java.io.IOException;
+import java.net.URLConnection;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.object.ObjectHistory;
+import io.spillway.cluster.api.object.ObjectStat;
+import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.object.ObjectWriter.PutRequest;
+import io.spillway.cluster.api.object.ObjectWriter.WriteCondition;
+import io.spillway.policy.fact.Facts;
+import io.spillway.transfer.Excludes;
+import io.spillway.transfer.Finding.Kind;
+import io.spillway.transfer.Tally;
+import io.spillway.transfer.Tally.Count;
+import io.spillway.transfer.Throttle;
+import io.spillway.transfer.Transfer;
+import io.spillway.transfer.TransferException;
+import io.spillway.transfer.TransferRequest;
+import io.spillway.transfer.TransferRequest.Folder;
+import io.spillway.transfer.TransferRequest.Option;
+import io.spillway.transfer.bucket.Bucket;
+import io.spillway.transfer.bucket.BucketWriter;
+import io.spillway.transfer.bucket.Forecast;
+import io.spillway.transfer.folder.FolderWalk.Entry;
+
+/** Copies a folder into a bucket. Each object gets its file's modification time as its last-modified time. */
+public final class FolderImport implements Transfer {
+    /** A file that changes during so many reads in a row is in use. */
+    private static final int ATTEMPTS = 3;
+
+    private final TransferRequest request;
+    private final Folder folder;
+    private final AllowedFolders allowed;
+    private final Bucket bucket;
+    private final BucketWriter writer;
+    private final Forecast forecast;
+    private final Throttle throttle;
+
+    public FolderImport(TransferRequest request, Folder folder, AllowedFolders allowed, Bucket bucket,
+            BucketWriter writer, Forecast forecast, Throttle throttle) {
+        this.request = request;
+        this.folder = folder;
+        this.allowed = allowed;
+        this.bucket = bucket;
+        this.writer = writer;
+        this.forecast = forecast;
+        this.throttle = throttle;
+    }
+
+    @Override
+    public List<Notice> check() throws TransferException {
+        List<Notice> notices = new ArrayList<>();
+        try (Stream<Path> entries = Files.list(allowed.open(folder))) {
+            if (entries.findAny().isEmpty()) {
+                notices.add(new Notice(folder.path() + " is empty. Is the share mounted?", false));
+            }
+        } catch (IOException e) {
+            throw new TransferException.Refused(unreadable(e));
+        }
+        return notices;
+    }
+
+    private String unreadable(IOException e) {
+        return "the appliance cannot read the folder " + folder.path() + " (" + Posix.reason(e)
+                + "); give the user of the service read access to it";
+    }
+
+    @Override
+    public void prepare() throws ObjectStoreException {
+        writer.createIfAbsent();
+    }
+
+    @Override
+    public Items items(String after) throws TransferException {
+        FolderWalk walk;
+        try {
+            walk = new FolderWalk(allowed.open(folder), after, new Excludes(request.excludes()), allowed.ownFolders(),
+                    FolderWalk.BATCH);
+        } catch (IOException e) {
+            throw new TransferException.Unreachable(unreadable(e));
+        }
+        return () -> {
+            for (Optional<Entry> entry = walk.next(); entry.isPresent(); entry = walk.next()) {
+                throttle.check();
+                Optional<Item> item = item(entry.get());
+                if (item.isPresent()) {
+                    return item;
+                }
+            }
+            requireMounted();
+            return Optional.empty();
+        };
+    }
+
+    /** A share that went away is no reason to list each of its files as a failure. */
+    private void requireMounted() throws TransferException {
+        Path _ = allowed.open(folder);
+    }
+
+    private Optional<Item> item(Entry entry) throws TransferException {
+        return switch (entry) {
+            case Entry.LeftOut(String name, Kind kind, String detail) -> {
+                requireMounted();
+                yield Optional.of(new Skipped(name, kind, detail));
+            }
+            case Entry.Found found when found.status().type() == FileStatus.FOLDER && !found.emptyFolder()
+                    && !request.has(Option.ALL_FOLDERS) ->
+                Optional.empty();
+            case Entry.Found found -> Optional.of(bucket.key(found.name())
+                    .<Item>map(key -> writer.tooLarge(found.status().length())
+                            .<Item>map(why -> new Skipped(found.name(), Kind.TOO_LARGE, why))
+                            .orElseGet(() -> new File(found, key)))
+                    .orElseGet(() -> new Skipped(found.name(), Kind.BAD_NAME,
+                            "a key has at most " + ObjectKey.MAX_BYTES + " bytes")));
+        };
+    }
+
+    @Override
+    public void conclude(Tally compared) throws ObjectStoreException {
+        bucket.countExtra(compared);
+    }
+
+    /** The store has no time before 1970, and none in the future. The metadata keeps the true one. */
+    private static Instant lastModified(FileStatus file) {
+        return file.modified().isBefore(Instant.EPOCH) ? Instant.EPOCH : file.modified().truncatedTo(ChronoUnit.MILLIS);
+    }
+
+    private final class File implements Item {
+        private final Entry.Found entry;
+        private final ObjectKey key;
+
+        File(Entry.Found entry, ObjectKey key) {
+            this.entry = entry;
+            this.key = key;
+        }
+
+        @Override
+        public String name() {
+            return entry.name();
+        }
+
+        @Override
+        public void plan(Tally tally) throws ObjectStoreException {
+            FileStatus file = entry.status();
+            if (file.type() == FileStatus.FILE && !Files.isReadable(entry.path())) {
+                tally.report(Kind.UNREADABLE, name(), "Permission denied");
+                return;
+            }
+            tally.add(Count.TOTAL, file.length());
+            describe(tally);
+            Optional<ObjectStat> object = bucket.current(key);
+            if (object.isPresent() && difference(object.get(), file).isEmpty()) {
+                tally.add(Count.UNCHANGED, file.length());
+            } else if (object.isPresent() && isKept(object.get(), file)) {
+                reportKept(tally, object.get());
+            } else {
+                tally.add(object.isPresent() ? Count.CHANGED : Count.NEW, file.length());
+                forecast.count(facts(file), tally);
+            }
+        }
+
+        @Override
+        public void copy(Tally tally) throws TransferException, ObjectStoreException {
+            tally.add(Count.TOTAL, entry.status().length());
+            for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
+                try {
+                    FileStatus file = attempt == 0 ? entry.status() : FileStatus.of(entry.path());
+                    if (file.type() != entry.status().type()) {
+                        break;
+                    }
+                    copy(file, tally);
+                    return;
+                } catch (SourceFile.Changed | ObjectStoreException.PreconditionFailed
+                        | ObjectStoreException.NoSuchKey _) {
+                    // The file or the object has changed since it was looked at.
+                    throttle.check();
+                } catch (IOException e) {
+                    requireMounted();
+                    tally.report(e instanceof NoSuchFileException ? Kind.VANISHED : Kind.UNREADABLE, name(),
+                            Posix.reason(e));
+                    return;
+                }
+            }
+            tally.report(Kind.UNSTABLE, name(), "");
+        }
+
+        private void copy(FileStatus file, Tally tally) throws IOException, TransferException, ObjectStoreException {
+            Optional<ObjectStat> object = bucket.current(key);
+            if (object.isPresent() && difference(object.get(), file).isEmpty() && hasContents(object.get(), file)) {
+                tally.add(writer.wrote(object.get()) ? Count.COPIED : Count.UNCHANGED, file.length());
+            } else if (object.isPresent() && isKept(object.get(), file)) {
+                reportKept(tally, object.get());
+                return;
+            } else {
+                WriteCondition unchanged = object.<WriteCondition>map(stat -> new WriteCondition.IfMatch(stat.etag()))
+                        .orElse(WriteCondition.IF_ABSENT);
+                PutRequest put = new PutRequest(writer.name(), key, attributes(file), Set.of(), Optional.empty(),
+                        unchanged);
+                try (BucketWriter.Write write = writer.begin(file.length());
+                        SourceFile source = SourceFile.open(entry.path(), file)) {
+                    tally.add(Count.COPIED, write.put(put, ObjectHistory.of(file.modified()), source).size());
+                }
+            }
+            describe(tally);
+        }
+
+        @Override
+        public void compare(Tally tally) throws TransferException, ObjectStoreException {
+            FileStatus file = entry.status();
+            Optional<ObjectStat> object = bucket.current(key);
+            tally.add(Count.TOTAL, file.length());
+            if (object.isEmpty()) {
+                boolean expired = forecast.expires(facts(file));
+                tally.add(expired ? Count.EXPIRED : Count.DIFFERENT, file.length());
+                // The copy has listed an unreadable file already.
+                if (!expired && (file.type() != FileStatus.FILE || Files.isReadable(entry.path()))) {
+                    tally.report(Kind.MISSING, name(), "");
+                }
+                return;
+            }
+            tally.add(Count.SHARED, object.get().size());
+            Optional<String> difference = difference(object.get(), file);
+            try {
+                if (difference.isEmpty() && !hasContents(object.get(), file)) {
+                    difference = Optional.of("contents");
+                }
+            } catch (IOException e) {
+                requireMounted();
+                difference = Optional.of("contents cannot be compared: " + Posix.reason(e));
+            }
+            tally.add(difference.isEmpty() ? Count.IDENTICAL : Count.DIFFERENT, file.length());
+            if (difference.isPresent() && !isKept(object.get(), file)) {
+                tally.report(Kind.DIFFERENT, name(), difference.get());
+            }
+        }
+
+        /** An object that another tool uploaded differs in its age, even if all else is the same. */
+        private Optional<String> difference(ObjectStat object, FileStatus file) {
+            if (file.type() != FileStatus.LINK && object.size() != file.length()) {
+                return Optional.of("size");
+            }
+            return metadata(object).difference(file).or(() -> object.modified().isAfter(lastModified(file))
+                    ? Optional.of("last-modified time")
+                    : Optional.empty());
+        }
+
+        private boolean hasContents(ObjectStat object, FileStatus file) throws IOException {
+            return !request.has(Option.CHECKSUM)
+                    || SourceFile.etag(entry.path(), file, object.partSizes(), throttle).equals(object.etag());
+        }
+
+        /** Whether a client wrote the object after the file's last change, so that replacing it could lose data. */
+        private boolean isKept(ObjectStat object, FileStatus file) {
+            Optional<Instant> recorded = metadata(object).modified();
+            boolean imported = object.attributes().metadata().containsKey("file-mtime")
+                    && recorded.filter(time -> !time.isBefore(object.modified())).isPresent();
+            boolean sameFile = object.size() == file.length()
+                    && recorded.filter(time -> time.getEpochSecond() == file.modified().getEpochSecond()).isPresent();
+            return !request.has(Option.OVERWRITE) && object.modified().isAfter(file.modified()) && !imported
+                    && !sameFile;
+        }
+
+        private FileMetadata metadata(ObjectStat object) {
+            return FileMetadata.read(object.attributes().metadata(), name().endsWith("/"));
+        }
+
+        private void reportKept(Tally tally, ObjectStat object) {
+            tally.report(Kind.NEWER, name(), "the object was written " + object.modified());
+        }
+
+        private void describe(Tally tally) {
+            if (entry.status().type() == FileStatus.LINK) {
+                tally.report(Kind.SYMBOLIC_LINK, name(), "");
+            } else if (entry.emptyFolder()) {
+                tally.report(Kind.EMPTY_FOLDER, name(), "");
+            }
+            if (FileNames.isEscaped(name())) {
+                tally.report(Kind.ESCAPED_NAME, name(), "");
+            }
+        }
+
+        private ObjectAttributes attributes(FileStatus file) {
+            String type = switch (file.type()) {
+                case FileStatus.FOLDER -> "application/x-directory";
+                case FileStatus.FILE -> URLConnection.guessContentTypeFromName(
+                        name().substring(Math.max(0, name().lastIndexOf('.'))));
+                default -> null;
+            };
+            return new ObjectAttributes(Map.of("content-type", type == null ? "application/octet-stream" : type),
+                    FileMetadata.write(file));
+        }
+
+        private Facts facts(FileStatus file) {
+            return bucket.facts(key, FileMetadata.write(file)).withSize(file.length()).withCreated(lastModified(file)).withTags(Map.of())
+                    .withLockedUntil(Instant.MIN);
+        }
+    }
+}

@@ -1,0 +1,150 @@
+package io.spillway.transfer.folder;
+
+import static java.lang.foreign.ValueLayout.ADDRESS;
+import static java.lang.foreign.ValueLayout.JAVA_BYTE;
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static java.lang.foreign.ValueLayout.JAVA_LONG;
+
+import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.Linker;
+import java.lang.foreign.MemoryLayout.PathElement;
+import java.lang.foreign.MemorySegment;
+import java.lang.invoke.MethodHandle;
+import java.nio.ByteBuffer;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileSystemException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+
+/**
+ * The calls of Linux that Java's file API lacks: opening a file without updating its access time or blocking on a pipe, and link
+ * targets as bytes.
+ */
+final class Posix {
+    /** The same on x86-64 and AArch64. */
+    private static final int O_NONBLOCK = 0x800;
+    private static final int O_NOATIME = 0x40000;
+    private static final int O_CLOEXEC = 0x80000;
+    private static final int EPERM = 1;
+    private static final int ENOENT = 2;
+    private static final int EINTR = 4;
+    private static final int EACCES = 13;
+    /** Including the terminating zero. */
+    static final int PATH_MAX = 4096;
+
+    private static final long ERRNO = Linker.Option.captureStateLayout().byteOffset(PathElement.groupElement("errno"));
+    private static final MethodHandle OPEN = function("open", FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_INT));
+    private static final MethodHandle READ = function("read",
+            FunctionDescriptor.of(JAVA_LONG, JAVA_INT, ADDRESS, JAVA_LONG));
+    private static final MethodHandle CLOSE = function("close", FunctionDescriptor.of(JAVA_INT, JAVA_INT));
+    private static final MethodHandle READLINK = function("readlink",
+            FunctionDescriptor.of(JAVA_LONG, ADDRESS, ADDRESS, JAVA_LONG));
+    private static final MethodHandle SYMLINK = function("symlink", FunctionDescriptor.of(JAVA_INT, ADDRESS, ADDRESS));
+    private static final MethodHandle STRERROR = function("strerror", FunctionDescriptor.of(ADDRESS, JAVA_INT));
+
+    private Posix() {}
+
+    @SuppressWarnings("restricted")
+    private static MethodHandle function(String name, FunctionDescriptor signature) {
+        Linker linker = Linker.nativeLinker();
+        return linker.downcallHandle(linker.defaultLookup().findOrThrow(name), signature,
+                Linker.Option.captureCallState("errno"));
+    }
+
+    /** Opens a file for reading. Only its owner and root may keep its access time; for others the mount options decide. */
+    static int open(Path file) throws IOException {
+        try (Arena arena = Arena.ofConfined()) {
+            MemorySegment name = string(arena, FileNames.bytes(file));
+            return (int) call(arena, file, state -> {
+                int descriptor = (int) OPEN.invokeExact(state, name, O_NONBLOCK | O_CLOEXEC | O_NOATIME);
+                return descriptor < 0 && state.get(JAVA_INT, ERRNO) == EPERM
+                        ? (int) OPEN.invokeExact(state, name, O_NONBLOCK | O_CLOEXEC)
+                        : descriptor;
+            });
+        }
+    }
+
+    /** Returns the number of bytes read, which is 0 at the end. */
+    static int read(int descriptor, Path file, ByteBuffer target) throws IOException {
+        try (Arena arena = Arena.ofConfined()) {
+            MemorySegment into = target.isDirect() ? MemorySegment.ofBuffer(target) : arena.allocate(target.remaining());
+            int read = (int) call(arena, file, state -> (long) READ.invokeExact(state, descriptor, into, into.byteSize()));
+            if (target.isDirect()) {
+                target.position(target.position() + read);
+            } else {
+                target.put(into.asSlice(0, read).asByteBuffer());
+            }
+            return read;
+        }
+    }
+
+    /** Linux frees the descriptor even if the call fails, and a file that was only read has nothing to lose. */
+    static void close(int descriptor, Path file) throws IOException {
+        try (Arena arena = Arena.ofConfined()) {
+            call(arena, file, state -> Math.max(0, (int) CLOSE.invokeExact(state, descriptor)));
+        }
+    }
+
+    static byte[] readLink(Path link) throws IOException {
+        try (Arena arena = Arena.ofConfined()) {
+            MemorySegment name = string(arena, FileNames.bytes(link));
+            MemorySegment target = arena.allocate(PATH_MAX);
+            long length = call(arena, link, state -> (long) READLINK.invokeExact(state, name, target, (long) PATH_MAX));
+            return target.asSlice(0, length).toArray(JAVA_BYTE);
+        }
+    }
+
+    static void createLink(Path link, byte[] target) throws IOException {
+        try (Arena arena = Arena.ofConfined()) {
+            MemorySegment to = string(arena, target);
+            MemorySegment name = string(arena, FileNames.bytes(link));
+            call(arena, link, state -> (int) SYMLINK.invokeExact(state, to, name));
+        }
+    }
+
+    private static MemorySegment string(Arena arena, byte[] bytes) {
+        return arena.allocate(bytes.length + 1L).copyFrom(MemorySegment.ofArray(bytes));
+    }
+
+    private interface Call {
+        long invoke(MemorySegment state) throws Throwable;
+    }
+
+    @SuppressWarnings("restricted")
+    private static long call(Arena arena, Path file, Call call) throws IOException {
+        MemorySegment state = arena.allocate(Linker.Option.captureStateLayout());
+        try {
+            long result = call.invoke(state);
+            while (result < 0 && state.get(JAVA_INT, ERRNO) == EINTR) {
+                result = call.invoke(state);
+            }
+            if (result >= 0) {
+                return result;
+            }
+            int errno = state.get(JAVA_INT, ERRNO);
+            throw switch (errno) {
+                case ENOENT -> new NoSuchFileException(file.toString());
+                case EACCES -> new AccessDeniedException(file.toString());
+                default -> new FileSystemException(file.toString(), null,
+                        ((MemorySegment) STRERROR.invokeExact(state, errno)).reinterpret(PATH_MAX).getString(0));
+            };
+        } catch (IOException | RuntimeException | Error e) {
+            throw e;
+        } catch (Throwable e) {
+            throw new IllegalStateException("a C function cannot throw a checked exception", e);
+        }
+    }
+
+    /** The cause of a failure, without the path. */
+    static String reason(IOException e) {
+        return switch (e) {
+            case AccessDeniedException _ -> "Permission denied";
+            case NoSuchFileException _ -> "No such file or directory";
+            case FileSystemException other when other.getReason() != null -> other.getReason();
+            case FileSystemException other -> other.getClass().getSimpleName();
+            default -> String.valueOf(e.getMessage());
+        };
+    }
+}

@@ -1,0 +1,138 @@
+package io.spillway.transfer.folder;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+
+import io.spillway.cluster.api.object.Checksum.ChecksumAlgorithm;
+import io.spillway.cluster.api.object.ObjectSource;
+import io.spillway.transfer.EtagDigest;
+import io.spillway.transfer.Throttle;
+
+/** The bytes of a file, link or folder as the body of a write. The last read fails if the file has changed since it was listed. */
+abstract class SourceFile implements ObjectSource, Closeable {
+    private static final int BLOCK = 256 << 10;
+
+    private final long length;
+
+    /** The file is not the one that was listed, or somebody is writing to it. */
+    static final class Changed extends IOException {
+        Changed() {
+            super("it changed while it was read");
+        }
+    }
+
+    private SourceFile(long length) {
+        this.length = length;
+    }
+
+    /** @param path without symbolic links above its last element */
+    static SourceFile open(Path path, FileStatus listed) throws IOException {
+        if (listed.type() == FileStatus.FILE) {
+            return Regular.open(path, listed);
+        }
+        ByteBuffer bytes = ByteBuffer.wrap(listed.type() == FileStatus.LINK ? Posix.readLink(path) : new byte[0]);
+        return new SourceFile(bytes.remaining()) {
+            @Override
+            public int read(ByteBuffer target) {
+                int count = Math.min(bytes.remaining(), target.remaining());
+                target.put(bytes.slice(bytes.position(), count));
+                bytes.position(bytes.position() + count);
+                return count == 0 ? -1 : count;
+            }
+
+            @Override
+            public void close() {}
+        };
+    }
+
+    /** Reads a file to compute the ETag that it would have with these parts. */
+    static String etag(Path path, FileStatus listed, List<Long> partSizes, Throttle throttle) throws IOException {
+        EtagDigest digest = new EtagDigest(partSizes);
+        ByteBuffer buffer = ByteBuffer.allocate(Math.clamp(listed.size(), 1, BLOCK));
+        try (SourceFile file = open(path, listed)) {
+            while (file.read(buffer.clear()) >= 0) {
+                throttle.pass(buffer.position());
+                digest.update(buffer.flip());
+            }
+        }
+        return digest.finish();
+    }
+
+    @Override
+    public OptionalLong length() {
+        return OptionalLong.of(length);
+    }
+
+    @Override
+    public Map<ChecksumAlgorithm, byte[]> expected() {
+        return Map.of();
+    }
+
+    private static final class Regular extends SourceFile {
+        private final Path path;
+        private final FileStatus listed;
+        private final int descriptor;
+        /** Leads to the open file, whatever happens to its name. */
+        private final Path opened;
+        private long left;
+
+        private Regular(Path path, FileStatus listed, int descriptor) {
+            super(listed.size());
+            this.path = path;
+            this.listed = listed;
+            this.descriptor = descriptor;
+            this.opened = Path.of("/proc/self/fd/" + descriptor);
+            this.left = listed.size();
+        }
+
+        static Regular open(Path path, FileStatus listed) throws IOException {
+            Regular file = new Regular(path, listed, Posix.open(path));
+            try {
+                // A user of the share may have replaced the file, or a folder above it, by a link that leads elsewhere.
+                if (!Files.readSymbolicLink(file.opened).equals(path)) {
+                    throw new Changed();
+                }
+                if (file.left == 0) {
+                    file.requireUnchanged();
+                }
+                return file;
+            } catch (IOException e) {
+                file.close();
+                throw e;
+            }
+        }
+
+        @Override
+        public int read(ByteBuffer target) throws IOException {
+            if (left == 0) {
+                return -1;
+            }
+            int read = Posix.read(descriptor, path, target);
+            left -= read;
+            if (read == 0 || left < 0) {
+                throw new Changed();
+            }
+            if (left == 0) {
+                requireUnchanged();
+            }
+            return read;
+        }
+
+        private void requireUnchanged() throws IOException {
+            if (!listed.isUnchanged(FileStatus.read(opened))) {
+                throw new Changed();
+            }
+        }
+
+        @Override
+        public void close() throws IOException {
+            Posix.close(descriptor, path);
+        }
+    }
+}

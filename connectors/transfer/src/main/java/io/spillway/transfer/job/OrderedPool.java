@@ -1,0 +1,107 @@
+package io.spillway.transfer.job;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
+
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.transfer.Tally;
+import io.spillway.transfer.Transfer.Item;
+import io.spillway.transfer.TransferException;
+
+/**
+ * Works on items concurrently and hands out their results in the order of the listing, so that one name is a checkpoint.
+ *
+ * <p>Its threads are platform threads. A read from a hung share would block the carrier of a virtual thread, and with it the
+ * appliance's clients.
+ */
+final class OrderedPool implements AutoCloseable {
+    /** How far workers may run ahead of a large file; about 2 MB. */
+    private static final int WINDOW = 4096;
+
+    private final ExecutorService workers;
+    private final Step step;
+    private final Deque<Pending> pending = new ArrayDeque<>();
+    /** Items behind a failure do not start. Those before it do, so the checkpoint reaches the failure. */
+    private final AtomicLong firstFailure = new AtomicLong(Long.MAX_VALUE);
+    private long submitted;
+    private int weight;
+
+    /** What a phase does with an item. */
+    interface Step {
+        void apply(Item item, Tally tally) throws TransferException, ObjectStoreException;
+    }
+
+    record Result(String name, Tally tally) {}
+
+    private record Pending(String name, int weight, Future<Tally> tally) {}
+
+    OrderedPool(int threads, Step step) {
+        this.workers = Executors.newFixedThreadPool(threads, Thread.ofPlatform().daemon().name("transfer-", 0).factory());
+        this.step = step;
+    }
+
+    boolean hasRoom() {
+        return weight < WINDOW && firstFailure.get() == Long.MAX_VALUE;
+    }
+
+    boolean isEmpty() {
+        return pending.isEmpty();
+    }
+
+    void submit(Item item) {
+        long number = submitted++;
+        weight += item.weight();
+        pending.add(new Pending(item.name(), item.weight(), workers.submit(() -> {
+            if (number > firstFailure.get()) {
+                throw new CancellationException("an earlier item has failed");
+            }
+            try {
+                Tally tally = new Tally();
+                step.apply(item, tally);
+                return tally;
+            } catch (TransferException | ObjectStoreException | RuntimeException e) {
+                firstFailure.accumulateAndGet(number, Math::min);
+                throw e;
+            }
+        })));
+    }
+
+    /** The result of the oldest item, or its exception; empty if it is not done within the timeout. */
+    Optional<Result> poll(Duration timeout) throws TransferException, ObjectStoreException, InterruptedException {
+        Pending oldest = pending.peek();
+        if (oldest == null || timeout.isZero() && !oldest.tally().isDone()) {
+            return Optional.empty();
+        }
+        try {
+            Tally tally = oldest.tally().get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+            weight -= pending.remove().weight();
+            return Optional.of(new Result(oldest.name(), tally));
+        } catch (TimeoutException _) {
+            return Optional.empty();
+        } catch (ExecutionException e) {
+            switch (e.getCause()) {
+                case TransferException failure -> throw failure;
+                case ObjectStoreException failure -> throw failure;
+                case CancellationException stopped -> throw stopped;
+                case null, default -> throw new IllegalStateException("the transfer of " + oldest.name() + " failed", e);
+            }
+        }
+    }
+
+    /** Starts no further item, and waits for those that are running. */
+    @Override
+    public void close() {
+        firstFailure.set(-1);
+        workers.close();
+    }
+}

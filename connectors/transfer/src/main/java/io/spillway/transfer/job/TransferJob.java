@@ -1,0 +1,138 @@
+package io.spillway.transfer.job;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+import io.spillway.transfer.Tally;
+import io.spillway.transfer.Tally.Amount;
+import io.spillway.transfer.Tally.Count;
+import io.spillway.transfer.Transfer.Notice;
+import io.spillway.transfer.TransferRequest;
+
+/**
+ * An import or export and how far it is.
+ *
+ * <pre>
+ * PLANNING -> READY -> RUNNING -> DONE | FAILED | CANCELLED
+ *     |                 ^   |
+ *     v                 |   v
+ *   FAILED              PAUSED
+ * </pre>
+ *
+ * @param rate in bytes a second; 0 for no limit
+ * @param problem why it has failed, or what it is waiting for
+ */
+public record TransferJob(String id, TransferRequest request, Instant created, State state, long rate,
+        Progress progress, Optional<String> problem, Optional<Instant> ended) {
+    /** What an estimate assumes until the job has measured its own speed. */
+    public static final long ASSUMED_BYTES = 100_000_000;
+    private static final long ASSUMED_FILES = 1000;
+    private static final long ASSUMED_S3_OBJECTS = 200;
+    private static final Duration MEASURED_AFTER = Duration.ofSeconds(5);
+
+    /** The names are stored. */
+    public enum State {
+        PLANNING, READY, RUNNING, PAUSED, DONE, FAILED, CANCELLED;
+
+        public boolean isOver() {
+            return this == DONE || this == FAILED || this == CANCELLED;
+        }
+    }
+
+    /** The three passes over the source. The names are stored. */
+    public enum Phase {
+        PLAN, COPY, COMPARE
+    }
+
+    /**
+     * What the plan found out before it listed the source.
+     *
+     * @param free bytes that the destination can take
+     * @param headroom bytes of the local disks that an import leaves to clients
+     */
+    public record Survey(List<Notice> notices, long free, long headroom) {}
+
+    /**
+     * A checkpoint. Its tallies are never changed.
+     *
+     * @param cursor all items of the phase up to this name are done
+     * @param copying how long the job has copied, without pauses and waits
+     */
+    public record Progress(Phase phase, String cursor, Survey survey, Map<Phase, Tally> tallies, Duration copying) {
+        static final Progress NONE = new Progress(Phase.PLAN, "", new Survey(List.of(), 0, 0), Map.of(), Duration.ZERO);
+
+        public Tally of(Phase of) {
+            return tallies.getOrDefault(of, new Tally());
+        }
+
+        Progress at(String name, Tally tally, Duration took) {
+            Map<Phase, Tally> all = new EnumMap<>(Phase.class);
+            all.putAll(tallies);
+            all.put(phase, new Tally().addAll(tally));
+            return new Progress(phase, name, survey, all, phase == Phase.COPY ? copying.plus(took) : copying);
+        }
+
+        Progress begin(Phase next) {
+            return new Progress(next, "", survey, tallies, copying);
+        }
+
+        Progress with(Survey found) {
+            return new Progress(phase, cursor, found, tallies, copying);
+        }
+    }
+
+    /** What the plan found to copy. */
+    public Amount toCopy() {
+        Tally plan = progress.of(Phase.PLAN);
+        return plan.get(Count.NEW).plus(plan.get(Count.CHANGED));
+    }
+
+    /** Objects a second that an estimate assumes. */
+    public long assumedObjects() {
+        return request.route() instanceof TransferRequest.Route.FromS3 ? ASSUMED_S3_OBJECTS : ASSUMED_FILES;
+    }
+
+    /** How long the whole copy takes at the assumed speed, or at the rate limit if that is lower. */
+    public Duration estimate() {
+        return Duration.ofSeconds((long) Math.ceil(assumedSeconds(toCopy())));
+    }
+
+    private double assumedSeconds(Amount amount) {
+        double unlimited = (double) amount.bytes() / ASSUMED_BYTES + (double) amount.objects() / assumedObjects();
+        return rate == 0 ? unlimited : Math.max(unlimited, (double) amount.bytes() / rate);
+    }
+
+    /** How long the rest of the copy takes, by the speed so far. */
+    public Duration remaining() {
+        double done = assumedSeconds(progress.of(Phase.COPY).get(Count.COPIED));
+        double left = progress.phase() == Phase.COMPARE ? 0 : Math.max(0, assumedSeconds(toCopy()) - done);
+        boolean measured = done > 0 && progress.copying().compareTo(MEASURED_AFTER) > 0;
+        return Duration.ofSeconds((long) Math.ceil(measured ? left * progress.copying().toSeconds() / done : left));
+    }
+
+    /** How many findings of the copy and the comparison mean that the copy lacks something. */
+    public long problems() {
+        return new Tally().addAll(progress.of(Phase.COPY)).addAll(progress.of(Phase.COMPARE)).found().entrySet().stream()
+                .filter(found -> found.getKey().isProblem()).mapToLong(Map.Entry::getValue).sum();
+    }
+
+    TransferJob in(State next) {
+        return new TransferJob(id, request, created, next, rate, progress, Optional.empty(), ended);
+    }
+
+    TransferJob ended(State last, Optional<String> why, Instant now) {
+        return new TransferJob(id, request, created, last, rate, progress, why, Optional.of(now));
+    }
+
+    TransferJob limited(long bytesPerSecond) {
+        return new TransferJob(id, request, created, state, bytesPerSecond, progress, problem, ended);
+    }
+
+    TransferJob with(Progress further, Optional<String> waitingFor) {
+        return new TransferJob(id, request, created, state, rate, further, waitingFor, ended);
+    }
+}

@@ -1,0 +1,58 @@
+package io.spillway.transfer.job;
+
+import java.time.InstantSource;
+import java.util.Map;
+
+import io.spillway.cluster.api.object.ObjectStore;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.transfer.Throttle;
+import io.spillway.transfer.Transfer;
+import io.spillway.transfer.TransferException;
+import io.spillway.transfer.TransferRequest;
+import io.spillway.transfer.TransferRequest.Folder;
+import io.spillway.transfer.TransferRequest.Route;
+import io.spillway.transfer.bucket.Bucket;
+import io.spillway.transfer.bucket.BucketWriter;
+import io.spillway.transfer.bucket.Forecast;
+import io.spillway.transfer.bucket.FreeSpace;
+import io.spillway.transfer.bucket.Tiering;
+import io.spillway.transfer.folder.AllowedFolders;
+import io.spillway.transfer.folder.FolderExport;
+import io.spillway.transfer.folder.FolderImport;
+import io.spillway.transfer.job.TransferJob.Survey;
+import io.spillway.transfer.s3.S3Import;
+import io.spillway.transfer.s3.S3Source;
+
+/**
+ * Opens the transfer of a job on this node.
+ *
+ * @param sources the folders that imports may read
+ * @param destinations the folders that exports may write to
+ * @param threads how many items one job handles at a time
+ */
+public record Transfers(ObjectStore store, Tiering tiering, AllowedFolders sources, AllowedFolders destinations,
+        int threads, InstantSource clock) {
+    Transfer open(TransferJob job, Map<String, String> credentials, FreeSpace space, Throttle throttle)
+            throws TransferException, ObjectStoreException {
+        TransferRequest request = job.request();
+        Bucket bucket = new Bucket(store, request);
+        BucketWriter writer = new BucketWriter(store, request, job.id(), job.created(), space, throttle);
+        Forecast forecast = new Forecast(tiering.governing(request.account(), request.bucket()), clock);
+        return switch (request.route()) {
+            case Route.FromFolder(Folder folder) ->
+                new FolderImport(request, folder, sources, bucket, writer, forecast, throttle);
+            case Route.ToFolder(Folder folder) -> new FolderExport(request, folder, destinations, bucket, throttle);
+            case Route.FromS3 s3 ->
+                new S3Import(request, new S3Source(s3, credentials), bucket, writer, forecast, throttle);
+        };
+    }
+
+    Survey survey(Transfer transfer) throws TransferException, ObjectStoreException {
+        if (transfer instanceof FolderExport export) {
+            return new Survey(export.check(), export.freeBytes(), 0);
+        }
+        Tiering.Capacity capacity = tiering.capacity();
+        long headroom = FreeSpace.headroom(capacity);
+        return new Survey(transfer.check(), capacity.free() - headroom, headroom);
+    }
+}

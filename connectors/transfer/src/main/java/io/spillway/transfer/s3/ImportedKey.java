@@ -1,0 +1,309 @@
+package io.spillway.transfer.s3;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.object.ObjectHistory;
+import io.spillway.cluster.api.object.ObjectLock;
+import io.spillway.cluster.api.object.ObjectLock.Change;
+import io.spillway.cluster.api.object.ObjectLock.LegalHold;
+import io.spillway.cluster.api.object.ObjectLock.Mode;
+import io.spillway.cluster.api.object.ObjectLock.Retention;
+import io.spillway.cluster.api.object.ObjectReader.VersionListing.Entry;
+import io.spillway.cluster.api.object.ObjectReader.VersionListing.Version;
+import io.spillway.cluster.api.object.ObjectStat;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.object.ObjectWriter.PutRequest;
+import io.spillway.cluster.api.object.ObjectWriter.WriteCondition;
+import io.spillway.cluster.api.object.Tags;
+import io.spillway.policy.fact.Facts;
+import io.spillway.transfer.Finding.Kind;
+import io.spillway.transfer.Tally;
+import io.spillway.transfer.Tally.Count;
+import io.spillway.transfer.Throttle;
+import io.spillway.transfer.Transfer;
+import io.spillway.transfer.TransferException;
+import io.spillway.transfer.TransferRequest;
+import io.spillway.transfer.TransferRequest.Option;
+import io.spillway.transfer.bucket.Bucket;
+import io.spillway.transfer.bucket.BucketWriter;
+import io.spillway.transfer.bucket.Forecast;
+import io.spillway.transfer.s3.S3Failures.ObjectFailure;
+
+/**
+ * One key of an S3 source. If a version cannot be copied, the later ones are not copied either: it could never be put in its place
+ * afterwards.
+ *
+ * @param versions oldest first
+ */
+record ImportedKey(String name, ObjectKey key, List<SourceVersion> versions, TransferRequest request, S3Source source,
+        Bucket bucket, BucketWriter writer, Forecast forecast, Throttle throttle) implements Transfer.Item {
+    /** S3 refuses requests from a clock that differs by more. */
+    private static final Duration MAX_SKEW = Duration.ofMinutes(15);
+
+    @Override
+    public int weight() {
+        return versions.size();
+    }
+
+    private VersionMatch match() throws ObjectStoreException {
+        return new VersionMatch(versions, bucket.versions(key, 2 * S3Import.MAX_VERSIONS));
+    }
+
+    private boolean isKept(VersionMatch match) {
+        return match.isNewerInBucket() && !request.has(Option.OVERWRITE);
+    }
+
+    /** The index of the first version to copy. To overwrite what a client wrote, the source's latest version comes once more. */
+    private int first(VersionMatch match) {
+        if (isKept(match)) {
+            return versions.size();
+        }
+        return match.isNewerInBucket() ? Math.min(match.next(), versions.size() - 1) : match.next();
+    }
+
+    private void count(Tally tally) {
+        for (SourceVersion version : versions) {
+            tally.add(Count.TOTAL, version.size());
+            if (version.marker()) {
+                tally.add(Count.MARKERS, 0);
+            }
+        }
+    }
+
+    private void reportKept(VersionMatch match, Tally tally) {
+        if (isKept(match)) {
+            tally.report(Kind.NEWER, name, "the bucket's latest version is not the source's");
+        }
+    }
+
+    @Override
+    public void plan(Tally tally) throws TransferException, ObjectStoreException {
+        count(tally);
+        VersionMatch match = match();
+        reportKept(match, tally);
+        int first = first(match);
+        for (int i = 0; i < versions.size(); i++) {
+            SourceVersion version = versions.get(i);
+            if (i >= first) {
+                tally.add(version.id().isEmpty() && match.latest().isPresent() ? Count.CHANGED : Count.NEW,
+                        version.size());
+                try {
+                    if (ObjectStat.isArchive(version.storageClass()) && !source.head(version).isRestored()) {
+                        tally.report(Kind.ARCHIVED, name, version + " is in " + version.storageClass());
+                    }
+                    if (forecast.matters() && !version.marker()) {
+                        forecast.count(facts(i), tally);
+                    }
+                } catch (ObjectFailure e) {
+                    tally.report(e.kind(), name, version + ": " + e.getMessage());
+                }
+            } else if (match.copy(i).isPresent()) {
+                tally.add(Count.UNCHANGED, version.size());
+            }
+        }
+    }
+
+    private Facts facts(int index) throws TransferException, ObjectFailure {
+        throttle.check();
+        SourceVersion version = versions.get(index);
+        Facts.Place place = new Facts.Place(versions.size() - index,
+                index + 1 < versions.size() ? versions.get(index + 1).modified() : null, version.marker());
+        if (version.marker()) {
+            return bucket.facts(key, Map.of()).withSize(0).withCreated(version.modified()).withPlace(place);
+        }
+        SourceHeaders headers = source.head(version);
+        return bucket.facts(key, headers.attributes().metadata()).withSize(version.size())
+                .withCreated(version.modified()).withTags(source.tags(version).pairs())
+                .withLockedUntil(headers.lock().until()).withPlace(place);
+    }
+
+    @Override
+    public void copy(Tally tally) throws TransferException, ObjectStoreException {
+        count(tally);
+        VersionMatch match = match();
+        reportKept(match, tally);
+        int first = first(match);
+        WriteCondition condition = match.latest().orElse(null) instanceof Version latest
+                ? new WriteCondition.IfMatch(latest.stat().etag())
+                : WriteCondition.IF_ABSENT;
+        for (int i = 0; i < versions.size(); i++) {
+            throttle.check();
+            SourceVersion version = versions.get(i);
+            try {
+                if (i >= first) {
+                    condition = append(version, condition, tally);
+                    tally.add(Count.COPIED, version.size());
+                } else if (match.copy(i).isPresent()) {
+                    update(version, match.copy(i).get(), tally);
+                }
+            } catch (ObjectFailure e) {
+                boolean stops = i >= first && e.kind() != Kind.VANISHED;
+                int later = stops ? versions.size() - 1 - i : 0;
+                tally.report(e.kind(), name, version + ": " + e.getMessage()
+                        + (later > 0 ? "; later versions that wait for it: " + later : ""));
+                if (stops) {
+                    return;
+                }
+            }
+        }
+    }
+
+    /** Returns the condition for the next write: that nobody else has written in between. */
+    private WriteCondition append(SourceVersion version, WriteCondition condition, Tally tally)
+            throws TransferException, ObjectStoreException, ObjectFailure {
+        awaitTime(version);
+        if (version.marker()) {
+            writer.putMarker(key, version.modified());
+            return WriteCondition.IF_ABSENT;
+        }
+        List<Long> parts = source.partSizes(version);
+        ObjectHistory history = history(version, parts);
+        try (BucketWriter.Write write = writer.begin(version.size());
+                SourceBody body = new SourceBody(source, version, parts)) {
+            SourceHeaders headers = body.headers();
+            PutRequest put = new PutRequest(writer.name(), key, headers.attributes(), source.tags(version),
+                    headers.checksums().keySet(), Optional.empty(), condition, headers.lock());
+            ObjectStat written = write.put(put, history, body);
+            if (!body.isVerified()) {
+                tally.report(Kind.UNVERIFIED, name, version.toString());
+            }
+            return new WriteCondition.IfMatch(written.etag());
+        } catch (SourceBody.Failed e) {
+            throw e.unwrap();
+        } catch (IOException | ObjectStoreException.ChecksumMismatch | ObjectStoreException.WrongLength e) {
+            throw new ObjectFailure(Kind.UNREADABLE, String.valueOf(e.getMessage()));
+        } catch (ObjectStoreException.RetentionTooLong | ObjectStoreException.NotLocking e) {
+            throw new ObjectFailure(Kind.UNWRITABLE, String.valueOf(e.getMessage()));
+        } catch (ObjectStoreException.PreconditionFailed | ObjectStoreException.NoSuchKey _) {
+            throw new ObjectFailure(Kind.NEWER, "a client changed the key in the bucket meanwhile");
+        }
+    }
+
+    private static ObjectHistory history(SourceVersion version, List<Long> parts) throws ObjectFailure {
+        try {
+            return new ObjectHistory(version.modified(), Optional.of(version.etag()), parts);
+        } catch (IllegalArgumentException e) {
+            throw new ObjectFailure(Kind.UNREADABLE, String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** The store keeps no time in the future, and a copy with another time would not be recognised again. */
+    private void awaitTime(SourceVersion version) throws ObjectFailure {
+        Duration ahead = Duration.between(forecast.clock().instant(), version.modified());
+        if (ahead.compareTo(MAX_SKEW) > 0) {
+            throw new ObjectFailure(Kind.UNWRITABLE, "its time is in the future");
+        }
+        if (ahead.isPositive()) {
+            throttle.sleep(ahead.plusSeconds(1));
+        }
+    }
+
+    /** Tags and locks change without a new version, so a later run looks at them again. */
+    private void update(SourceVersion version, Entry copy, Tally tally)
+            throws TransferException, ObjectStoreException, ObjectFailure {
+        Optional<ObjectStat> found = stat(copy);
+        boolean changed = found.filter(writer::wrote).isPresent();
+        if (found.isPresent()) {
+            ObjectStat stat = found.get();
+            Tags tags = source.tags(version);
+            try {
+                if (!tags.equals(stat.tags())) {
+                    writer.tag(stat.ref(), tags);
+                    changed = true;
+                }
+                for (Change change : bucket.locks() ? missing(source.head(version).lock(), stat.lock()) : List.<Change>of()) {
+                    writer.lock(stat.ref(), change);
+                    changed = true;
+                }
+            } catch (ObjectStoreException.Locked | ObjectStoreException.RetentionOver
+                    | ObjectStoreException.RetentionTooLong | ObjectStoreException.NoSuchVersion e) {
+                throw new ObjectFailure(Kind.UNWRITABLE, String.valueOf(e.getMessage()));
+            }
+        }
+        tally.add(changed ? Count.COPIED : Count.UNCHANGED, version.size());
+    }
+
+    /** A listing leaves attributes out. Empty for a delete marker. */
+    private Optional<ObjectStat> stat(Entry copy) throws ObjectStoreException {
+        return copy instanceof Version version ? bucket.find(version.stat().ref()) : Optional.empty();
+    }
+
+    /** What it takes to lock the copy at least as firmly as its source. An import never weakens a lock. */
+    private List<Change> missing(ObjectLock wanted, ObjectLock has) {
+        List<Change> changes = new ArrayList<>();
+        Instant now = forecast.clock().instant();
+        wanted.retention().filter(retention -> retention.until().isAfter(now)).ifPresent(retention -> {
+            Retention ours = has.retention().filter(other -> other.until().isAfter(now))
+                    .orElse(new Retention(Mode.GOVERNANCE, Instant.MIN));
+            Retention firmer = new Retention(retention.mode() == Mode.COMPLIANCE ? Mode.COMPLIANCE : ours.mode(),
+                    retention.until().isAfter(ours.until()) ? retention.until() : ours.until());
+            if (!firmer.equals(ours)) {
+                changes.add(new Change.Retain(Optional.of(firmer)));
+            }
+        });
+        if (wanted.hold().equals(Optional.of(LegalHold.ON)) && !wanted.hold().equals(has.hold())) {
+            changes.add(new Change.Hold(LegalHold.ON));
+        }
+        return changes;
+    }
+
+    @Override
+    public void compare(Tally tally) throws TransferException, ObjectStoreException {
+        count(tally);
+        VersionMatch match = match();
+        if (match.latest().orElse(null) instanceof Version current) {
+            tally.add(Count.SHARED, current.stat().size());
+        }
+        for (int i = 0; i < versions.size(); i++) {
+            throttle.check();
+            SourceVersion version = versions.get(i);
+            try {
+                tally.add(compare(i, match, tally), version.size());
+            } catch (ObjectFailure e) {
+                tally.add(Count.DIFFERENT, version.size());
+                tally.report(e.kind() == Kind.VANISHED ? Kind.VANISHED : Kind.DIFFERENT, name,
+                        version + " cannot be compared: " + e.getMessage());
+            }
+        }
+    }
+
+    private Count compare(int index, VersionMatch match, Tally tally)
+            throws TransferException, ObjectStoreException, ObjectFailure {
+        SourceVersion version = versions.get(index);
+        if (match.copy(index).isEmpty()) {
+            if (forecast.matters() && forecast.expires(facts(index))) {
+                return Count.EXPIRED;
+            }
+            if (!isKept(match)) {
+                tally.report(Kind.MISSING, name, version + (index < match.next() ? ", older than the bucket's versions" : ""));
+            }
+            return Count.DIFFERENT;
+        }
+        Optional<ObjectStat> copy = stat(match.copy(index).get());
+        List<String> differences = new ArrayList<>();
+        if (copy.isPresent()) {
+            SourceHeaders headers = source.head(version);
+            if (!headers.attributes().equals(copy.get().attributes())) {
+                differences.add("metadata");
+            }
+            if (!source.tags(version).equals(copy.get().tags())) {
+                differences.add("tags");
+            }
+            if (!missing(headers.lock(), copy.get().lock()).isEmpty()) {
+                differences.add("object lock");
+            }
+        }
+        if (differences.isEmpty()) {
+            return Count.IDENTICAL;
+        }
+        tally.report(Kind.DIFFERENT, name, version + ": " + String.join(", ", differences));
+        return Count.DIFFERENT;
+    }
+}

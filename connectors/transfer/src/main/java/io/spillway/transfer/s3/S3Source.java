@@ -1,0 +1,230 @@
+package io.spillway.transfer.s3;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.TrustManagerFactory;
+
+import io.spillway.cluster.api.object.Tags;
+import io.spillway.transfer.TransferException;
+import io.spillway.transfer.TransferRequest.Route.FromS3;
+import io.spillway.transfer.s3.S3Failures.ObjectFailure;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
+import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
+import software.amazon.awssdk.core.ResponseInputStream;
+import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
+import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
+import software.amazon.awssdk.core.exception.SdkException;
+import software.amazon.awssdk.http.apache5.Apache5HttpClient;
+import software.amazon.awssdk.profiles.ProfileFile;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.S3ClientBuilder;
+import software.amazon.awssdk.services.s3.model.GetObjectResponse;
+import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
+
+/** The bucket that an import reads. The SDK retries each request; what still fails is classified by {@link S3Failures}. */
+public final class S3Source implements AutoCloseable {
+    /** The names in a credentials file of AWS. */
+    public static final String ACCESS_KEY = "aws_access_key_id";
+    public static final String SECRET_KEY = "aws_secret_access_key";
+    public static final String SESSION_TOKEN = "aws_session_token";
+
+    /** One for each worker and its second request, and one for the listing. */
+    private static final int CONNECTIONS = 80;
+    private static final Duration CONNECT = Duration.ofSeconds(10);
+    private static final Duration SILENCE = Duration.ofSeconds(60);
+    private static final int MAX_PARTS = 10_000;
+
+    private final FromS3 where;
+    private final S3Client client;
+
+    /** The client ignores the profile files of the appliance's user: the request alone says what is read. */
+    public S3Source(FromS3 where, Map<String, String> credentials) throws TransferException.Refused {
+        this.where = where;
+        String accessKey = credentials.getOrDefault(ACCESS_KEY, "");
+        String secretKey = credentials.getOrDefault(SECRET_KEY, "");
+        String token = credentials.getOrDefault(SESSION_TOKEN, "");
+        if (accessKey.isBlank() || secretKey.isBlank()) {
+            throw new TransferException.Refused("an import from S3 needs --credentials FILE, a file in AWS's form with "
+                    + ACCESS_KEY + " and " + SECRET_KEY);
+        }
+        Apache5HttpClient.Builder http = Apache5HttpClient.builder().maxConnections(CONNECTIONS)
+                .connectionTimeout(CONNECT).socketTimeout(SILENCE);
+        if (where.authorities().isPresent()) {
+            TrustManager[] trusted = trust(where.authorities().get());
+            http.tlsTrustManagersProvider(() -> trusted);
+        }
+        S3ClientBuilder builder = S3Client.builder().region(Region.of(where.region())).httpClientBuilder(http)
+                .credentialsProvider(StaticCredentialsProvider.create(token.isBlank()
+                        ? AwsBasicCredentials.create(accessKey, secretKey)
+                        : AwsSessionCredentials.create(accessKey, secretKey, token)))
+                .overrideConfiguration(override -> override
+                        .defaultProfileFile(ProfileFile.builder().type(ProfileFile.Type.CONFIGURATION)
+                                .content(InputStream.nullInputStream()).build())
+                        .defaultProfileName("none").addExecutionInterceptor(new VersionPages.OrderRecorder()))
+                .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
+                .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
+                .forcePathStyle(where.endpoint().isPresent()).crossRegionAccessEnabled(where.endpoint().isEmpty());
+        where.endpoint().ifPresent(builder::endpointOverride);
+        client = builder.build();
+    }
+
+    private static TrustManager[] trust(String pem) throws TransferException.Refused {
+        try {
+            KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
+            store.load(null, null);
+            for (Certificate certificate : CertificateFactory.getInstance("X.509")
+                    .generateCertificates(new ByteArrayInputStream(pem.getBytes(StandardCharsets.UTF_8)))) {
+                store.setCertificateEntry("ca-" + store.size(), certificate);
+            }
+            if (store.size() == 0) {
+                throw new CertificateException("it is empty");
+            }
+            TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+            factory.init(store);
+            return factory.getTrustManagers();
+        } catch (GeneralSecurityException | IOException e) {
+            throw new TransferException.Refused("--source-ca is not a PEM file of certificates: " + e.getMessage());
+        }
+    }
+
+    FromS3 where() {
+        return where;
+    }
+
+    /** Whether versioning is enabled or suspended. */
+    boolean isVersioned() throws TransferException {
+        return setting("s3:GetBucketVersioning",
+                () -> client.getBucketVersioning(request -> request.bucket(where.bucket())).statusAsString())
+                .filter(status -> status.equals("Enabled") || status.equals("Suspended")).isPresent();
+    }
+
+    boolean locks() throws TransferException {
+        return setting("s3:GetBucketObjectLockConfiguration",
+                () -> client.getObjectLockConfiguration(request -> request.bucket(where.bucket()))
+                        .objectLockConfiguration())
+                .filter(configuration -> "Enabled".equals(configuration.objectLockEnabledAsString())).isPresent();
+    }
+
+    /** S3 leaves tags and locks out of an answer if the key may not read them, and they would be lost without a word. */
+    void requirePermissions(SourceVersion sample, boolean locks) throws TransferException {
+        String id = sample.id().orElse(null);
+        setting(sample.id().isPresent() ? "s3:GetObjectVersionTagging" : "s3:GetObjectTagging",
+                () -> client.getObjectTagging(request -> request.bucket(where.bucket()).key(sample.key()).versionId(id)));
+        if (locks) {
+            setting("s3:GetObjectRetention", () -> client
+                    .getObjectRetention(request -> request.bucket(where.bucket()).key(sample.key()).versionId(id)));
+            setting("s3:GetObjectLegalHold", () -> client
+                    .getObjectLegalHold(request -> request.bucket(where.bucket()).key(sample.key()).versionId(id)));
+        }
+    }
+
+    /** Empty if it is not set, or if the service does not have it. */
+    private <T> Optional<T> setting(String permission, Supplier<@Nullable T> call) throws TransferException {
+        try {
+            return Optional.ofNullable(call.get());
+        } catch (SdkException e) {
+            String code = S3Failures.code(e);
+            if (S3Failures.isUnsupported(e) || code.startsWith("ObjectLockConfigurationNotFound")
+                    || code.startsWith("NoSuch") && !code.equals("NoSuchBucket")) {
+                return Optional.empty();
+            }
+            throw S3Failures.ofJob(e, where.bucket(), permission);
+        }
+    }
+
+    VersionPages list(boolean versioned, String afterKey) {
+        return new VersionPages(client, where.bucket(), where.prefix(), versioned, afterKey);
+    }
+
+    /** Everything about a version but its bytes. */
+    SourceHeaders head(SourceVersion version) throws TransferException, ObjectFailure {
+        return new SourceHeaders(call(() -> head(version, null)).sdkHttpResponse());
+    }
+
+    private HeadObjectResponse head(SourceVersion version, @Nullable Integer part) {
+        return client.headObject(request -> request.bucket(where.bucket()).key(version.key())
+                .versionId(version.id().orElse(null)).partNumber(part));
+    }
+
+    Tags tags(SourceVersion version) throws TransferException, ObjectFailure {
+        Map<String, String> tags = new TreeMap<>();
+        try {
+            client.getObjectTagging(request -> request.bucket(where.bucket()).key(version.key())
+                    .versionId(version.id().orElse(null))).tagSet().forEach(tag -> tags.put(tag.key(), tag.value()));
+        } catch (SdkException e) {
+            if (!S3Failures.isUnsupported(e) && !S3Failures.code(e).equals("NoSuchTagSet")) {
+                throw S3Failures.ofObject(e, where.bucket());
+            }
+        }
+        return new Tags(tags);
+    }
+
+    /** The sizes of a multipart object's parts; empty for another object, and if the source does not tell them. */
+    List<Long> partSizes(SourceVersion version) throws TransferException, ObjectFailure {
+        int parts = version.parts();
+        if (parts == 1) {
+            return List.of(version.size());
+        }
+        List<Long> sizes = new ArrayList<>();
+        long sum = 0;
+        try {
+            // A service that ignores the part number answers with the whole size each time.
+            for (int part = 1; part <= parts && parts <= MAX_PARTS && sum <= version.size(); part++) {
+                sizes.add(head(version, part).contentLength());
+                sum += sizes.getLast();
+            }
+        } catch (SdkException e) {
+            if (!S3Failures.isUnsupported(e) && S3Failures.status(e) != 400 && S3Failures.status(e) != 416) {
+                throw S3Failures.ofObject(e, where.bucket());
+            }
+        }
+        return sum == version.size() && sizes.size() == parts ? sizes : List.of();
+    }
+
+    /** Opens the version that was listed, from an offset to its end. */
+    ResponseInputStream<GetObjectResponse> get(SourceVersion version, long offset)
+            throws TransferException, ObjectFailure {
+        // As a plain header, so that the store verifies the checksum and the SDK does not compute it a second time.
+        return call(() -> client.getObject(request -> request.bucket(where.bucket()).key(version.key())
+                .versionId(version.id().orElse(null))
+                .ifMatch(version.etag().isEmpty() ? null : '"' + version.etag() + '"')
+                .range(offset == 0 ? null : "bytes=" + offset + "-")
+                .overrideConfiguration(override -> override.putHeader("x-amz-checksum-mode", "ENABLED"))));
+    }
+
+    private <T> T call(Supplier<T> call) throws TransferException, ObjectFailure {
+        try {
+            return call.get();
+        } catch (SdkException e) {
+            throw S3Failures.ofObject(e, where.bucket());
+        }
+    }
+
+    static String unquoted(@Nullable String etag) {
+        return etag == null ? "" : etag.replace("\"", "");
+    }
+
+    @Override
+    public void close() {
+        client.close();
+    }
+}
