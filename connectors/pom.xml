@@ -17,5 +17,6 @@
     <module>cloud-b2</module>
     <module>cloud-ec2</module>
     <module>s3-gateway</module>
+    <module>transfer</module>
   </modules>
 </project>

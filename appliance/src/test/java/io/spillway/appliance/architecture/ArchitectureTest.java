@@ -49,7 +49,7 @@ class ArchitectureTest {
     /** The training is a client of the S3 door from outside; nothing of the SDK reaches the appliance through it. */
     @ArchTest
     static final ArchRule AWS_STAYS_IN_ITS_CONNECTORS = only("software.amazon..", "io.spillway.cloud.s3..",
-            "io.spillway.cloud.ec2..",
+            "io.spillway.cloud.ec2..", "io.spillway.transfer.s3..",
             "io.spillway.appliance.training..");
 
     @ArchTest

@@ -18,11 +18,12 @@ record Module(String root, Set<String> known) {
             module("cloud.directory", "cloud.api"), module("cloud.s3", "cloud.api"), module("cloud.b2", "cloud.api"),
             module("cloud.ec2", "cloud.api"),
             module("gateway.s3", "cluster.api", "policy"), module("tier", "cluster.api", "cloud.api", "policy"),
+            module("transfer", "cluster.api", "policy"),
             module("replication", "cluster.api", "cluster"),
             module("admin", "cluster.api"), module("dashboard", "admin", "policy", "cluster.api"),
             module("bench", "policy", "cloud.api", "cluster.api", "cluster", "cloud.directory", "tier"),
             module("appliance", "policy", "cloud.api", "cluster.api", "cluster", "cloud.directory", "cloud.s3",
-                    "cloud.b2", "gateway.s3", "tier", "replication", "admin", "dashboard"));
+                    "cloud.b2", "gateway.s3", "tier", "transfer", "replication", "admin", "dashboard"));
 
     /** The module with the longest matching root: the cluster's API is not the cluster. */
     static Optional<Module> of(JavaClass type) {

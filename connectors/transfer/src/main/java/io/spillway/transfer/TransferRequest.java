@@ -74,6 +74,17 @@ public record TransferRequest(Route route, AccountName account, ContainerName bu
         return route instanceof Route.ToFolder;
     }
 
+    /** Whether both copy between the same two places, whatever their options. */
+    public boolean hasSameEnds(TransferRequest other) {
+        return source().equals(other.source()) && destination().equals(other.destination())
+                && endpoint().equals(other.endpoint());
+    }
+
+    /** Of an S3 source other than AWS. */
+    public Optional<URI> endpoint() {
+        return route instanceof Route.FromS3 s3 ? s3.endpoint() : Optional.empty();
+    }
+
     /** As the command line writes it. */
     public String source() {
         return switch (route) {

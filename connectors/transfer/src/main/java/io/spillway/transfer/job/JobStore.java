@@ -48,6 +48,11 @@ public final class JobStore {
                 .sorted(Comparator.comparing(TransferJob::created).thenComparing(TransferJob::id).reversed()).toList();
     }
 
+    /** Those that are not over, newest first. */
+    List<TransferJob> open() {
+        return all().stream().filter(job -> !job.state().isOver()).toList();
+    }
+
     Optional<TransferJob> find(String id) {
         return texts.find(JOB + id).map(text -> JobText.read(id, text));
     }

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
+import io.spillway.transfer.Finding;
 import io.spillway.transfer.Tally;
 import io.spillway.transfer.Tally.Amount;
 import io.spillway.transfer.Tally.Count;
@@ -114,10 +115,23 @@ public record TransferJob(String id, TransferRequest request, Instant created, S
         return Duration.ofSeconds((long) Math.ceil(measured ? left * progress.copying().toSeconds() / done : left));
     }
 
-    /** How many findings of the copy and the comparison mean that the copy lacks something. */
+    /** The phases whose findings count: the plan until the job starts, then the copy and the comparison. */
+    List<Phase> reported() {
+        return state == State.READY || progress.phase() == Phase.PLAN
+                ? List.of(Phase.PLAN)
+                : List.of(Phase.COPY, Phase.COMPARE);
+    }
+
+    /** How many findings there are of each kind. */
+    public Map<Finding.Kind, Long> found() {
+        Tally all = new Tally();
+        reported().forEach(phase -> all.addAll(progress.of(phase)));
+        return all.found();
+    }
+
+    /** How many findings mean that the copy lacks something. */
     public long problems() {
-        return new Tally().addAll(progress.of(Phase.COPY)).addAll(progress.of(Phase.COMPARE)).found().entrySet().stream()
-                .filter(found -> found.getKey().isProblem()).mapToLong(Map.Entry::getValue).sum();
+        return found().entrySet().stream().filter(found -> found.getKey().isProblem()).mapToLong(Map.Entry::getValue).sum();
     }
 
     TransferJob in(State next) {

@@ -38,6 +38,8 @@ public final class TransferJobs implements AutoCloseable {
     private static final Duration PLAN_KEPT = Duration.ofDays(1);
     /** How soon a new leader takes the jobs up. */
     private static final Duration LOOK_EVERY = Duration.ofSeconds(1);
+    /** Looks that a leader without jobs skips. It still reads now and then, in case it has missed a change of leaders. */
+    private static final int IDLE_LOOKS = 30;
     private static final Duration CLOSING = Duration.ofSeconds(3);
     private static final Logger LOG = LoggerFactory.getLogger(TransferJobs.class);
 
@@ -50,6 +52,7 @@ public final class TransferJobs implements AutoCloseable {
     /** By whether they were exported. */
     private final Map<Boolean, Amount> copied = new ConcurrentHashMap<>();
     private boolean open;
+    private int quietLooks;
 
     /**
      * Runs nothing before {@link #start}.
@@ -73,19 +76,25 @@ public final class TransferJobs implements AutoCloseable {
     private synchronized void supervise() {
         while (open) {
             try {
-                wait(LOOK_EVERY.toMillis());
-                schedule();
-            } catch (InterruptedException _) {
-                return;
+                if (quietLooks-- <= 0 || !leads.getAsBoolean()) {
+                    schedule();
+                }
             } catch (RuntimeException e) {
                 LOG.warn("transfers cannot be read, and wait: {}", e.toString());
+            }
+            try {
+                wait(LOOK_EVERY.toMillis());
+            } catch (InterruptedException _) {
+                return;
             }
         }
     }
 
     /** Stops the runners that should not run, and starts those that should, oldest first. */
     private void schedule() {
-        List<TransferJob> jobs = open && leads.getAsBoolean() ? store.open().reversed() : List.of();
+        boolean leader = open && leads.getAsBoolean();
+        List<TransferJob> jobs = leader ? store.open().reversed() : List.of();
+        quietLooks = leader && jobs.isEmpty() && runners.isEmpty() ? IDLE_LOOKS : 0;
         runners.forEach((id, runner) -> jobs.stream().filter(job -> job.id().equals(id) && job.state() == runner.state())
                 .findAny().ifPresentOrElse(job -> runner.throttle().limit(job.rate()), runner.throttle()::stop));
         for (TransferJob job : jobs) {

@@ -1,0 +1,112 @@
+package io.spillway.appliance.admin;
+
+import java.util.List;
+
+import io.micronaut.http.HttpResponse;
+import io.micronaut.http.HttpStatus;
+import io.micronaut.http.annotation.Body;
+import io.micronaut.http.annotation.Controller;
+import io.micronaut.http.annotation.Error;
+import io.micronaut.http.annotation.Get;
+import io.micronaut.http.annotation.PathVariable;
+import io.micronaut.http.annotation.Post;
+import io.micronaut.http.exceptions.HttpStatusException;
+import io.micronaut.scheduling.TaskExecutors;
+import io.micronaut.scheduling.annotation.ExecuteOn;
+import io.micronaut.serde.annotation.Serdeable;
+import io.spillway.admin.ErrorAnswer;
+import io.spillway.admin.TransferAnswer;
+import io.spillway.admin.TransferAnswer.FindingAnswer;
+import io.spillway.appliance.admin.AccessFilter.Needs;
+import io.spillway.appliance.credentials.AdminKeys.Role;
+import io.spillway.appliance.transfer.TransferAnswers;
+import io.spillway.appliance.transfer.TransferRequests;
+import io.spillway.appliance.transfer.TransferRequests.WantedExport;
+import io.spillway.appliance.transfer.TransferRequests.WantedImport;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.transfer.TransferException.Refused;
+import org.jspecify.annotations.Nullable;
+
+/** Imports and exports. Each makes a plan first, and starts when it is resumed. */
+@Controller("/v1")
+@ExecuteOn(TaskExecutors.BLOCKING)
+public class TransferController {
+    private final TransferRequests requests;
+
+    TransferController(TransferRequests requests) {
+        this.requests = requests;
+    }
+
+    /** Plans an import from a folder or from another S3 service. Nothing is copied before the transfer is resumed. */
+    @Post("/imports")
+    @Needs(Role.OPERATOR)
+    TransferAnswer planImport(@Body WantedImport wanted) throws Refused, ObjectStoreException {
+        return TransferAnswers.of(requests.plan(wanted));
+    }
+
+    /** Plans an export to a folder. Nothing is copied before the transfer is resumed. */
+    @Post("/exports")
+    @Needs(Role.OPERATOR)
+    TransferAnswer planExport(@Body WantedExport wanted) throws Refused, ObjectStoreException {
+        return TransferAnswers.of(requests.plan(wanted));
+    }
+
+    /** The open transfers and the last finished ones, newest first. */
+    @Get("/transfers")
+    @Needs(Role.VIEWER)
+    List<TransferAnswer> list() {
+        return requests.jobs().list().stream().map(TransferAnswers::of).toList();
+    }
+
+    /** The plan, progress and report of a transfer. */
+    @Get("/transfers/{id}")
+    @Needs(Role.VIEWER)
+    TransferAnswer find(@PathVariable String id) {
+        return requests.jobs().find(id).map(TransferAnswers::of).orElseThrow(() -> new HttpStatusException(
+                HttpStatus.NOT_FOUND, "there is no transfer " + id + "; spillway transfers list shows them"));
+    }
+
+    /** The files and keys that a transfer lists by name, up to 5,000 of each kind. */
+    @Get("/transfers/{id}/findings")
+    @Needs(Role.OPERATOR)
+    List<FindingAnswer> findings(@PathVariable String id) {
+        return requests.jobs().findings(find(id).transfer()).stream().map(TransferAnswers::of).toList();
+    }
+
+    /** Starts a planned transfer, or continues a paused one. */
+    @Post("/transfers/{id}/resume")
+    @Needs(Role.OPERATOR)
+    TransferAnswer resume(@PathVariable String id) throws Refused, ObjectStoreException {
+        return TransferAnswers.of(requests.jobs().resume(find(id).transfer()));
+    }
+
+    /** Pauses a transfer. Files that are half copied start again later. */
+    @Post("/transfers/{id}/pause")
+    @Needs(Role.OPERATOR)
+    TransferAnswer pause(@PathVariable String id) throws Refused, ObjectStoreException {
+        return TransferAnswers.of(requests.jobs().pause(find(id).transfer()));
+    }
+
+    /** Cancels a transfer. What it has copied stays. */
+    @Post("/transfers/{id}/cancel")
+    @Needs(Role.OPERATOR)
+    TransferAnswer cancel(@PathVariable String id) throws Refused, ObjectStoreException {
+        return TransferAnswers.of(requests.jobs().cancel(find(id).transfer()));
+    }
+
+    /** Changes the rate limit of a transfer. */
+    @Post("/transfers/{id}/rate")
+    @Needs(Role.OPERATOR)
+    TransferAnswer rate(@PathVariable String id, @Body WantedRate wanted) throws Refused, ObjectStoreException {
+        return TransferAnswers.of(requests.jobs().limit(find(id).transfer(), TransferRequests.rate(wanted.rate())));
+    }
+
+    @Error
+    HttpResponse<ErrorAnswer> refused(Refused e) {
+        return HttpResponse.<ErrorAnswer>badRequest().body(new ErrorAnswer(String.valueOf(e.getMessage())));
+    }
+
+    /** In bytes a second; 0 removes the limit. */
+    @Serdeable
+    record WantedRate(@Nullable Long rate) {}
+}

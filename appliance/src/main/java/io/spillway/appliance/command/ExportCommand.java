@@ -1,0 +1,56 @@
+package io.spillway.appliance.command;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.concurrent.Callable;
+
+import io.spillway.admin.AdminClient.RefusedException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+@Command(name = "export", description = {
+        "Copies the current objects of a bucket into a folder, with their times, modes and owners.",
+        "Tiered objects are read from their target, and stay there. Nothing in the folder is deleted, and newer files are kept."
+                + " Like an import, an export is planned, runs in the background, and copies only changes the second time."}, footer = {
+                        "%nExamples:", "  spillway export archive/share /mnt/restored --wait",
+                        "  spillway export archive /mnt/restored --plan"})
+final class ExportCommand implements Callable<Integer> {
+    @Parameters(index = "0", paramLabel = "BUCKET[/PREFIX]", description = "The objects to export. The prefix does not become part of the paths.")
+    private String source = "";
+
+    @Parameters(index = "1", paramLabel = "DIR", description = "A folder on the appliance's machine. It is created if it does not exist.")
+    private String destination = "";
+
+    @Mixin
+    private final TransferOptions transfer = new TransferOptions();
+
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
+    private final PrintWriter out;
+
+    ExportCommand(PrintWriter out) {
+        this.out = out;
+    }
+
+    @Override
+    public Integer call() throws Exception {
+        Map<String, Object> request = transfer.request(source);
+        request.put("folder", destination);
+        if (transfer.isLocal() && !destination.isEmpty()) {
+            try {
+                transfer.nameLocalFolder(request, "folder", Files.createDirectories(Path.of(destination)));
+            } catch (IOException | InvalidPathException e) {
+                throw new RefusedException("the folder " + destination + " cannot be created: " + e);
+            }
+        }
+        return transfer.run("/v1/exports", request, out, spec.commandLine().getErr());
+    }
+}

@@ -1,0 +1,103 @@
+package io.spillway.appliance.command;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+
+import io.spillway.admin.AdminClient.RefusedException;
+import io.spillway.appliance.credentials.CredentialsFile;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+@Command(name = "import", description = {"Copies a folder, or a bucket of another S3 service, into a bucket. Objects keep their age.",
+        "Files keep their owner, mode and times as metadata. From S3, all versions come with their delete markers, ETags, metadata, tags and locks.",
+        "The plan comes first, with what the rules in force would move or expire on arrival. The appliance then copies in the"
+                + " background, also after a restart, and compares the copy with the source; see \"spillway transfers\"."
+                + " A second run copies only changes. The source is never changed."}, footer = {"%nExamples:",
+                        "  spillway import /mnt/share archive/share --plan",
+                        "  spillway import /mnt/share archive/share --rate 50MB --wait",
+                        "  spillway import s3://old new --endpoint https://minio:9000 --credentials keys"})
+final class ImportCommand implements Callable<Integer> {
+    @Parameters(index = "0", paramLabel = "SOURCE", description = "A folder on the appliance's machine, or s3://BUCKET[/PREFIX].")
+    private String source = "";
+
+    @Parameters(index = "1", paramLabel = "BUCKET[/PREFIX]", description = "Where the objects go. A bucket that does not exist is created.")
+    private String destination = "";
+
+    @Option(names = "--account", paramLabel = "ACCOUNT", description = "The account that owns a new bucket (default: default).")
+    private Optional<String> account = Optional.empty();
+
+    @Option(names = "--all-folders", description = "Store an object for every folder, so that export restores its owner, mode and time. By default only empty folders get one.")
+    private boolean allFolders;
+
+    @Option(names = "--endpoint", paramLabel = "URL", description = "The S3 service of the source, if it is not AWS.")
+    private Optional<String> endpoint = Optional.empty();
+
+    @Option(names = "--region", paramLabel = "REGION", description = "The region of an S3 source (default: the credentials file's, or us-east-1).")
+    private Optional<String> region = Optional.empty();
+
+    @Option(names = "--credentials", paramLabel = "FILE", description = "A file in AWS's form with a key that may read the S3 source.")
+    private Optional<Path> credentials = Optional.empty();
+
+    @Option(names = "--source-ca", paramLabel = "FILE", description = "PEM file with the private CA of an S3 source.")
+    private Optional<Path> authorities = Optional.empty();
+
+    @Mixin
+    private final TransferOptions transfer = new TransferOptions();
+
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
+    private final PrintWriter out;
+
+    ImportCommand(PrintWriter out) {
+        this.out = out;
+    }
+
+    @Override
+    public Integer call() throws Exception {
+        Map<String, Object> request = transfer.request(destination);
+        request.putAll(Map.of("source", source, "allFolders", allFolders));
+        account.ifPresent(name -> request.put("account", name));
+        endpoint.ifPresent(url -> request.put("endpoint", url));
+        if (credentials.isPresent()) {
+            Map<String, String> values = CredentialsFile.read(credentials.get());
+            request.put("credentials", values);
+            Optional.ofNullable(values.get("region")).ifPresent(name -> request.put("region", name));
+        }
+        region.ifPresent(name -> request.put("region", name));
+        try {
+            if (authorities.isPresent()) {
+                request.put("sourceCa", Files.readString(authorities.get()));
+            }
+        } catch (IOException e) {
+            throw new RefusedException("--source-ca " + authorities.get() + " cannot be read: " + e);
+        }
+        if (!source.startsWith("s3://") && transfer.isLocal()) {
+            nameFolder(request);
+        }
+        return transfer.run("/v1/imports", request, out, spec.commandLine().getErr());
+    }
+
+    private void nameFolder(Map<String, Object> request) throws RefusedException {
+        try {
+            Path folder = Path.of(source);
+            if (source.isEmpty() || !Files.isDirectory(folder)) {
+                throw new RefusedException("there is no folder " + source + "; name a folder, or s3://BUCKET");
+            }
+            Files.newDirectoryStream(folder).close();
+            transfer.nameLocalFolder(request, "source", folder);
+        } catch (IOException | InvalidPathException e) {
+            throw new RefusedException("the folder " + source + " cannot be read: " + e);
+        }
+    }
+}

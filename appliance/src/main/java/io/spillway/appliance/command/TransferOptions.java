@@ -1,0 +1,148 @@
+package io.spillway.appliance.command;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+import io.spillway.admin.AdminClient;
+import io.spillway.admin.AdminClient.RefusedException;
+import io.spillway.admin.DataSize;
+import io.spillway.admin.TransferAnswer;
+import io.spillway.appliance.encryption.MasterSeal;
+import io.spillway.appliance.node.NodeFolders;
+import io.spillway.appliance.transfer.FolderGrant;
+import io.spillway.cluster.account.MasterKey;
+import io.spillway.transfer.folder.AllowedFolders;
+import io.spillway.transfer.folder.FileNames;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.TypeConversionException;
+
+/** What {@code import} and {@code export} share: their options, and the way from the plan to the report. */
+final class TransferOptions {
+    @Option(names = "--plan", description = "Only show the plan; copy nothing.")
+    private boolean planOnly;
+
+    @Option(names = "--wait", description = "Show the progress until the end, then the report. Interrupting the command does not stop the transfer.")
+    private boolean waits;
+
+    @Option(names = "--limit", paramLabel = "DURATION", converter = Waiting.DurationConverter.class, description = "How long to wait at most, such as 30m (default: no limit).")
+    private Optional<Duration> limit = Optional.empty();
+
+    @Option(names = "--rate", paramLabel = "SIZE", converter = RateConverter.class, description = "Copy at most this much in a second, such as 50MB (default: no limit).")
+    private long rate;
+
+    @Option(names = "--exclude", paramLabel = "PATTERN", description = "Leave out what has this name at any depth (.snapshot, *.tmp), or this path from the top (scratch/old). May be repeated.")
+    private List<String> excludes = new ArrayList<>();
+
+    @Option(names = "--overwrite", description = "Also replace what is newer at the destination.")
+    private boolean overwrite;
+
+    @Option(names = "--checksum", description = "Read the folder's files to compare their contents, not only sizes and times.")
+    private boolean checksum;
+
+    @Mixin
+    private final Confirmation confirmation = new Confirmation();
+
+    @Mixin
+    private final ApplianceOptions appliance = new ApplianceOptions();
+
+    @Mixin
+    private final AnswerOptions answer = new AnswerOptions();
+
+    /** Bytes a second. */
+    static final class RateConverter implements ITypeConverter<Long> {
+        @Override
+        public Long convert(String text) {
+            try {
+                return DataSize.parse(text.replaceFirst("/s$", "")).bytes();
+            } catch (IllegalArgumentException e) {
+                throw new TypeConversionException("\"" + text + "\" is not a rate; " + e.getMessage());
+            }
+        }
+    }
+
+    /** Whether the appliance is found through its data directory, and so runs on this machine. */
+    boolean isLocal() {
+        return appliance.localData().isPresent();
+    }
+
+    /** The fields of a request that both directions have. */
+    Map<String, Object> request(String bucketAndPrefix) {
+        String[] parts = bucketAndPrefix.replaceFirst("^s3://", "").split("/", 2);
+        return new HashMap<>(Map.of("bucket", parts[0], "prefix", parts.length > 1 ? parts[1] : "", "rate", rate,
+                "exclude", excludes, "overwrite", overwrite, "checksum", checksum));
+    }
+
+    /** Names a folder of this machine in a request, with a grant for it if the caller can read the master key. */
+    void nameLocalFolder(Map<String, Object> request, String field, Path folder) throws IOException {
+        Path real = folder.toRealPath();
+        long inode = AllowedFolders.inode(real);
+        String text = FileNames.text(real);
+        request.put(field, text);
+        masterKey().ifPresent(
+                key -> request.put("grant", FolderGrant.issue(new MasterSeal(key), text, inode, Instant.now())));
+    }
+
+    /** Without it the configuration decides, as for any other client of the API. */
+    private Optional<MasterKey> masterKey() {
+        try {
+            return Optional.of(MasterKey.load(appliance.localData().orElseThrow().resolve(NodeFolders.MASTER_KEY),
+                    /* mayCreate= */ false, new SecureRandom()));
+        } catch (IOException _) {
+            return Optional.empty();
+        }
+    }
+
+    /** Plans the transfer, starts it unless only the plan is wanted, and returns the exit code. */
+    int run(String route, Map<String, Object> request, PrintWriter out, PrintWriter err) throws Exception {
+        try (TransferWatch watch = new TransferWatch(appliance, err)) {
+            TransferAnswer created = watch.post(route, request);
+            boolean running = created.state().equals("running");
+            TransferAnswer job = watch.until(created, now -> !now.state().equals("planning"), Optional.empty());
+            if (job.isOver() && !running) {
+                throw new RefusedException(TransferText.failure(job));
+            }
+            if (planOnly) {
+                String text = TransferText.plan(job) + watch.findings(job);
+                if (!running) {
+                    watch.change(job, "cancel");
+                }
+                answer.print(out, AdminClient.write(job), () -> text + "\nNothing was copied; leave out --plan to start.\n");
+                return ExitCode.DONE;
+            }
+            answer.preface(out, err, TransferText.plan(job));
+            if (!running) {
+                confirm(watch, job);
+                job = watch.change(job, "resume");
+            }
+            answer.preface(out, err, "Transfer " + job.transfer() + (running ? " is running already." : " has started."));
+            if (waits) {
+                return watch.report(job, limit, answer, out);
+            }
+            String next = "Follow it with: spillway transfers show " + job.transfer() + " --wait\n";
+            answer.print(out, AdminClient.write(job), () -> next);
+            return ExitCode.DONE;
+        }
+    }
+
+    private void confirm(TransferWatch watch, TransferAnswer job) throws Exception {
+        try {
+            if (!job.plan().warnings().isEmpty()) {
+                confirmation.require(String.join("\n", job.plan().warnings()));
+            }
+        } catch (RefusedException e) {
+            watch.change(job, "cancel");
+            throw e;
+        }
+    }
+}

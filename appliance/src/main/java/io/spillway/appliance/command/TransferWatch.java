@@ -1,0 +1,116 @@
+package io.spillway.appliance.command;
+
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+
+import io.spillway.admin.AdminClient;
+import io.spillway.admin.AdminClient.RefusedException;
+import io.spillway.admin.AdminClient.UnreachableException;
+import io.spillway.admin.TransferAnswer;
+import io.spillway.admin.TransferAnswer.FindingAnswer;
+import io.spillway.appliance.text.Progress;
+
+/** Follows a transfer, also through a restart of the appliance or a change of its leader. */
+final class TransferWatch implements AutoCloseable {
+    private static final Duration RECONNECT_WITHIN = Duration.ofSeconds(30);
+    private static final long FIRST_POLL_MILLIS = 20;
+    private static final long LAST_POLL_MILLIS = 250;
+    private static final int UNAVAILABLE = 503;
+
+    private final ApplianceOptions appliance;
+    private final PrintWriter err;
+    private AdminClient client;
+
+    TransferWatch(ApplianceOptions appliance, PrintWriter err) throws Exception {
+        this.appliance = appliance;
+        this.err = err;
+        this.client = appliance.connect();
+    }
+
+    static String route(String id) {
+        return "/v1/transfers/" + AdminClient.encode(id);
+    }
+
+    TransferAnswer find(String id) throws UnreachableException, RefusedException {
+        return AdminClient.read(client.get(route(id), Map.of()), TransferAnswer.class);
+    }
+
+    TransferAnswer post(String route, Map<String, Object> body) throws UnreachableException, RefusedException {
+        return AdminClient.read(client.post(route, body), TransferAnswer.class);
+    }
+
+    TransferAnswer change(TransferAnswer job, String verb) throws UnreachableException, RefusedException {
+        return post(route(job.transfer()) + "/" + verb, Map.of());
+    }
+
+    /** Polls until the condition holds or the limit is over, and returns the last answer. */
+    TransferAnswer until(TransferAnswer first, Predicate<TransferAnswer> over, Optional<Duration> limit)
+            throws Exception {
+        long begun = System.nanoTime();
+        long answered = begun;
+        long pause = FIRST_POLL_MILLIS;
+        TransferAnswer job = first;
+        try (Progress progress = new Progress(err)) {
+            while (!over.test(job) && limit.filter(most -> System.nanoTime() - begun > most.toNanos()).isEmpty()) {
+                progress.say(TransferText.progress(job));
+                TimeUnit.MILLISECONDS.sleep(pause);
+                pause = Math.min(LAST_POLL_MILLIS, 2 * pause);
+                try {
+                    job = find(job.transfer());
+                    answered = System.nanoTime();
+                } catch (UnreachableException | RefusedException e) {
+                    if (e instanceof RefusedException refused && refused.status() != UNAVAILABLE
+                            || System.nanoTime() - answered > RECONNECT_WITHIN.toNanos()) {
+                        throw e;
+                    }
+                    reconnect();
+                }
+            }
+        }
+        return job;
+    }
+
+    /** A restarted appliance may listen on another port. */
+    private void reconnect() throws Exception {
+        try {
+            AdminClient next = appliance.connect();
+            client.close();
+            client = next;
+        } catch (UnreachableException _) {
+            // It is still down, which the next poll finds too.
+        }
+    }
+
+    /** Waits for the end of a job, prints its report, and returns the exit code. */
+    int report(TransferAnswer started, Optional<Duration> limit, AnswerOptions answer, PrintWriter out) throws Exception {
+        TransferAnswer job = until(started, now -> now.isOver() || now.state().equals("ready"), limit);
+        String findings = answer.json() ? "" : findings(job);
+        answer.print(out, AdminClient.write(job), () -> TransferText.result(job) + findings);
+        if (!job.state().equals("done")) {
+            throw new RefusedException(TransferText.failure(job));
+        }
+        return job.problems() > 0 ? ExitCode.PARTLY : ExitCode.DONE;
+    }
+
+    /** The counts of the findings, with the first names of each kind if the caller may see them. */
+    String findings(TransferAnswer job) throws UnreachableException {
+        try {
+            return TransferText.findings(job, job.findings().isEmpty()
+                    ? List.of()
+                    : List.of(AdminClient.read(client.get(route(job.transfer()) + "/findings", Map.of()),
+                            FindingAnswer[].class)));
+        } catch (RefusedException _) {
+            return TransferText.findings(job, List.of());
+        }
+    }
+
+    @Override
+    public void close() {
+        client.close();
+    }
+}

@@ -1,0 +1,64 @@
+package io.spillway.appliance.transfer;
+
+import java.time.Clock;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+import io.spillway.appliance.tier.BucketLifecycles;
+import io.spillway.appliance.tier.PolicyRuns;
+import io.spillway.appliance.tier.RegisteredPolicies;
+import io.spillway.appliance.tier.TierException;
+import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.transition.Candidates;
+import io.spillway.cluster.directory.ContainerEntries;
+import io.spillway.policy.Policy.PolicyVersion;
+import io.spillway.tier.engine.TieringEngine;
+import io.spillway.transfer.bucket.Tiering;
+
+/** The policies and the tiering engine, as imports use them. */
+public record EngineTiering(RegisteredPolicies policies, PolicyRuns runs, TieringEngine engine,
+        ContainerEntries containers, Supplier<Capacity> disks, Clock clock) implements Tiering {
+    @Override
+    public List<PolicyVersion> governing(AccountName account, ContainerName bucket) throws ObjectStoreException {
+        List<PolicyVersion> governing = new ArrayList<>();
+        policies.governing(account.value(), bucket.value()).ifPresent(governing::add);
+        Optional<Candidates.ContainerEntry> entry = find(bucket);
+        if (entry.isPresent()) {
+            policies.lifecycles().of(entry.get(), clock.instant()).ifPresent(governing::add);
+        }
+        return governing;
+    }
+
+    private Optional<Candidates.ContainerEntry> find(ContainerName bucket) {
+        return containers.findContainer(bucket)
+                .map(found -> new Candidates.ContainerEntry(found.ref(), found.account(), found.name()));
+    }
+
+    @Override
+    public Optional<String> run(PolicyVersion policy) {
+        String name = policy.policy().name();
+        try {
+            runs.ask(name.startsWith(BucketLifecycles.NAME + ":") ? BucketLifecycles.NAME : name, Optional.empty());
+            return Optional.empty();
+        } catch (TierException e) {
+            return Optional.of(String.valueOf(e.getMessage()));
+        }
+    }
+
+    @Override
+    public void releaseEarly(ContainerName bucket, String prefix) throws ObjectStoreException, InterruptedException {
+        Optional<Candidates.ContainerEntry> entry = find(bucket);
+        if (entry.isPresent()) {
+            engine.releaseEarly(entry.get().ref(), prefix);
+        }
+    }
+
+    @Override
+    public Capacity capacity() {
+        return disks.get();
+    }
+}

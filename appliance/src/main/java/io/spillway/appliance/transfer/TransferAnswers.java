@@ -1,0 +1,106 @@
+package io.spillway.appliance.transfer;
+
+import java.net.URI;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+import io.spillway.admin.DataSize;
+import io.spillway.admin.TransferAnswer;
+import io.spillway.admin.TransferAnswer.FindingAnswer;
+import io.spillway.admin.TransferAnswer.FindingCount;
+import io.spillway.admin.TransferAnswer.Plan;
+import io.spillway.admin.TransferAnswer.Progress;
+import io.spillway.admin.TransferAnswer.Report;
+import io.spillway.admin.TransferAnswer.RuleEffect;
+import io.spillway.admin.TransferAnswer.Volume;
+import io.spillway.transfer.Finding;
+import io.spillway.transfer.Tally;
+import io.spillway.transfer.Tally.Amount;
+import io.spillway.transfer.Tally.Count;
+import io.spillway.transfer.job.TransferJob;
+import io.spillway.transfer.job.TransferJob.Phase;
+
+/** Jobs as the API shows them. */
+public final class TransferAnswers {
+    private static final double SECONDS_PER_HOUR = 3600;
+
+    private TransferAnswers() {}
+
+    public static TransferAnswer of(TransferJob job) {
+        Tally copy = job.progress().of(Phase.COPY);
+        Tally compared = job.progress().of(Phase.COMPARE);
+        Report report = job.progress().phase() == Phase.COMPARE
+                ? new Report(volume(compared, Count.TOTAL), volume(compared, Count.IDENTICAL),
+                        volume(compared, Count.DIFFERENT), volume(compared, Count.EXPIRED), volume(compared, Count.EXTRA))
+                : null;
+        Volume done = volume(copy.get(Count.TOTAL).plus(new Amount(0, job.progress().underWay())));
+        return new TransferAnswer(job.id(), job.request().isExport() ? "export" : "import", job.request().source(),
+                job.request().endpoint().map(URI::toString).orElse(null), job.request().destination(),
+                job.request().account().value(), name(job.state()), name(job.progress().phase()),
+                job.created().toString(), job.ended().map(Instant::toString).orElse(null), job.rate(),
+                job.problem().orElse(null), plan(job),
+                new Progress(done, volume(copy, Count.COPIED), volume(copy, Count.UNCHANGED),
+                        job.state().isOver() ? 0 : job.remaining().toSeconds()),
+                report, job.found().entrySet().stream().map(found -> new FindingCount(name(found.getKey()),
+                        found.getKey().outcome(), found.getKey().isProblem(), found.getValue())).toList(),
+                job.problems());
+    }
+
+    public static FindingAnswer of(Finding finding) {
+        return new FindingAnswer(name(finding.kind()), finding.kind().isProblem(), finding.name(), finding.detail());
+    }
+
+    private static Plan plan(TransferJob job) {
+        Tally plan = job.progress().of(Phase.PLAN);
+        Amount moves = Amount.NONE;
+        Amount expires = Amount.NONE;
+        List<RuleEffect> rules = new ArrayList<>();
+        for (Map.Entry<Tally.Effect, Amount> entry : plan.effects().entrySet()) {
+            Tally.Effect effect = entry.getKey();
+            moves = effect.expires() ? moves : moves.plus(entry.getValue());
+            expires = effect.expires() ? expires.plus(entry.getValue()) : expires;
+            rules.add(new RuleEffect(effect.policy(), effect.rule(), effect.expires() ? "expire" : "move",
+                    effect.target().orElse(null), entry.getValue().objects(), entry.getValue().bytes()));
+        }
+        List<String> notes = new ArrayList<>();
+        List<String> warnings = new ArrayList<>();
+        job.progress().survey().notices().forEach(notice -> (notice.warning() ? warnings : notes).add(notice.text()));
+        if (expires.objects() > 0) {
+            warnings.add("The rules in force would DELETE " + volume(expires)
+                    + " at their next run, since imported objects keep their age.");
+        }
+        long free = Math.max(0, job.progress().survey().free());
+        long staying = job.toCopy().bytes() - moves.bytes();
+        if (staying > free) {
+            warnings.add(job.request().isExport()
+                    ? "The export needs %s, and the folder has %s free.".formatted(new DataSize(staying), new DataSize(free))
+                    : ("No rule moves %s by age or name, and the local disks can take %s. When they are full, the import"
+                            + " waits until a rule makes space.").formatted(new DataSize(staying), new DataSize(free)));
+        } else if (job.toCopy().bytes() > free) {
+            notes.add("The local disks can take " + new DataSize(free) + ". Whenever they are full, the import runs the"
+                    + " bucket's policy and releases the local copies of what has moved.");
+        }
+        long seconds = job.estimate().toSeconds();
+        String assumption = "assuming %d MB/s and %,d objects a second".formatted(TransferJob.ASSUMED_BYTES / 1_000_000,
+                job.assumedObjects()) + (job.rate() == 0 ? "" : ", limited to " + new DataSize(job.rate()) + "/s");
+        return new Plan(plan.get(Count.TOTAL).objects(), plan.get(Count.TOTAL).bytes(), plan.get(Count.MARKERS).objects(),
+                volume(plan, Count.NEW), volume(plan, Count.CHANGED), volume(plan, Count.UNCHANGED), seconds,
+                Math.round(seconds / SECONDS_PER_HOUR * 100) / 100.0, assumption, volume(moves), volume(expires), rules,
+                free, notes, warnings);
+    }
+
+    private static Volume volume(Tally tally, Count count) {
+        return volume(tally.get(count));
+    }
+
+    private static Volume volume(Amount amount) {
+        return new Volume(amount.objects(), amount.bytes());
+    }
+
+    private static String name(Enum<?> value) {
+        return value.name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+}

@@ -1,0 +1,244 @@
+package io.spillway.appliance.transfer;
+
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeMap;
+
+import io.micronaut.serde.annotation.Serdeable;
+import io.spillway.appliance.credentials.RootCredentials;
+import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.format.FormatLevels;
+import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
+import io.spillway.cluster.directory.engine.DirectoryEngine;
+import io.spillway.transfer.TransferException.Refused;
+import io.spillway.transfer.TransferRequest;
+import io.spillway.transfer.TransferRequest.Option;
+import io.spillway.transfer.TransferRequest.Route;
+import io.spillway.transfer.job.JobStore.Seal;
+import io.spillway.transfer.job.TransferJob;
+import io.spillway.transfer.job.TransferJobs;
+import io.spillway.transfer.job.Transfers;
+import io.spillway.transfer.s3.S3Source;
+import org.jspecify.annotations.Nullable;
+
+/** Checks what the API is asked to import or export, and creates the job. */
+public final class TransferRequests {
+    private static final String S3 = "s3://";
+    /** A job is stored whole at each checkpoint, so all that it holds is bounded. */
+    private static final int MAX_EXCLUDES = 100;
+    private static final int MAX_TEXT = 4096;
+    private static final int MAX_PEM = 32 << 10;
+    private static final long MIN_RATE = 1000;
+
+    private final TransferJobs jobs;
+    private final Transfers transfers;
+    private final DirectoryEngine directory;
+    private final FormatLevels levels;
+    private final Seal seal;
+
+    /**
+     * An import from {@code source}, an absolute folder or {@code s3://BUCKET[/PREFIX]}, into {@code bucket} under {@code prefix}.
+     * A bucket that does not exist is created for {@code account}. {@code rate} is in bytes a second. An S3 source takes
+     * {@code credentials} by the names of AWS's credentials file, and may take {@code endpoint}, {@code region} and
+     * {@code sourceCa} (PEM). Only a local command line can make a {@code grant}.
+     */
+    @Serdeable
+    public record WantedImport(@Nullable String source, @Nullable String bucket, @Nullable String prefix,
+            @Nullable String account, @Nullable Long rate, @Nullable List<String> exclude, @Nullable Boolean overwrite,
+            @Nullable Boolean checksum, @Nullable Boolean allFolders, @Nullable String endpoint,
+            @Nullable String region, @Nullable String sourceCa, @Nullable Map<String, String> credentials,
+            @Nullable String grant) {
+        @Override
+        public String toString() {
+            return "an import from " + source;
+        }
+    }
+
+    /** An export of the current objects of {@code bucket} under {@code prefix} to an absolute {@code folder}. The other fields are as for an import. */
+    @Serdeable
+    public record WantedExport(@Nullable String bucket, @Nullable String prefix, @Nullable String folder,
+            @Nullable Long rate, @Nullable List<String> exclude, @Nullable Boolean overwrite, @Nullable Boolean checksum,
+            @Nullable String grant) {}
+
+    public TransferRequests(TransferJobs jobs, Transfers transfers, DirectoryEngine directory, FormatLevels levels,
+            Seal seal) {
+        this.jobs = jobs;
+        this.transfers = transfers;
+        this.directory = directory;
+        this.levels = levels;
+        this.seal = seal;
+    }
+
+    public TransferJobs jobs() {
+        return jobs;
+    }
+
+    public TransferJob plan(WantedImport wanted) throws Refused, ObjectStoreException {
+        levels.require(FormatLevel.V24, "import");
+        String source = required("source", wanted.source());
+        ContainerName bucket = bucket(wanted.bucket());
+        Map<String, String> credentials = credentials(wanted.credentials());
+        Route route;
+        if (source.startsWith(S3)) {
+            if (isSet(wanted.checksum()) || isSet(wanted.allFolders())) {
+                throw new Refused("--checksum and --all-folders are for folders; the bytes of an S3 source are always verified");
+            }
+            route = s3(source.substring(S3.length()), wanted);
+            new S3Source((Route.FromS3) route, credentials).close();
+        } else {
+            if (wanted.endpoint() != null || wanted.region() != null || wanted.sourceCa() != null
+                    || !credentials.isEmpty()) {
+                throw new Refused("--endpoint, --region, --source-ca and --credentials need a source that begins with " + S3);
+            }
+            route = new Route.FromFolder(transfers.sources().admit(source, granted(wanted.grant(), source)));
+        }
+        return jobs.plan(new TransferRequest(route, account(bucket, wanted.account()), bucket, prefix(wanted.prefix()),
+                excludes(wanted.exclude()), options(wanted.overwrite(), wanted.checksum(), wanted.allFolders())),
+                credentials, rate(wanted.rate()));
+    }
+
+    public TransferJob plan(WantedExport wanted) throws Refused, ObjectStoreException {
+        ContainerName bucket = bucket(wanted.bucket());
+        AccountName account = directory.findContainer(bucket)
+                .orElseThrow(() -> new ObjectStoreException.NoSuchContainer(bucket)).account();
+        String folder = required("folder", wanted.folder());
+        String prefix = prefix(wanted.prefix());
+        List<String> excludes = excludes(wanted.exclude());
+        long rate = rate(wanted.rate());
+        OptionalLong granted = granted(wanted.grant(), folder);
+        if (granted.isEmpty()) {
+            transfers.destinations().create(folder);
+        }
+        return jobs.plan(new TransferRequest(new Route.ToFolder(transfers.destinations().admit(folder, granted)), account,
+                bucket, prefix, excludes, options(wanted.overwrite(), wanted.checksum(), false)), Map.of(), rate);
+    }
+
+    /** In bytes a second; 0 for no limit. */
+    public static long rate(@Nullable Long rate) throws Refused {
+        if (rate != null && rate != 0 && rate < MIN_RATE) {
+            throw new Refused("a rate of " + rate + " bytes a second is too low; write at least 1KB, or 0 for no limit");
+        }
+        return rate == null ? 0 : rate;
+    }
+
+    private OptionalLong granted(@Nullable String grant, String folder) {
+        return grant == null ? OptionalLong.empty() : FolderGrant.verify(seal, grant, folder, transfers.clock().instant());
+    }
+
+    private static Route s3(String path, WantedImport wanted) throws Refused {
+        String[] parts = path.split("/", 2);
+        if (!parts[0].matches("[A-Za-z0-9._:-]{1,255}")) {
+            throw new Refused(S3 + path + " names no bucket; write s3://BUCKET or s3://BUCKET/PREFIX");
+        }
+        String region = Objects.requireNonNullElse(wanted.region(), "us-east-1");
+        if (!region.matches("[A-Za-z0-9-]{1,63}")) {
+            throw new Refused("--region " + region + " is not the name of a region, such as us-east-1");
+        }
+        Optional<String> authorities = Optional.ofNullable(wanted.sourceCa());
+        if (authorities.filter(pem -> pem.length() > MAX_PEM).isPresent()) {
+            throw new Refused("--source-ca has more than 32 KiB; name a file with only the CA of the source");
+        }
+        String endpoint = wanted.endpoint();
+        return new Route.FromS3(parts[0], parts.length > 1 ? parts[1] : "",
+                endpoint == null ? Optional.empty() : Optional.of(endpoint(endpoint)), region, authorities);
+    }
+
+    /** The text is not repeated, since it may hold a password. */
+    private static URI endpoint(String text) throws Refused {
+        Refused refusal = new Refused("--endpoint is not a URL like https://minio.example.com:9000, without user or query");
+        try {
+            URI uri = new URI(text);
+            if (text.length() > MAX_TEXT || uri.getHost() == null || uri.getUserInfo() != null || uri.getQuery() != null
+                    || !("http".equals(uri.getScheme()) || "https".equals(uri.getScheme()))) {
+                throw refusal;
+            }
+            return uri;
+        } catch (URISyntaxException _) {
+            throw refusal;
+        }
+    }
+
+    private static Map<String, String> credentials(@Nullable Map<String, String> given) throws Refused {
+        Map<String, String> known = new TreeMap<>();
+        for (String name : List.of(S3Source.ACCESS_KEY, S3Source.SECRET_KEY, S3Source.SESSION_TOKEN)) {
+            String value = given == null ? null : given.get(name);
+            if (value != null) {
+                if (!value.matches("[ -~]{0,16384}")) {
+                    throw new Refused(name + " is not printable ASCII, or far too long");
+                }
+                known.put(name, value);
+            }
+        }
+        return known;
+    }
+
+    private AccountName account(ContainerName bucket, @Nullable String wanted) throws Refused {
+        Optional<AccountName> owner = directory.findContainer(bucket).map(ContainerEntry::account);
+        if (wanted == null) {
+            return owner.orElse(RootCredentials.ACCOUNT);
+        }
+        if (owner.filter(account -> !account.value().equals(wanted)).isPresent()) {
+            throw new Refused("bucket " + bucket + " belongs to account " + owner.get() + "; leave out --account");
+        }
+        return directory.accounts().stream().filter(account -> account.value().equals(wanted)).findAny()
+                .orElseThrow(() -> new Refused("there is no account " + wanted + "; spillway account list shows them"));
+    }
+
+    private static ContainerName bucket(@Nullable String name) throws Refused {
+        try {
+            return new ContainerName(required("bucket", name));
+        } catch (IllegalArgumentException e) {
+            throw new Refused(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static String prefix(@Nullable String prefix) throws Refused {
+        try {
+            return prefix == null || prefix.isEmpty() ? "" : new ObjectKey(prefix).value();
+        } catch (IllegalArgumentException e) {
+            throw new Refused("the prefix is not legal: " + e.getMessage());
+        }
+    }
+
+    private static List<String> excludes(@Nullable List<String> patterns) throws Refused {
+        List<String> all = patterns == null ? List.of() : patterns;
+        if (all.size() > MAX_EXCLUDES
+                || all.stream().anyMatch(pattern -> pattern == null || pattern.isEmpty() || pattern.length() > 255)) {
+            throw new Refused("--exclude takes up to " + MAX_EXCLUDES + " patterns of 1 to 255 characters");
+        }
+        return all;
+    }
+
+    private static Set<Option> options(@Nullable Boolean overwrite, @Nullable Boolean checksum,
+            @Nullable Boolean allFolders) {
+        Set<Option> options = EnumSet.allOf(Option.class);
+        options.removeIf(option -> !isSet(switch (option) {
+            case OVERWRITE -> overwrite;
+            case CHECKSUM -> checksum;
+            case ALL_FOLDERS -> allFolders;
+        }));
+        return options;
+    }
+
+    private static boolean isSet(@Nullable Boolean flag) {
+        return flag != null && flag;
+    }
+
+    private static String required(String name, @Nullable String value) throws Refused {
+        if (value == null || value.isEmpty() || value.length() > MAX_TEXT) {
+            throw new Refused("the request needs a " + name + " of 1 to " + MAX_TEXT + " characters");
+        }
+        return value;
+    }
+}
