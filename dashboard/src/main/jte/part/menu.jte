@@ -8,6 +8,7 @@
 <li><a href="/targets" aria-current="${visit.isIn("/targets") ? "page" : null}">Targets</a></li>
 <li><a href="/sites" aria-current="${visit.isIn("/sites") ? "page" : null}">Sites</a></li>
 <li><a href="/nodes" aria-current="${visit.isIn("/nodes") ? "page" : null}">Nodes</a></li>
+<li><a href="/transfers" aria-current="${visit.isIn("/transfers") ? "page" : null}">Import</a></li>
 <li><a href="/work" aria-current="${visit.isIn("/work") ? "page" : null}">Work</a></li>
 <li><a href="/settings" aria-current="${visit.isIn("/settings") ? "page" : null}">Settings</a></li>
 </ul>

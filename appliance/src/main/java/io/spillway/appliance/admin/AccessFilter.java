@@ -49,7 +49,8 @@ final class AccessFilter implements Ordered {
     private static final String KEY = "spillway.key";
     /** What names a thing in bodies and answers. Whatever else they hold, secrets among it, is not written. */
     private static final Set<String> NAMES = Set.of("name", "account", "accessKeyId", "role", "bucket", "prefix", "key",
-            "target", "type", "policy", "rule", "version", "next", "remove", "run", "backup", "recall", "dryRun");
+            "target", "type", "policy", "rule", "version", "next", "remove", "run", "backup", "recall", "dryRun",
+            "transfer", "source", "destination", "folder", "rate");
     private static final int LONGEST = 200;
     private static final Logger LOG = LoggerFactory.getLogger(AccessFilter.class);
     private static final long TELL_NANOS = Duration.ofMinutes(1).toNanos();

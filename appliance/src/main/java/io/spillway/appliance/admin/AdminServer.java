@@ -37,6 +37,7 @@ import io.spillway.appliance.tier.Recalls;
 import io.spillway.appliance.tier.RegisteredPolicies;
 import io.spillway.appliance.tier.TargetAdministration;
 import io.spillway.appliance.tier.TierCensus;
+import io.spillway.appliance.transfer.TransferRequests;
 import io.spillway.appliance.webhook.Webhooks;
 import io.spillway.cluster.account.Quotas;
 import io.spillway.cluster.api.account.AccessKeyRegister;
@@ -87,7 +88,7 @@ public final class AdminServer implements AutoCloseable {
             PolicyPlans plans, PolicyRuns runs, BackupRuns backups,
             Recalls recalls, ObjectHistory history, TieringEngine engine, CountedTransitions moves,
             TierCensus census, PolicyBills bills, AccountKeys keys, EncryptionChanges encryption,
-            Webhooks webhooks) {}
+            Webhooks webhooks, TransferRequests transfers) {}
 
     /**
      * What connections have to keep to.
@@ -125,7 +126,8 @@ public final class AdminServer implements AutoCloseable {
                         ports.tier().plans(), ports.tier().runs(),
                         ports.tier().backups(), ports.tier().recalls(),
                         ports.tier().history(), ports.tier().engine(), ports.tier().moves(), ports.tier().census(),
-                        ports.tier().bills(), ports.tier().keys(), ports.tier().encryption(), ports.tier().webhooks())
+                        ports.tier().bills(), ports.tier().keys(), ports.tier().encryption(), ports.tier().webhooks(),
+                        ports.tier().transfers())
                 .build();
         try {
             EmbeddedServer server = context.start().getBean(EmbeddedServer.class).start();

@@ -39,6 +39,11 @@ final class ApplianceOptions {
         return AdminClient.at(address, token(), trusted);
     }
 
+    /** The data directory through which the appliance is found; empty if it is named by its address. */
+    Optional<Path> localData() {
+        return admin.isPresent() ? Optional.empty() : Optional.of(data);
+    }
+
     private URI address() throws UnreachableException, DataDirectoryException {
         if (admin.isPresent()) {
             URI address = admin.get();

@@ -14,7 +14,7 @@ import io.spillway.cluster.placement.StoragePolicies;
  * @param settings every key as it was written, and where
  */
 public record Configuration(NodeConfiguration node, StoreConfiguration store, TierConfiguration tier,
-        S3Configuration s3, AdminConfiguration admin, LogConfiguration log, List<Setting> settings) {
+        S3Configuration s3, AdminConfiguration admin, LogConfiguration log, TransferConfiguration transfer, List<Setting> settings) {
     public Configuration {
         settings = List.copyOf(settings);
         int volumes = node.volumes().size();
@@ -87,7 +87,7 @@ public record Configuration(NodeConfiguration node, StoreConfiguration store, Ti
             try {
                 return new Configuration(NodeConfiguration.from(all), StoreConfiguration.from(all),
                         TierConfiguration.from(all), S3Configuration.from(all), AdminConfiguration.from(all),
-                        LogConfiguration.from(all), all.all());
+                        LogConfiguration.from(all), TransferConfiguration.from(all), all.all());
             } catch (IllegalArgumentException e) {
                 throw new ConfigurationException("the configuration does not hold together: " + e.getMessage(), e);
             }

@@ -96,6 +96,10 @@ final class Keys {
             ValueType.optional(ValueType.text("amount", "[0-9]{1,6}([.][0-9]{1,6})?",
                     "write an amount of money, such as 20 or 12.50")),
             "", "What a TiB on the disks here costs you a month. Without it, bills do not say when a move pays.");
+    static final Key<Path> IMPORT_FOLDERS = new Key<>(TransferConfiguration.IMPORT_FOLDERS, LIST, ValueType.PATH, "",
+            "Folders from which operators may import through the API or the dashboard. A local command line may name any folder.");
+    static final Key<Path> EXPORT_FOLDERS = new Key<>(TransferConfiguration.EXPORT_FOLDERS, LIST, ValueType.PATH, "",
+            "Folders to which operators may export through the API or the dashboard.");
     static final Key<Optional<HostPort>> CLUSTER_ADDRESS = new Key<>("cluster.address", SINGLE,
             ValueType.optional(ValueType.HOST_PORT), "",
             "Where other nodes reach this one, if there are several; they use the next port too. Without it, the first address of this"
@@ -178,7 +182,7 @@ final class Keys {
             ACCOUNT_BYTES, RELEASE_GRACE,
             GARBAGE_GRACE, LONGEST_UPLOAD, ERASE_WITHIN, PARALLEL_MOVES, BESIDE_CLIENTS, TIER_INTERVAL,
             BACKUP_INTERVAL, AUDIT_EVERY, AUDIT_REQUESTS, AUDIT_BYTES, PRICES_CONTRACT,
-            PRICES_DISKS, CLUSTER_ADDRESS, CLUSTER_LOCATION, CLUSTER_TAGS, SCORES.get(Score.VOLUME_WRITE),
+            PRICES_DISKS, IMPORT_FOLDERS, EXPORT_FOLDERS, CLUSTER_ADDRESS, CLUSTER_LOCATION, CLUSTER_TAGS, SCORES.get(Score.VOLUME_WRITE),
             SCORES.get(Score.VOLUME_READ), SCORES.get(Score.NODE_WRITE), SCORES.get(Score.NODE_READ), S3_ADDRESS,
             S3_DOMAIN, S3_REGION, S3_TLS_CERTIFICATE, S3_TLS_KEY, S3_PRESIGNED_V2, S3_STORAGE_CLASSES, ADMIN_ADDRESS,
             ADMIN_TLS_CERTIFICATE, ADMIN_TLS_KEY, ADMIN_METRICS, LOG_LEVEL, LOG_FORM, LOG_MESSAGES, LOG_REQUESTS,

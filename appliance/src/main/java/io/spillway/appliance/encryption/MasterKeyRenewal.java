@@ -5,9 +5,11 @@ import java.util.List;
 
 import io.spillway.cluster.account.MasterKey;
 import io.spillway.cluster.account.SealedAccessKeys;
+import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.registry.SealedSites;
 import io.spillway.cluster.registry.SealedTargets;
 import io.spillway.cluster.registry.SealedWebhooks;
+import io.spillway.transfer.job.JobStore;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -75,9 +77,17 @@ public final class MasterKeyRenewal {
     }
 
     public MasterKeyRenewal(MasterKey master, SealedAccessKeys accessKeys, SealedTargets targets,
-            SealedWebhooks webhooks, SealedSites sites, AccountKeys accounts, Others others) {
+            SealedWebhooks webhooks, SealedSites sites, JobStore transfers, AccountKeys accounts, Others others) {
         this(master, accounts, List.of(accessKeys::sealAgain, targets::sealAgain, webhooks::sealAgain,
-                sites::sealAgain, accounts::sealAgain), others);
+                sites::sealAgain, () -> sealAgain(transfers), accounts::sealAgain), others);
+    }
+
+    private static void sealAgain(JobStore transfers) throws IOException {
+        try {
+            transfers.sealAgain();
+        } catch (ObjectStoreException e) {
+            throw new IOException("the credentials of imports cannot be sealed again: " + e.getMessage(), e);
+        }
     }
 
     MasterKeyRenewal(MasterKey master, AccountKeys accounts, List<Sealed> sealed, Others others) {

@@ -49,6 +49,8 @@ import io.spillway.tier.audit.AuditReport;
 import io.spillway.tier.audit.AuditReport.Figure;
 import io.spillway.tier.audit.AuditReport.Trouble;
 import io.spillway.tier.engine.TieringEngine;
+import io.spillway.transfer.job.TransferJob;
+import io.spillway.transfer.job.TransferJobs;
 
 /** How the appliance stands at the moment of a scrape; between scrapes nothing is measured. */
 public final class StateMetrics {
@@ -56,7 +58,7 @@ public final class StateMetrics {
     private static final int MOST_GARBAGE = 1000;
     /** What alarms are about. Anything else is counted as other, so that no label grows with the data. */
     private static final Set<String> ALARM_KINDS = Set.of("target", "object", "volume", "bucket", "policy", "backup",
-            "certificate", "directory", "webhook", "site");
+            "certificate", "directory", "webhook", "site", "transfer");
     private static final String TARGET = "target";
 
     private final MeterRegistry registry;
@@ -78,7 +80,7 @@ public final class StateMetrics {
      */
     public record Sources(ClusterView view, Garbage garbage, TargetAdministration targets, RegisteredPolicies policies,
             TieringEngine engine, CountedTransitions moves, TierCensus census, BackupRuns backups, Webhooks webhooks,
-            Supplier<Map<String, Job.Progress>> jobs, Map<String, Path> certificates, Path directory,
+            TransferJobs transfers,             Supplier<Map<String, Job.Progress>> jobs, Map<String, Path> certificates, Path directory,
             Supplier<Map<String, Long>> droppedLines, Supplier<Optional<SitePair.Lag>> site, Clock clock) {}
 
     StateMetrics(MeterRegistry registry, Sources sources) {
@@ -91,6 +93,7 @@ public final class StateMetrics {
         cluster();
         tier();
         webhooks();
+        transfers();
         site();
         certificates();
         Map<Tags, Number> jobs = new LinkedHashMap<>();
@@ -155,6 +158,25 @@ public final class StateMetrics {
         }
         gauge("directory.up", "1 while the directory answers, for which more than half of the nodes have to; else 0.",
                 up);
+    }
+
+    private void transfers() {
+        Map.of("import", sources.transfers().imported(), "export", sources.transfers().exported())
+                .forEach((kind, copied) -> {
+                    count("transfer.copied.objects", "Objects that imports and exports have copied on this node.",
+                            Tags.of("kind", kind), copied.objects());
+                    count("transfer.copied.bytes", "Bytes that imports and exports have copied on this node.",
+                            Tags.of("kind", kind), copied.bytes());
+                });
+        List<TransferJob> jobs = sources.transfers().list();
+        Map<Tags, Number> states = new LinkedHashMap<>();
+        for (TransferJob.State state : TransferJob.State.values()) {
+            states.put(Tags.of("state", state.name().toLowerCase(Locale.ROOT)),
+                    jobs.stream().filter(job -> job.state() == state).count());
+        }
+        gauge("transfers", "Imports and exports that are open, and the last 20 finished ones.", states);
+        gauge("transfer.problems", "Findings of those transfers that mean that a copy is incomplete.",
+                one(jobs.stream().mapToLong(TransferJob::problems).sum()));
     }
 
     private void tier() {

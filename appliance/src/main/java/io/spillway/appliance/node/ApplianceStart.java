@@ -37,6 +37,7 @@ import io.spillway.appliance.datadirectory.RunFile;
 import io.spillway.appliance.doctor.Doctor;
 import io.spillway.appliance.encryption.AccountKeys;
 import io.spillway.appliance.encryption.MasterKeyRenewal;
+import io.spillway.appliance.encryption.MasterSeal;
 import io.spillway.appliance.log.Logs;
 import io.spillway.appliance.log.RequestLog;
 import io.spillway.appliance.metrics.Metrics;
@@ -89,6 +90,7 @@ import io.spillway.replication.SitePair;
 import io.spillway.tier.alarm.AlarmBook;
 import io.spillway.tier.read.CloudRemoteChunks;
 import io.spillway.tier.read.ReadableTargets;
+import io.spillway.transfer.job.JobStore;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -163,14 +165,15 @@ final class ApplianceStart {
             adminKeys.readAgain();
         });
         SealedSites sites = SealedSites.open(engine, master);
-        MasterKeyRenewal renewal = new MasterKeyRenewal(master, keys, targets, webhooks, sites, accountKeys,
+        JobStore transfers = new JobStore(engine.texts(), new MasterSeal(master));
+        MasterKeyRenewal renewal = new MasterKeyRenewal(master, keys, targets, webhooks, sites, transfers, accountKeys,
                 renewedWith(nodes));
         renewal.resume();
         ClusterView view = new NodeView(owner, configuration.store().storagePolicies(),
                 cluster.conscience(), engine, cluster.repair(), AUTHORISER);
         AtomicReference<SiteCopies> copies = new AtomicReference<>(SiteCopies.NONE);
         TierStart.Tier tier = new TierStart(configuration, identity, clock, random, parts).run(cluster,
-                new TierStart.Registry(targets, StoredPolicies.open(engine), webhooks, accountKeys, renewal),
+                new TierStart.Registry(targets, StoredPolicies.open(engine), webhooks, accountKeys, renewal, transfers),
                 (site, container, versions, read) -> copies.get().look(site, container, versions, read));
         readable.set(tier.readable());
 
@@ -185,7 +188,7 @@ final class ApplianceStart {
         copies.set(pair.copies());
         Metrics metrics = parts.add("the metrics", new Metrics(new StateMetrics.Sources(view, engine.garbage(),
                 routes.targets(), routes.policies(), routes.engine(), routes.moves(), routes.census(), routes.backups(),
-                routes.webhooks(),
+                routes.webhooks(), routes.transfers().jobs(),
                 () -> Map.of(Repair.NAME, cluster.repair().progress(), Verification.NAME,
                         cluster.verification().progress()),
                 certificates(),
@@ -212,6 +215,7 @@ final class ApplianceStart {
         warnOfPlainHttp("admin", configuration.admin().address(), configuration.admin().tls().isPresent());
         tier.engine().start();
         tier.routes().runs().start();
+        tier.routes().transfers().jobs().start();
         // Whoever can use the link works on this machine, as does whoever reads it.
         Optional<URI> login = Doctor.isRemote(configuration.admin().address())
                 ? Optional.empty()

@@ -27,7 +27,7 @@ public final class NodeFolders {
     /** The names in a data directory that more than one part knows. */
     static final String DIRECTORY = "directory";
     static final String NATIVE = "native";
-    static final String MASTER_KEY = "master.key";
+    public static final String MASTER_KEY = "master.key";
 
     private final NodeConfiguration configuration;
     private final Clock clock;

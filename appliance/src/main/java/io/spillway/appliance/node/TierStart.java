@@ -9,10 +9,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 import io.spillway.appliance.admin.AdminServer;
 import io.spillway.appliance.configuration.Configuration;
+import io.spillway.appliance.configuration.TransferConfiguration;
 import io.spillway.appliance.datadirectory.NodeIdentity;
 import io.spillway.appliance.encryption.AccountKeys;
 import io.spillway.appliance.encryption.MasterKeyRenewal;
@@ -41,6 +43,8 @@ import io.spillway.appliance.tier.TargetConnectors;
 import io.spillway.appliance.tier.TargetUse;
 import io.spillway.appliance.tier.TierCensus;
 import io.spillway.appliance.tier.TierException;
+import io.spillway.appliance.transfer.EngineTiering;
+import io.spillway.appliance.transfer.TransferRequests;
 import io.spillway.appliance.webhook.Webhooks;
 import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.api.name.StoragePolicyName;
@@ -64,6 +68,11 @@ import io.spillway.tier.read.CloudRemoteChunks;
 import io.spillway.tier.read.ReadableTargets;
 import io.spillway.tier.read.ReadableTargets.ReadableTarget;
 import io.spillway.tier.run.LocalPool;
+import io.spillway.transfer.bucket.Tiering;
+import io.spillway.transfer.folder.AllowedFolders;
+import io.spillway.transfer.job.JobStore;
+import io.spillway.transfer.job.TransferJobs;
+import io.spillway.transfer.job.Transfers;
 
 /** Puts the tier together over a cluster that is open. */
 final class TierStart {
@@ -88,7 +97,7 @@ final class TierStart {
 
     /** What operators have given to the namespace. */
     record Registry(TargetRecords targets, PolicyRecords policies, SealedWebhooks webhooks, AccountKeys keys,
-            MasterKeyRenewal masterKey) {}
+            MasterKeyRenewal masterKey, JobStore transfers) {}
 
     /**
      * The tier, put together.
@@ -180,9 +189,34 @@ final class TierStart {
                 engine, transitions, census, bills, registry.keys(),
                 new EncryptionChanges(registry.keys(), targets, registry.targets(), registry.masterKey(),
                         directory::lockedObject),
-                webhooks),
+                webhooks, transfers(cluster, registry, alarms,
+                        new EngineTiering(policies, runs, engine, directory, () -> capacity(cluster), clock))),
                 new RegisteredTargets(registry.targets(), registry.keys(),
                         new CloudRemoteChunks(name -> atPace.get().find(name)), engine));
+    }
+
+    private TransferRequests transfers(ClusterNode cluster, Registry registry, AlarmBook alarms, Tiering tiering) {
+        Supplier<List<Path>> own = () -> TargetConnectors.ownFolders(configuration.node(), registry.targets());
+        var transfers = new Transfers(cluster.store(), tiering,
+                new AllowedFolders(TransferConfiguration.IMPORT_FOLDERS, configuration.transfer().importFolders(), own),
+                new AllowedFolders(TransferConfiguration.EXPORT_FOLDERS, configuration.transfer().exportFolders(), own),
+                // Two jobs together take at most half of the store's write buffers.
+                switch (configuration.node().profile()) {
+                    case SMALL -> 16;
+                    case NORMAL -> 32;
+                }, clock);
+        TransferJobs jobs = parts.add("imports and exports", new TransferJobs(registry.transfers(), transfers,
+                cluster.directory()::leads,
+                (subject, message) -> message.ifPresentOrElse(text -> alarms.raise(subject, text),
+                        () -> alarms.clear(subject)),
+                random));
+        return new TransferRequests(jobs, transfers, cluster.directory(), registry.transfers().seal());
+    }
+
+    private Tiering.Capacity capacity(ClusterNode cluster) {
+        PoolUse pool = room(cluster);
+        int copies = copies(cluster.conscience().nodes());
+        return new Tiering.Capacity(pool.total() / copies, pool.free() / copies);
     }
 
     private static ReadableTarget watched(TieringEngine engine, String name, ReadableTarget target) {

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 import io.spillway.appliance.configuration.NodeConfiguration;
+import io.spillway.cluster.api.registry.TargetRecords;
 import io.spillway.cluster.api.registry.TargetRecords.TargetRecord;
 
 /** The connectors that this appliance has, by type. */
@@ -39,5 +40,14 @@ public final class TargetConnectors {
                     + ", which this version of Spillway does not have; use the version that added it");
         }
         return connector;
+    }
+
+    /** The data directory, the volumes, and the folders of all folder targets. */
+    public static List<Path> ownFolders(NodeConfiguration node, TargetRecords targets) {
+        List<Path> own = new ArrayList<>(node.volumes());
+        own.add(node.data());
+        targets.list().stream().filter(DirectoryConnector::isFolder)
+                .forEach(target -> own.add(Path.of(target.settings().getOrDefault(TargetRequest.PATH, ""))));
+        return own;
     }
 }

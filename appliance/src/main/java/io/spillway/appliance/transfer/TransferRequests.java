@@ -14,7 +14,6 @@ import java.util.TreeMap;
 import io.micronaut.serde.annotation.Serdeable;
 import io.spillway.appliance.credentials.RootCredentials;
 import io.spillway.cluster.api.format.FormatLevel;
-import io.spillway.cluster.api.format.FormatLevels;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
@@ -44,7 +43,6 @@ public final class TransferRequests {
     private final TransferJobs jobs;
     private final Transfers transfers;
     private final DirectoryEngine directory;
-    private final FormatLevels levels;
     private final Seal seal;
 
     /**
@@ -71,12 +69,10 @@ public final class TransferRequests {
             @Nullable Long rate, @Nullable List<String> exclude, @Nullable Boolean overwrite, @Nullable Boolean checksum,
             @Nullable String grant) {}
 
-    public TransferRequests(TransferJobs jobs, Transfers transfers, DirectoryEngine directory, FormatLevels levels,
-            Seal seal) {
+    public TransferRequests(TransferJobs jobs, Transfers transfers, DirectoryEngine directory, Seal seal) {
         this.jobs = jobs;
         this.transfers = transfers;
         this.directory = directory;
-        this.levels = levels;
         this.seal = seal;
     }
 
@@ -85,7 +81,7 @@ public final class TransferRequests {
     }
 
     public TransferJob plan(WantedImport wanted) throws Refused, ObjectStoreException {
-        levels.require(FormatLevel.V24, "import");
+        directory.levels().require(FormatLevel.V24, "import");
         String source = required("source", wanted.source());
         ContainerName bucket = bucket(wanted.bucket());
         Map<String, String> credentials = credentials(wanted.credentials());

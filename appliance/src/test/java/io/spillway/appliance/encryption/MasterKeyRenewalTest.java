@@ -23,6 +23,7 @@ import io.spillway.cluster.directory.engine.DirectorySettings;
 import io.spillway.cluster.registry.SealedSites;
 import io.spillway.cluster.registry.SealedTargets;
 import io.spillway.cluster.registry.SealedWebhooks;
+import io.spillway.transfer.job.JobStore;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -145,7 +146,7 @@ class MasterKeyRenewalTest {
         webhooks = SealedWebhooks.open(directory, master);
         accounts = AccountKeys.open(folder, master, new SecureRandom(), Clock.systemUTC());
         renewal = new MasterKeyRenewal(master, accessKeys, targets, webhooks, SealedSites.open(directory, master),
-                accounts, others);
+                new JobStore(directory.texts(), new MasterSeal(master)), accounts, others);
     }
 
     @AfterEach

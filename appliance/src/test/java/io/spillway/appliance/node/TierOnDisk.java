@@ -22,6 +22,7 @@ import io.spillway.appliance.credentials.RootCredentials;
 import io.spillway.appliance.datadirectory.NodeIdentity;
 import io.spillway.appliance.encryption.AccountKeys;
 import io.spillway.appliance.encryption.MasterKeyRenewal;
+import io.spillway.appliance.encryption.MasterSeal;
 import io.spillway.appliance.metrics.Metrics;
 import io.spillway.appliance.metrics.StateMetrics;
 import io.spillway.cluster.ClusterConfiguration;
@@ -70,6 +71,7 @@ import io.spillway.policy.lifecycle.Lifecycle.SmallObjects;
 import io.spillway.replication.SitePair;
 import io.spillway.tier.read.CloudRemoteChunks;
 import io.spillway.tier.read.ReadableTargets;
+import io.spillway.transfer.job.JobStore;
 
 /** A cluster of one node in a folder and the tier over it, as the appliance puts them together, without its doors. */
 public final class TierOnDisk implements AutoCloseable {
@@ -146,11 +148,12 @@ public final class TierOnDisk implements AutoCloseable {
         SealedTargets targets = SealedTargets.open(directory, directory::targets, master);
         SealedWebhooks webhooks = SealedWebhooks.open(directory, master);
         AccountKeys accountKeys = AccountKeys.open(folder.resolve("data"), master, random, clock);
+        JobStore transfers = new JobStore(directory.texts(), new MasterSeal(master));
         MasterKeyRenewal renewal = new MasterKeyRenewal(master, keys, targets, webhooks,
-                SealedSites.open(directory, master), accountKeys, MasterKeyRenewal.Others.NONE);
+                SealedSites.open(directory, master), transfers, accountKeys, MasterKeyRenewal.Others.NONE);
         renewal.resume();
         TierStart.Tier tier = new TierStart(configuration, identity, clock, random, parts).run(cluster,
-                new TierStart.Registry(targets, StoredPolicies.open(directory), webhooks, accountKeys, renewal),
+                new TierStart.Registry(targets, StoredPolicies.open(directory), webhooks, accountKeys, renewal, transfers),
                 SiteCopies.NONE);
         readable.set(tier.readable());
         tier.engine().start();
@@ -188,7 +191,7 @@ public final class TierOnDisk implements AutoCloseable {
         AdminServer.Tier routes = tier.routes();
         return new Metrics(new StateMetrics.Sources(view, cluster.directory().garbage(), routes.targets(),
                 routes.policies(), routes.engine(), routes.moves(), routes.census(), routes.backups(),
-                routes.webhooks(), Map::of,
+                routes.webhooks(), routes.transfers().jobs(), Map::of,
                 Map.of("s3", Path.of("../connectors/s3-gateway/src/test/resources/tls/rsa.crt")), directory,
                 () -> Map.of("requests", 0L), () -> Optional.of(new SitePair.Lag(Duration.ZERO, 0, 0)),
                 Clock.systemUTC()));

@@ -3,18 +3,24 @@ package io.spillway.tier.engine;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
+import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.Intent;
 import io.spillway.cluster.api.transition.Intent.Cause;
 import io.spillway.cluster.api.transition.Intent.Movement;
+import io.spillway.cluster.api.transition.TransitionState;
 import io.spillway.tier.move.Progress;
+import io.spillway.tier.release.ReleaseCount;
 
 /**
  * The rounds over all open work: the engine's own, and those of whoever waits for its end. They take turns, since a walk
@@ -32,6 +38,9 @@ final class Rounds {
 
     /** So long does new work in other buckets wait for a large backlog. */
     private static final Duration LOOK_AROUND = Duration.ofMinutes(1);
+
+    /** Intents that are read at a time. */
+    private static final int EARLY_RELEASES = 1000;
 
     private final TieringPorts ports;
     private final EngineParts parts;
@@ -93,6 +102,26 @@ final class Rounds {
         if (round.isOver()) {
             quiet.roundEnds();
         }
+    }
+
+    /** As {@link TieringEngine#releaseEarly}. */
+    void releaseEarly(ContainerRef container, String prefix) throws ObjectStoreException, InterruptedException {
+        List<Intent> page = ports.directory().transitions().open(container, Optional.empty(), EARLY_RELEASES);
+        while (!page.isEmpty() && !closed) {
+            Map<String, List<Intent>> byTarget = new TreeMap<>();
+            for (Intent intent : page) {
+                if (intent.state() instanceof TransitionState.Committed committed
+                        && intent.movement() instanceof Movement.Tier tier && tier.from().isEmpty()
+                        && intent.generation().key().value().startsWith(prefix)) {
+                    byTarget.computeIfAbsent(committed.remote().target(), _ -> new ArrayList<>()).add(intent);
+                }
+            }
+            for (Map.Entry<String, List<Intent>> due : byTarget.entrySet()) {
+                ReleaseCount _ = releases.release(container, due.getKey(), due.getValue());
+            }
+            page = ports.directory().transitions().open(container, Optional.of(page.getLast().id()), EARLY_RELEASES);
+        }
+        releases.backUpNamespace();
     }
 
     /** As {@link TieringEngine#settle}. */

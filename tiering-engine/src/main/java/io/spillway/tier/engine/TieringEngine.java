@@ -145,6 +145,14 @@ public final class TieringEngine implements AutoCloseable {
                 .plan(container, key, version, target, tools.clock().instant());
     }
 
+    /**
+     * Releases the local copies of objects under a prefix whose move is committed, without waiting for the grace or for what their
+     * rule keeps. The backup and the verification that precede every release still apply.
+     */
+    public void releaseEarly(ContainerRef container, String prefix) throws ObjectStoreException, InterruptedException {
+        rounds.releaseEarly(container, prefix);
+    }
+
     /** Asks for an object's bytes to be brought back for good; what was planned is taken up at once. */
     public RecallRequests.Answer recall(ContainerRef container, ObjectKey key, String requestId)
             throws ObjectStoreException {

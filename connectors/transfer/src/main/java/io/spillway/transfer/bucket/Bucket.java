@@ -10,6 +10,7 @@ import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.Containers.Versioning;
+import io.spillway.cluster.api.object.FileTimes;
 import io.spillway.cluster.api.object.ObjectContent;
 import io.spillway.cluster.api.object.ObjectReader.ListRequest;
 import io.spillway.cluster.api.object.ObjectReader.Listing;
@@ -128,6 +129,7 @@ public final class Bucket {
     }
 
     public Facts facts(ObjectKey key, Map<String, String> metadata) {
-        return Facts.of(request.account().value(), name.value(), key.value());
+        return Facts.of(request.account().value(), name.value(), key.value()).withMetadata(metadata)
+                .withMtime(FileTimes.mtime(metadata).orElse(null));
     }
 }

@@ -152,7 +152,7 @@ final class JobRunner implements Runnable {
         pass(transfer, Item::compare);
         Tally compared = new Tally().addAll(progress.of(Phase.COMPARE));
         transfer.conclude(compared);
-        jobs.finish(job.id(), progress.at(progress.cursor(), compared, Duration.ZERO), Optional.empty());
+        jobs.finish(job.id(), progress.at(progress.cursor(), compared, Duration.ZERO, 0), Optional.empty());
     }
 
     /** Takes the items of the current phase from the cursor to the end. */
@@ -191,6 +191,8 @@ final class JobRunner implements Runnable {
         private long published = System.nanoTime();
         private long saved = System.nanoTime();
         private long passed = throttle.passed();
+        /** The part of the throttle's bytes that finished items account for. */
+        private long counted = passed;
 
         void add(OrderedPool.Result result) {
             Map<Finding.Kind, Long> before = result.tally().findings().isEmpty() ? Map.of() : new HashMap<>(tally.found());
@@ -204,6 +206,7 @@ final class JobRunner implements Runnable {
             tally.addAll(result.tally());
             cursor = result.name();
             if (progress.phase() == Phase.COPY) {
+                counted += result.tally().get(Tally.Count.COPIED).bytes();
                 jobs.count(job.request(), result.tally().get(Tally.Count.COPIED));
             }
         }
@@ -228,7 +231,8 @@ final class JobRunner implements Runnable {
                 jobs.alarm(job.id(), waitingFor);
             }
             retry = advanced ? FIRST_RETRY : retry;
-            progress = progress.at(cursor, tally, Duration.ofNanos(now - published));
+            progress = progress.at(cursor, tally, Duration.ofNanos(now - published),
+                    progress.phase() == Phase.COPY ? Math.max(0, throttle.passed() - counted) : 0);
             passed = throttle.passed();
             published = now;
         }

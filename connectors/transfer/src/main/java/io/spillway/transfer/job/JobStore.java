@@ -41,6 +41,10 @@ public final class JobStore {
         this.seal = seal;
     }
 
+    public Seal seal() {
+        return seal;
+    }
+
     /** Newest first. */
     List<TransferJob> all() {
         return texts.all(JOB).entrySet().stream()

@@ -110,7 +110,7 @@ final class JobText {
                 at.number(4), at.number(5));
         Words job = one(lines, "job");
         return new TransferJob(id, request, Instant.parse(job.text(1)), State.valueOf(job.text(2)), job.number(3),
-                new Progress(Phase.valueOf(at.text(1)), at.text(2), survey, tallies, Duration.ofMillis(at.number(3))),
+                new Progress(Phase.valueOf(at.text(1)), at.text(2), survey, tallies, Duration.ofMillis(at.number(3)), 0),
                 job.optional(4), job.optional(5).map(Instant::parse));
     }
 

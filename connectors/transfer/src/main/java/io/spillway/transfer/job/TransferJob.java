@@ -62,27 +62,29 @@ public record TransferJob(String id, TransferRequest request, Instant created, S
      *
      * @param cursor all items of the phase up to this name are done
      * @param copying how long the job has copied, without pauses and waits
+     * @param underWay bytes that were copied behind the cursor; not stored
      */
-    public record Progress(Phase phase, String cursor, Survey survey, Map<Phase, Tally> tallies, Duration copying) {
-        static final Progress NONE = new Progress(Phase.PLAN, "", new Survey(List.of(), 0, 0), Map.of(), Duration.ZERO);
+    public record Progress(Phase phase, String cursor, Survey survey, Map<Phase, Tally> tallies, Duration copying,
+            long underWay) {
+        static final Progress NONE = new Progress(Phase.PLAN, "", new Survey(List.of(), 0, 0), Map.of(), Duration.ZERO, 0);
 
         public Tally of(Phase of) {
             return tallies.getOrDefault(of, new Tally());
         }
 
-        Progress at(String name, Tally tally, Duration took) {
+        Progress at(String name, Tally tally, Duration took, long bytesUnderWay) {
             Map<Phase, Tally> all = new EnumMap<>(Phase.class);
             all.putAll(tallies);
             all.put(phase, new Tally().addAll(tally));
-            return new Progress(phase, name, survey, all, phase == Phase.COPY ? copying.plus(took) : copying);
+            return new Progress(phase, name, survey, all, phase == Phase.COPY ? copying.plus(took) : copying, bytesUnderWay);
         }
 
         Progress begin(Phase next) {
-            return new Progress(next, "", survey, tallies, copying);
+            return new Progress(next, "", survey, tallies, copying, 0);
         }
 
         Progress with(Survey found) {
-            return new Progress(phase, cursor, found, tallies, copying);
+            return new Progress(phase, cursor, found, tallies, copying, underWay);
         }
     }
 
@@ -109,7 +111,7 @@ public record TransferJob(String id, TransferRequest request, Instant created, S
 
     /** How long the rest of the copy takes, by the speed so far. */
     public Duration remaining() {
-        double done = assumedSeconds(progress.of(Phase.COPY).get(Count.COPIED));
+        double done = assumedSeconds(progress.of(Phase.COPY).get(Count.COPIED).plus(new Amount(0, progress.underWay())));
         double left = progress.phase() == Phase.COMPARE ? 0 : Math.max(0, assumedSeconds(toCopy()) - done);
         boolean measured = done > 0 && progress.copying().compareTo(MEASURED_AFTER) > 0;
         return Duration.ofSeconds((long) Math.ceil(measured ? left * progress.copying().toSeconds() / done : left));

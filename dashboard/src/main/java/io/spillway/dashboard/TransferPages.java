@@ -1,0 +1,127 @@
+package io.spillway.dashboard;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+import io.micronaut.http.HttpRequest;
+import io.micronaut.http.HttpResponse;
+import io.micronaut.http.MediaType;
+import io.micronaut.http.annotation.Body;
+import io.micronaut.http.annotation.Consumes;
+import io.micronaut.http.annotation.Controller;
+import io.micronaut.http.annotation.Get;
+import io.micronaut.http.annotation.PathVariable;
+import io.micronaut.http.annotation.Post;
+import io.micronaut.http.annotation.Produces;
+import io.micronaut.scheduling.TaskExecutors;
+import io.micronaut.scheduling.annotation.ExecuteOn;
+import io.spillway.admin.AdminClient;
+import io.spillway.admin.AdminClient.RefusedException;
+import io.spillway.admin.AdminClient.UnreachableException;
+import io.spillway.admin.DataSize;
+import io.spillway.admin.TransferAnswer;
+import io.spillway.admin.TransferAnswer.FindingAnswer;
+import io.spillway.admin.TransferAnswer.FindingCount;
+import gg.jte.generated.precompiled.JtetransferGenerated;
+import gg.jte.generated.precompiled.JtetransfersGenerated;
+
+/** Imports and exports: the list, the forms that plan one, and the plan, progress and report of each. */
+@Controller("/transfers")
+@ExecuteOn(TaskExecutors.BLOCKING)
+@Produces(Visit.HTML)
+@Consumes(MediaType.APPLICATION_FORM_URLENCODED)
+public class TransferPages {
+    /** Names of each kind on a page. */
+    public static final int SHOWN = 100;
+    private static final int BAD_REQUEST = 400;
+
+    @Get
+    HttpResponse<String> list(HttpRequest<?> request) throws UnreachableException, RefusedException {
+        Visit visit = PageAccess.visit(request);
+        List<TransferAnswer> jobs = List.of(visit.get("/v1/transfers", TransferAnswer[].class));
+        return Visit.show(out -> JtetransfersGenerated.render(out, null, visit, jobs));
+    }
+
+    @Get("/{id}")
+    HttpResponse<String> show(HttpRequest<?> request, @PathVariable String id)
+            throws UnreachableException, RefusedException {
+        Visit visit = PageAccess.visit(request);
+        TransferAnswer job = visit.get(route(id), TransferAnswer.class);
+        boolean named = visit.may("operator") && !Shown.isBusy(job) && !job.findings().isEmpty();
+        Shown shown = new Shown(job, named ? List.of(visit.get(route(id) + "/findings", FindingAnswer[].class)) : List.of());
+        return Visit.show(out -> JtetransferGenerated.render(out, null, visit, shown));
+    }
+
+    @Post("/import")
+    HttpResponse<String> planImport(HttpRequest<?> request, @Body Map<String, String> form)
+            throws UnreachableException, RefusedException {
+        Map<String, Object> wanted = wanted(form, "source", "bucket", "prefix", "endpoint", "region");
+        wanted.put("credentials", Visit.given(form, "aws_access_key_id", "aws_secret_access_key"));
+        return go(PageAccess.visit(request).post("/v1/imports", wanted, TransferAnswer.class));
+    }
+
+    @Post("/export")
+    HttpResponse<String> planExport(HttpRequest<?> request, @Body Map<String, String> form)
+            throws UnreachableException, RefusedException {
+        return go(PageAccess.visit(request).post("/v1/exports", wanted(form, "bucket", "prefix", "folder"),
+                TransferAnswer.class));
+    }
+
+    @Post("/{id}/resume")
+    HttpResponse<String> resume(HttpRequest<?> request, @PathVariable String id)
+            throws UnreachableException, RefusedException {
+        PageAccess.visit(request).post(route(id) + "/resume");
+        return Visit.again();
+    }
+
+    @Post("/{id}/pause")
+    HttpResponse<String> pause(HttpRequest<?> request, @PathVariable String id)
+            throws UnreachableException, RefusedException {
+        PageAccess.visit(request).post(route(id) + "/pause");
+        return Visit.again();
+    }
+
+    @Post("/{id}/cancel")
+    HttpResponse<String> cancel(HttpRequest<?> request, @PathVariable String id)
+            throws UnreachableException, RefusedException {
+        PageAccess.visit(request).post(route(id) + "/cancel");
+        return Visit.go("/transfers");
+    }
+
+    @Post("/{id}/rate")
+    HttpResponse<String> rate(HttpRequest<?> request, @PathVariable String id, @Body Map<String, String> form)
+            throws UnreachableException, RefusedException {
+        return go(PageAccess.visit(request).post(route(id) + "/rate", wanted(form), TransferAnswer.class));
+    }
+
+    private static Map<String, Object> wanted(Map<String, String> form, String... names) throws RefusedException {
+        Map<String, Object> wanted = new HashMap<>(Visit.given(form, names));
+        try {
+            wanted.put("rate", DataSize.parse(Visit.given(form, "rate").getOrDefault("rate", "0")).bytes());
+        } catch (IllegalArgumentException e) {
+            throw new RefusedException("the rate limit cannot be read: " + e.getMessage(), BAD_REQUEST);
+        }
+        return wanted;
+    }
+
+    private static HttpResponse<String> go(TransferAnswer job) {
+        return Visit.go("/transfers/" + job.transfer());
+    }
+
+    private static String route(String id) {
+        return "/v1/transfers/" + AdminClient.encode(id);
+    }
+
+    /** A transfer, with the names of its findings if the visitor may see them. */
+    public record Shown(TransferAnswer job, List<FindingAnswer> findings) {
+        /** Whether its page changes by itself. */
+        public static boolean isBusy(TransferAnswer job) {
+            return job.state().equals("planning") || job.state().equals("running");
+        }
+
+        public List<FindingAnswer> of(FindingCount count) {
+            return findings.stream().filter(finding -> finding.kind().equals(count.kind())).limit(SHOWN).toList();
+        }
+    }
+}
