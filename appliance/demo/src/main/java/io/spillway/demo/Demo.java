@@ -3,6 +3,7 @@ package io.spillway.demo;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -19,6 +20,8 @@ import picocli.CommandLine.Option;
         "Gives a tour of the appliance on real files, in some minutes and a folder of its own.",
         "Files come in over S3, a policy moves the cold ones to a cloud, every read answers the same bytes,"
                 + " also after the appliance was killed in the middle. Each step prints the command that does it by hand.",
+        "With --from and files older than 30 days, the folder is imported with its real ages, priced, tiered by the real clock,"
+                + " read back and exported. That needs disk space for three copies of it.",
         "With --sites 2, a second appliance follows the first and takes over when that is killed.",
         "With --nodes 3, three nodes are one appliance, and any of them may fail.",
         "Then the appliance stays up until Ctrl-C."}, footer = {"%nExamples:", "  spillway demo",
@@ -88,6 +91,11 @@ public final class Demo implements Callable<Integer> {
         }
         Path source = from.or(() -> home).map(path -> path.toAbsolutePath().normalize())
                 .orElseThrow(() -> new DemoException("no folder to take files from: name one with --from"));
+        Optional<Duration> age = from.isPresent() && sites + nodes == 2 ? ArchiveTour.ageFor(source) : Optional.empty();
+        if (age.isPresent()) {
+            tourOfArchive(source.toRealPath(), age.get());
+            return;
+        }
         SourceFiles files = SourceFiles.under(source, Limits.DEFAULT);
         if (files.files().isEmpty()) {
             throw new DemoException(
@@ -111,6 +119,32 @@ public final class Demo implements Callable<Integer> {
                     tourOfThreeNodes(children, folder, files);
                 } else {
                     tour(children, folder, files);
+                }
+            } catch (Exception e) {
+                children.awaitEndIfSignalled();
+                throw e;
+            }
+        }
+    }
+
+    private void tourOfArchive(Path source, Duration age) throws Exception {
+        DemoFolder folder = DemoFolder.take(data.toAbsolutePath().normalize());
+        narration.line("""
+                archive   %s, which is only read
+                folder    %s, with the appliance's log""".formatted(source, commands.shorten(folder.path())));
+        try (Children children = Children.bound()) {
+            try {
+                DemoCloud remote = startCloud(children, folder);
+                try (ApplianceChild appliance = narration.step("Start the appliance", () -> start(children, folder))) {
+                    new ArchiveTour(narration, commands, folder, remote, appliance, source, age).give();
+                    narration.line("\nThe tour is over after %s: nothing was lost, nothing was changed.".formatted(
+                            narration.soFar()));
+                    if (!exit) {
+                        narration.line("dashboard  %s\nS3         %s, with the keys in %s\n\nThe appliance stays up until Ctrl-C."
+                                .formatted(appliance.pages(), appliance.s3Address(), commands.shorten(folder.credentials())));
+                        children.stayWith(appliance.process());
+                        throw new DemoException("the appliance has ended by itself; its log is " + folder.log());
+                    }
                 }
             } catch (Exception e) {
                 children.awaitEndIfSignalled();

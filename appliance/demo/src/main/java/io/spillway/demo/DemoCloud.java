@@ -109,6 +109,11 @@ final class DemoCloud {
                 Map.entry("credentials", file)), credentials, () -> listed(store));
     }
 
+    /** The real service whose prices a bill takes for it. */
+    String place() {
+        return type.equals("b2") ? "b2:us-west:standard" : "aws:us-east-1:GLACIER_IR";
+    }
+
     /** The options of {@code target add} that describe it. */
     List<Object> options() {
         List<Object> options = new ArrayList<>(List.of("--type", type));

@@ -94,6 +94,11 @@ record DemoFolder(Path path) {
         return path.resolve("cloud");
     }
 
+    /** Where the tour of an archive exports to. */
+    Path exported() {
+        return path.resolve("exported");
+    }
+
     Path policy() {
         return path.resolve("archive.yaml");
     }
@@ -112,7 +117,7 @@ record DemoFolder(Path path) {
     }
 
     private List<Path> made() {
-        List<Path> made = new ArrayList<>(List.of(appliance(), cloud(), policy(), log(), cloudLog("localstack"),
+        List<Path> made = new ArrayList<>(List.of(appliance(), cloud(), exported(), policy(), log(), cloudLog("localstack"),
                 cloudLog("b2_simulator"),
                 cloudCredentials(), site(FIRST_SITE), siteLog(FIRST_SITE), site(SECOND_SITE), siteLog(SECOND_SITE)));
         for (int number = 1; number <= NODES; number++) {

@@ -44,6 +44,11 @@ final class Narration {
         return result;
     }
 
+    /** For the progress and the errors of commands that the demo runs. */
+    PrintWriter err() {
+        return err;
+    }
+
     /** How long the narration has gone on. */
     String soFar() {
         return since(beginning);

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
@@ -26,6 +27,7 @@ import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.EncodingType;
 import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
 import software.amazon.awssdk.services.s3.model.S3Object;
@@ -106,6 +108,21 @@ final class S3Door implements ObjectDoor, AutoCloseable {
             return found;
         } catch (SdkException e) {
             throw failed("the bucket " + bucket + " could not be listed", e);
+        }
+    }
+
+    /** Hands the objects of a bucket to a task, one page at a time. */
+    void eachPage(String bucket, Crowd.Task<Map<ObjectName, Seen>> task) throws DemoException {
+        try {
+            for (var page : client
+                    .listObjectsV2Paginator(request -> request.bucket(bucket).encodingType(EncodingType.URL))) {
+                Map<ObjectName, Seen> found = new LinkedHashMap<>();
+                page.contents().forEach(object -> found.put(new ObjectName(bucket, object.key()),
+                        new Seen(object.size(), object.eTag(), object.storageClassAsString())));
+                task.with(found);
+            }
+        } catch (SdkException e) {
+            throw failed("the listing of " + bucket, e);
         }
     }
 

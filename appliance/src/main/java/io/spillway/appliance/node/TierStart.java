@@ -197,7 +197,7 @@ final class TierStart {
 
     private TransferRequests transfers(ClusterNode cluster, Registry registry, AlarmBook alarms, Tiering tiering) {
         Supplier<List<Path>> own = () -> TargetConnectors.ownFolders(configuration.node(), registry.targets());
-        var transfers = new Transfers(cluster.store(), tiering,
+        var transfers = new Transfers(cluster.store(), cluster.imports(), tiering,
                 new AllowedFolders(TransferConfiguration.IMPORT_FOLDERS, configuration.transfer().importFolders(), own),
                 new AllowedFolders(TransferConfiguration.EXPORT_FOLDERS, configuration.transfer().exportFolders(), own),
                 // Two jobs together take at most half of the store's write buffers.

@@ -13,7 +13,8 @@ import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.Checksum.ChecksumAlgorithm;
 import io.spillway.cluster.api.object.Containers.Versioning;
 import io.spillway.cluster.api.object.KeyRights;
-import io.spillway.cluster.api.object.ObjectHistory;
+import io.spillway.cluster.api.object.ObjectImports;
+import io.spillway.cluster.api.object.SourceHistory;
 import io.spillway.cluster.api.object.ObjectLock;
 import io.spillway.cluster.api.object.ObjectRef;
 import io.spillway.cluster.api.object.ObjectSource;
@@ -37,6 +38,7 @@ public final class BucketWriter {
     private static final int LARGE_AT_ONCE = 4;
 
     private final ObjectStore store;
+    private final ObjectImports imports;
     private final ContainerName name;
     private final RequestContext context;
     private final FreeSpace space;
@@ -45,9 +47,10 @@ public final class BucketWriter {
     private final Semaphore large = new Semaphore(LARGE_AT_ONCE, true);
 
     /** @param created when the job was created */
-    public BucketWriter(ObjectStore store, TransferRequest request, String job, Instant created, FreeSpace space,
+    public BucketWriter(ObjectStore store, ObjectImports imports, TransferRequest request, String job, Instant created, FreeSpace space,
             Throttle throttle) {
         this.store = store;
+        this.imports = imports;
         this.name = request.bucket();
         this.context = new RequestContext(new AccountPrincipal(request.account(), "import", KeyRights.ALL), job,
                 Instant.MAX);
@@ -87,7 +90,7 @@ public final class BucketWriter {
         if (size <= LARGE) {
             return Optional.empty();
         }
-        if (size > ObjectHistory.MAX_BYTES) {
+        if (size > SourceHistory.MAX_BYTES) {
             return Optional.of("an object has at most 5 TiB");
         }
         return size > space.largest() ? Optional.of("it is larger than the local disks") : Optional.empty();
@@ -113,7 +116,7 @@ public final class BucketWriter {
     }
 
     public void putMarker(ObjectKey key, Instant modified) throws ObjectStoreException {
-        store.importMarker(context, name, key, modified);
+        imports.importMarker(context, name, key, modified);
     }
 
     public void tag(ObjectRef ref, Tags tags) throws ObjectStoreException {
@@ -137,8 +140,8 @@ public final class BucketWriter {
             }
         }
 
-        public ObjectStat put(PutRequest request, ObjectHistory history, ObjectSource source) throws ObjectStoreException, IOException {
-            return store.importObject(context, request, history, new ObjectSource() {
+        public ObjectStat put(PutRequest request, SourceHistory history, ObjectSource source) throws ObjectStoreException, IOException {
+            return imports.importObject(context, request, history, new ObjectSource() {
                 private long credit = Math.min(size, PREPAID);
 
                 @Override

@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 import io.spillway.cluster.api.name.ObjectKey;
-import io.spillway.cluster.api.object.ObjectHistory;
+import io.spillway.cluster.api.object.SourceHistory;
 import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
 import io.spillway.cluster.api.object.ObjectStoreException;
@@ -212,7 +212,7 @@ public final class FolderImport implements Transfer {
                         unchanged);
                 try (BucketWriter.Write write = writer.begin(file.length());
                         SourceFile source = SourceFile.open(entry.path(), file)) {
-                    tally.add(Count.COPIED, write.put(put, ObjectHistory.of(file.modified()), source).size());
+                    tally.add(Count.COPIED, write.put(put, SourceHistory.of(file.modified()), source).size());
                 }
             }
             describe(tally);

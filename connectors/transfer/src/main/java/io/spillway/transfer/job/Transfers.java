@@ -3,6 +3,7 @@ package io.spillway.transfer.job;
 import java.time.InstantSource;
 import java.util.Map;
 
+import io.spillway.cluster.api.object.ObjectImports;
 import io.spillway.cluster.api.object.ObjectStore;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.transfer.Throttle;
@@ -30,13 +31,13 @@ import io.spillway.transfer.s3.S3Source;
  * @param destinations the folders that exports may write to
  * @param threads how many items one job handles at a time
  */
-public record Transfers(ObjectStore store, Tiering tiering, AllowedFolders sources, AllowedFolders destinations,
+public record Transfers(ObjectStore store, ObjectImports imports, Tiering tiering, AllowedFolders sources, AllowedFolders destinations,
         int threads, InstantSource clock) {
     Transfer open(TransferJob job, Map<String, String> credentials, FreeSpace space, Throttle throttle)
             throws TransferException, ObjectStoreException {
         TransferRequest request = job.request();
         Bucket bucket = new Bucket(store, request);
-        BucketWriter writer = new BucketWriter(store, request, job.id(), job.created(), space, throttle);
+        BucketWriter writer = new BucketWriter(store, imports, request, job.id(), job.created(), space, throttle);
         Forecast forecast = new Forecast(tiering.governing(request.account(), request.bucket()), clock);
         return switch (request.route()) {
             case Route.FromFolder(Folder folder) ->

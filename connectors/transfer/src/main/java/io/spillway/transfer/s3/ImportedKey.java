@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 
 import io.spillway.cluster.api.name.ObjectKey;
-import io.spillway.cluster.api.object.ObjectHistory;
+import io.spillway.cluster.api.object.SourceHistory;
 import io.spillway.cluster.api.object.ObjectLock;
 import io.spillway.cluster.api.object.ObjectLock.Change;
 import io.spillway.cluster.api.object.ObjectLock.LegalHold;
@@ -164,7 +164,7 @@ record ImportedKey(String name, ObjectKey key, List<SourceVersion> versions, Tra
             return WriteCondition.IF_ABSENT;
         }
         List<Long> parts = source.partSizes(version);
-        ObjectHistory history = history(version, parts);
+        SourceHistory history = history(version, parts);
         try (BucketWriter.Write write = writer.begin(version.size());
                 SourceBody body = new SourceBody(source, version, parts)) {
             SourceHeaders headers = body.headers();
@@ -186,9 +186,9 @@ record ImportedKey(String name, ObjectKey key, List<SourceVersion> versions, Tra
         }
     }
 
-    private static ObjectHistory history(SourceVersion version, List<Long> parts) throws ObjectFailure {
+    private static SourceHistory history(SourceVersion version, List<Long> parts) throws ObjectFailure {
         try {
-            return new ObjectHistory(version.modified(), Optional.of(version.etag()), parts);
+            return new SourceHistory(version.modified(), Optional.of(version.etag()), parts);
         } catch (IllegalArgumentException e) {
             throw new ObjectFailure(Kind.UNREADABLE, String.valueOf(e.getMessage()));
         }

@@ -1,0 +1,106 @@
+package io.spillway.demo;
+
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFileAttributes;
+import java.util.Map;
+import java.util.concurrent.atomic.LongAdder;
+
+import io.spillway.admin.TransferAnswer.Volume;
+import io.spillway.cluster.api.object.ObjectStat;
+import io.spillway.demo.ObjectDoor.MissingObjectException;
+import io.spillway.demo.ObjectDoor.ObjectName;
+import io.spillway.demo.ObjectDoor.Seen;
+import io.spillway.transfer.folder.FileNames;
+
+/**
+ * Compares the demo's bucket and its export with the source, as an S3 client and without relying on the appliance's own reports.
+ *
+ * @param objects how many the import has copied
+ */
+record ArchiveCheck(S3Door s3, Path source, Narration narration, long objects) {
+    /** What the listing shows in another storage class. */
+    static Volume tiered(S3Door s3) throws DemoException {
+        LongAdder count = new LongAdder();
+        LongAdder bytes = new LongAdder();
+        s3.eachPage(DemoPolicy.BUCKET, page -> page.values().stream()
+                .filter(seen -> !seen.storageClass().equals(ObjectStat.STANDARD)).forEach(seen -> {
+                    count.increment();
+                    bytes.add(seen.size());
+                }));
+        return new Volume(count.sum(), bytes.sum());
+    }
+
+    /** The bytes of links are compared after the export. */
+    String readBack() throws DemoException {
+        return each("Reading objects", (name, seen) -> {
+            String read = s3.readWhole(name, seen.size()).whole();
+            Path file = below(source, name);
+            if (!Files.isRegularFile(file, NOFOLLOW_LINKS)) {
+                return true;
+            }
+            try (InputStream bytes = Files.newInputStream(file)) {
+                return Fingerprint.digest(bytes).equals(read);
+            }
+        }) + " objects, 0 lost, 0 changed";
+    }
+
+    String compareWith(Path exported) throws DemoException {
+        return each("Comparing files", (name, _) -> {
+            Path original = below(source, name);
+            Path copy = below(exported, name);
+            PosixFileAttributes one = Files.readAttributes(original, PosixFileAttributes.class, NOFOLLOW_LINKS);
+            PosixFileAttributes other = Files.readAttributes(copy, PosixFileAttributes.class, NOFOLLOW_LINKS);
+            boolean contents = one.isSymbolicLink()
+                    ? Files.readSymbolicLink(original).equals(Files.readSymbolicLink(copy))
+                    : one.isDirectory() || Files.mismatch(original, copy) < 0;
+            return contents && one.lastModifiedTime().equals(other.lastModifiedTime())
+                    && one.permissions().equals(other.permissions());
+        }) + " exported files have the contents, times and modes of their originals";
+    }
+
+    private static Path below(Path root, ObjectName name) {
+        return FileNames.path(FileNames.text(root) + "/" + name.key().replaceFirst("/$", ""));
+    }
+
+    private interface Comparison {
+        boolean agrees(ObjectName name, Seen seen) throws DemoException, MissingObjectException, IOException;
+    }
+
+    /** Returns the number of objects, or fails at the first that differs. */
+    private String each(String what, Comparison comparison) throws DemoException {
+        LongAdder listed = new LongAdder();
+        try (Narration.Count count = narration.count(what, objects)) {
+            s3.eachPage(DemoPolicy.BUCKET, page -> {
+                listed.add(page.size());
+                try {
+                    Crowd.each(page.entrySet(), object -> {
+                        compare(comparison, object);
+                        count.step();
+                    });
+                } catch (InterruptedException e) {
+                    Thread.currentThread().interrupt();
+                    throw new DemoException("the demo was interrupted", e);
+                }
+            });
+        }
+        if (listed.sum() != objects) {
+            throw new DemoException(objects + " objects were imported, but " + listed.sum() + " are listed");
+        }
+        return "%,d".formatted(objects);
+    }
+
+    private static void compare(Comparison comparison, Map.Entry<ObjectName, Seen> object) throws DemoException {
+        try {
+            if (!comparison.agrees(object.getKey(), object.getValue())) {
+                throw new DemoException(object.getKey() + " differs from its file; has the file changed meanwhile?");
+            }
+        } catch (MissingObjectException | IOException e) {
+            throw new DemoException(object.getKey() + " cannot be compared: " + e, e);
+        }
+    }
+}

@@ -1,0 +1,147 @@
+package io.spillway.demo;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.FileVisitResult;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.SimpleFileVisitor;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.LongAccumulator;
+import java.util.stream.Stream;
+
+import io.spillway.admin.AdminClient;
+import io.spillway.admin.BillAnswer;
+import io.spillway.admin.TransferAnswer;
+import io.spillway.admin.TransferAnswer.Volume;
+import io.spillway.appliance.command.SpillwayCommand;
+import io.spillway.demo.DemoPolicy.DemoRule;
+
+/**
+ * The tour of a real archive: it comes in with its age, and the real clock decides what moves. Each step runs the command that it
+ * prints, and the tour fails unless what moved is what the bill promised.
+ */
+record ArchiveTour(Narration narration, CommandText commands, DemoFolder folder, DemoCloud cloud,
+        ApplianceChild appliance, Path source, Duration age) {
+    /** The rule takes the first of these that some file has reached. */
+    private static final List<Duration> AGES = List.of(Duration.ofDays(730), Duration.ofDays(365), Duration.ofDays(30));
+    /** The exit code of a command that has listed what it could not do. */
+    private static final int PARTLY = 4;
+
+    /** The age from which the policy moves the files of a folder; empty if none is old enough for the real clock. */
+    static Optional<Duration> ageFor(Path source) throws IOException {
+        if (!Files.isDirectory(source)) {
+            return Optional.empty();
+        }
+        long now = Instant.now().getEpochSecond();
+        LongAccumulator oldest = new LongAccumulator(Math::max, 0);
+        Files.walkFileTree(source.toRealPath(), new SimpleFileVisitor<>() {
+            @Override
+            public FileVisitResult preVisitDirectory(Path folder, BasicFileAttributes attributes) {
+                return DemoFolder.isOne(folder) ? FileVisitResult.SKIP_SUBTREE : FileVisitResult.CONTINUE;
+            }
+
+            @Override
+            public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
+                if (attributes.isRegularFile() && attributes.size() > 0) {
+                    oldest.accumulate(now - attributes.lastModifiedTime().toInstant().getEpochSecond());
+                }
+                return oldest.get() > AGES.getFirst().toSeconds() ? FileVisitResult.TERMINATE : FileVisitResult.CONTINUE;
+            }
+
+            @Override
+            public FileVisitResult visitFileFailed(Path file, IOException e) {
+                // The import lists it.
+                return FileVisitResult.CONTINUE;
+            }
+        });
+        return AGES.stream().filter(age -> oldest.get() > age.toSeconds()).findFirst();
+    }
+
+    void give() throws Exception {
+        TransferAnswer imported = narration.step("Import the folder with its real ages", this::importFolder);
+        Volume promised = narration.step("Ask for the bill", this::bill);
+        narration.step("Apply the policy, and run it by the real clock", () -> move(promised));
+        ArchiveCheck check = new ArchiveCheck(appliance.s3(), source, narration, imported.progress().copied().objects());
+        narration.step("Read every object back over S3, and compare it with its file",
+                () -> narration.line(check.readBack()));
+        narration.step("Export everything, and compare the two folders", () -> {
+            show("export", DemoPolicy.BUCKET, folder.exported(), "--wait");
+            narration.line(check.compareWith(folder.exported()));
+        });
+    }
+
+    private TransferAnswer importFolder() throws Exception {
+        List<Object> words = new ArrayList<>(List.of("import", source, DemoPolicy.BUCKET, "--wait"));
+        Path own = folder.path().toRealPath();
+        if (own.startsWith(source) && !own.equals(source)) {
+            words.addAll(List.of("--exclude", "/" + source.relativize(own)));
+        }
+        show(words.toArray());
+        return AdminClient.read(run("transfers", "list", "--json"), TransferAnswer[].class)[0];
+    }
+
+    /** What the bill says would move at once. The target does not exist yet, so it is priced as a real service. */
+    private Volume bill() throws Exception {
+        String policy = """
+                apiVersion: spillway/v1
+                policy: %s
+                applies: { account: default, containers: ["%s"] }
+                rules:
+                  - name: old files
+                    when: object.age > days(%d)
+                    then: { tier: %s }
+                """.formatted(DemoPolicy.NAME, DemoPolicy.BUCKET, age.toDays(), DemoRule.TARGET);
+        Files.writeString(folder.policy(), policy);
+        narration.command("cat " + commands.command(folder.policy()));
+        narration.line(policy);
+        String target = DemoRule.TARGET + "=" + cloud.place();
+        show("policy", "simulate", folder.policy(), "--target", target);
+        List<BillAnswer.Week> atOnce = AdminClient
+                .read(run("policy", "simulate", folder.policy(), "--target", target, "--json"), BillAnswer.class).weeks()
+                .stream().filter(week -> week.week() == 0).toList();
+        return new Volume(atOnce.stream().mapToLong(BillAnswer.Week::objects).sum(),
+                atOnce.stream().mapToLong(BillAnswer.Week::bytes).sum());
+    }
+
+    private void move(Volume promised) throws Exception {
+        show(Stream.concat(Stream.of("target", "add", DemoRule.TARGET), cloud.options().stream()).toArray());
+        show("policy", "apply", folder.policy(), "--yes");
+        show("policy", "run", DemoPolicy.NAME, "--wait");
+        Volume moved = ArchiveCheck.tiered(appliance.s3());
+        narration.line("""
+                promised by simulate   %s
+                moved, by S3 listing   %s
+                in the cloud           %s, compressed packs and metadata backups""".formatted(promised, moved,
+                cloud.footprint()));
+        if (!moved.equals(promised)) {
+            throw new DemoException("simulate promised " + promised + ", but " + moved + " moved");
+        }
+    }
+
+    private void show(Object... words) throws DemoException {
+        narration.command(commands.spillway(withData(words).toArray()));
+        narration.line(run(words));
+    }
+
+    private String run(Object... words) throws DemoException {
+        StringWriter out = new StringWriter();
+        int code = SpillwayCommand.run(new PrintWriter(out, true), narration.err(),
+                withData(words).stream().map(Object::toString).toArray(String[]::new));
+        if (code != 0 && code != PARTLY) {
+            narration.line(out.toString());
+            throw new DemoException("the command " + words[0] + " ended with exit code " + code);
+        }
+        return out.toString();
+    }
+
+    private List<Object> withData(Object... words) {
+        return Stream.concat(Stream.of(words), Stream.of("--data", folder.appliance())).toList();
+    }
+}
