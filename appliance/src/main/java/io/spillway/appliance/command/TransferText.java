@@ -96,7 +96,7 @@ public final class TransferText {
     public static String findings(TransferAnswer job, List<FindingAnswer> names) {
         StringBuilder text = new StringBuilder();
         for (FindingCount count : job.findings()) {
-            text.append("%s%,d x %s%n".formatted(count.problem() ? "Problem: " : "", count.count(), count.outcome()));
+            text.append("%s %s (%,d)%n".formatted(count.problem() ? "Problem:" : "Note:", count.outcome(), count.count()));
             names.stream().filter(finding -> finding.kind().equals(count.kind())).limit(EXAMPLES)
                     .forEach(finding -> text.append("  ").append(named(finding)).append('\n'));
         }

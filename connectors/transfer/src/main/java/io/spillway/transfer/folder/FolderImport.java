@@ -67,6 +67,8 @@ public final class FolderImport implements Transfer {
         try (Stream<Path> entries = Files.list(allowed.open(folder))) {
             if (entries.findAny().isEmpty()) {
                 notices.add(new Notice(folder.path() + " is empty. Is the share mounted?", false));
+            } else if (!request.has(Option.ALL_FOLDERS)) {
+                notices.add(new Notice("To keep the owners, modes and times of folders too, add --all-folders.", false));
             }
         } catch (IOException e) {
             throw new TransferException.Refused(unreadable(e));
