@@ -47,6 +47,10 @@ final class MeasureCommand implements Callable<Integer> {
         REPAIR,
         /** Memory with very many objects that wait for their move; only if asked for. */
         WAITING,
+        /** An import beside rclone; only if asked for. */
+        IMPORT,
+        /** Memory while very many files are imported; only if asked for. */
+        IMPORT_MEMORY,
         /** A policy's first and repeated passes over one container; only if asked for, since to fill it takes long. */
         POLICY
     }
@@ -61,20 +65,23 @@ final class MeasureCommand implements Callable<Integer> {
     private String command = "";
     @Option(names = "--label", defaultValue = "unknown", description = "what is measured, such as a commit")
     private String label = "";
-    @Option(names = "--only", split = ",", description = "some of: ${COMPLETION-CANDIDATES}; default: all but POLICY, SITES, NODES, REPAIR, WAITING and EARLIER")
+    @Option(names = "--only", split = ",", description = "some of: ${COMPLETION-CANDIDATES}; default: all but POLICY, SITES, NODES, REPAIR, WAITING, IMPORT, IMPORT_MEMORY and EARLIER")
     private Set<Part> parts = EnumSet.complementOf(EnumSet.of(Part.POLICY, Part.SITES, Part.NODES, Part.REPAIR,
-            Part.WAITING, Part.EARLIER));
+            Part.WAITING, Part.IMPORT, Part.IMPORT_MEMORY, Part.EARLIER));
     @Option(names = "--earlier", description = "for the part EARLIER: ./spillway of a checkout that was built")
     private Optional<Path> earlier = Optional.empty();
+    @Option(names = "--rclone", defaultValue = "rclone", description = "for the part IMPORT: the program; default: ${DEFAULT-VALUE}")
+    private Path rclone = Path.of("");
+
     @Option(names = "--rounds", defaultValue = "3", description = "default: ${DEFAULT-VALUE}")
     private int rounds;
     @Option(names = "--seconds", defaultValue = "10", description = "of each load of sizes, and of each quiet time of users; default: ${DEFAULT-VALUE}")
     private int seconds;
-    @Option(names = "--objects", description = "in the one container; default: 100000 for MANY, CALLS and SITES, 20000 for REPAIR, 1000000 for VERSIONS, 10000000 for POLICY and WAITING")
+    @Option(names = "--objects", description = "in the one container; default: 100000 for MANY, CALLS, SITES and IMPORT, 20000 for REPAIR, 1000000 for VERSIONS and IMPORT_MEMORY, 10000000 for POLICY and WAITING")
     private Optional<Long> objects = Optional.empty();
     @Option(names = "--large", defaultValue = "5GiB", description = "the large object; default: ${DEFAULT-VALUE}")
     private Size large = new Size(0);
-    @Option(names = "--moved", description = "objects that move; default: 100000 of 16 KiB for TIER and 50000 for USERS, 16 of 64 MiB in each turn of CLOUD and for SITES")
+    @Option(names = "--moved", description = "objects that move; default: 100000 of 16 KiB for TIER and 50000 for USERS, 16 of 64 MiB in each turn of CLOUD and for SITES, 4 of 256 MiB for IMPORT")
     private Optional<Long> moved = Optional.empty();
     @Option(names = "--warm-up", defaultValue = "180", description = "seconds of small requests before anything is measured; default: ${DEFAULT-VALUE}")
     private int warmUp;
@@ -130,6 +137,8 @@ final class MeasureCommand implements Callable<Integer> {
             case NODES -> new SeveralNodes(bed, Duration.ofSeconds(seconds));
             case REPAIR -> new LostVolume(bed, objects.orElse(20_000L));
             case WAITING -> new WaitingObjects(bed, objects.orElse(10_000_000L));
+            case IMPORT -> new Imports(bed, rclone, objects.orElse(100_000L), moved.orElse(4L));
+            case IMPORT_MEMORY -> new ImportMemory(bed, objects.orElse(1_000_000L));
             case POLICY -> new RepeatedPass(bed, objects.orElse(10_000_000L));
         };
     }

@@ -63,14 +63,19 @@ record WaitingObjects(Bed bed, long objects) implements Scenario {
         // Counted while all threads stand still. Asked after a collection, the figure would include new garbage.
         long heap = 0;
         for (int sample = 0; sample < SAMPLES; sample++) {
-            heap = Math.max(heap, Long.parseLong(
-                    ALIVE.matcher(ask(appliance, "GC.class_histogram")).results().findFirst().orElseThrow().group(1)));
+            heap = Math.max(heap, liveHeap(appliance));
             Thread.sleep(Duration.ofSeconds(2));
         }
         report.add(new Figure("most live heap, " + when, "MiB", heap / (double) (1 << 20)));
         report.add(new Figure("RSS, " + when, "MiB", used.residentBytes() / (double) (1 << 20)));
         report.add(new Figure("most RSS, " + when, "MiB", used.peakBytes() / (double) (1 << 20)));
         report.add(new Figure("CPU, " + when, "s in " + SETTLING.toSeconds(), used.cpuSeconds()));
+    }
+
+    /** In bytes, after a full collection. */
+    static long liveHeap(Appliance appliance) throws IOException, InterruptedException {
+        return Long.parseLong(
+                ALIVE.matcher(ask(appliance, "GC.class_histogram")).results().findFirst().orElseThrow().group(1));
     }
 
     /** The JDK's own tool asks the virtual machine. */

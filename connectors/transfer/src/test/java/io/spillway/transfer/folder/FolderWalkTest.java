@@ -1,0 +1,83 @@
+package io.spillway.transfer.folder;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+
+import io.spillway.transfer.Excludes;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class FolderWalkTest {
+    @TempDir
+    private Path root;
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3})
+    void aWalkInSmallBatchesResumesBehindEveryName(int seed) throws IOException {
+        List<String> made = new ArrayList<>();
+        fill(root, "", new Random(seed), made, 3);
+
+        List<String> all = walk("", List.of());
+
+        assertThat(all).hasSizeGreaterThan(20).containsExactlyInAnyOrderElementsOf(made);
+        for (int i = 0; i < all.size(); i++) {
+            assertThat(walk(all.get(i), List.of())).as("behind " + all.get(i)).isEqualTo(all.subList(i + 1, all.size()));
+        }
+    }
+
+    @Test
+    void aCursorOutlivesItsFile() throws IOException {
+        create("a/1", "c/1");
+
+        assertThat(walk("b/gone", List.of())).containsExactly("c/", "c/1");
+        assertThat(walk("a/0", List.of())).containsExactly("a/1", "c/", "c/1");
+    }
+
+    @Test
+    void excludesMatchNamesAtAnyDepthAndPathsFromTheTop() throws IOException {
+        create("a/.snapshot/x", "a/b.tmp", "a/b.tmpl", "a/old/x", "old/x", "c/a/old/x");
+
+        assertThat(walk("", List.of(".snapshot/", "*.tmp", "a/ol?", "/old"))).containsExactly("a/", "a/b.tmpl", "c/",
+                "c/a/", "c/a/old/", "c/a/old/x");
+    }
+
+    private void create(String... names) throws IOException {
+        for (String name : names) {
+            Files.createDirectories(root.resolve(name).getParent());
+            Files.createFile(root.resolve(name));
+        }
+    }
+
+    /** The characters sort on both sides of the slash. */
+    private static void fill(Path folder, String prefix, Random random, List<String> made, int depth) throws IOException {
+        for (String name : List.of("a", "a-", "a.b", "a0", "ab", "b", "\u201BE9", "\u00e9")) {
+            Path path = FileNames.resolve(folder, name);
+            if (depth > 0 && random.nextInt(3) == 0) {
+                made.add(prefix + name + "/");
+                fill(Files.createDirectory(path), prefix + name + "/", random, made, depth - 1 - random.nextInt(2));
+            } else if (depth == 3 || random.nextInt(4) > 0) {
+                made.add(prefix + name);
+                Files.createFile(path);
+            }
+        }
+    }
+
+    private List<String> walk(String after, List<String> excludes) throws IOException {
+        FolderWalk walk = new FolderWalk(root, after, new Excludes(excludes), Set.of(), 2);
+        List<String> names = new ArrayList<>();
+        for (Optional<FolderWalk.Entry> entry = walk.next(); entry.isPresent(); entry = walk.next()) {
+            names.add(entry.get().name());
+        }
+        return names;
+    }
+}

@@ -1,0 +1,62 @@
+package io.spillway.system.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.spillway.system.appliance.Bucket;
+import io.spillway.system.appliance.Poll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** An import is started on a follower's command line, and loses its leader half-way. */
+@Tag("faults")
+class ImportOnThreeNodesIT {
+    private static final Duration SOON = Duration.ofMinutes(2);
+    private static final int FILES = 200;
+
+    @TempDir
+    private Path folder;
+
+    @Test
+    void theNextLeaderContinuesTheImport() throws Exception {
+        Path share = Files.createDirectory(folder.resolve("share"));
+        for (int i = 0; i < FILES; i++) {
+            Files.writeString(share.resolve("f" + i), "%20000d".formatted(i));
+        }
+        try (Nodes nodes = Nodes.start(folder, 3)) {
+            int leader = nodes.leader(0);
+            int other = (leader + 1) % 3;
+            String id = json(nodes.spillway(other, "import", share.toString(), "archive", "--rate", "50KB", "--json"))
+                    .get("transfer").asText();
+            Poll.awaitThat("some files have arrived", SOON, () -> json(nodes.spillway(other, "transfers", "show", id, "--json"))
+                    .at("/progress/copied/objects").asInt() > 10);
+
+            nodes.node(leader).kill();
+            Poll.awaitThat("a new leader takes a change", SOON,
+                    () -> nodes.spillway(other, "transfers", "rate", id, "0").contains("running"));
+
+            JsonNode job = json(nodes.spillway(other, "transfers", "show", id, "--wait", "--json"));
+            assertThat(job.at("/progress/copied/objects").asInt()).as(job.toString()).isEqualTo(FILES);
+            assertThat(job.at("/report/identical/objects").asInt()).isEqualTo(FILES);
+            try (Bucket bucket = nodes.bucket(other, "archive")) {
+                assertThat(bucket.read("f0")).contains(Files.readAllBytes(share.resolve("f0")));
+            }
+        }
+    }
+
+    private static JsonNode json(String text) {
+        try {
+            return new ObjectMapper().readTree(text);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

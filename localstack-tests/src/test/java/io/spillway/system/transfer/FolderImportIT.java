@@ -1,0 +1,295 @@
+package io.spillway.system.transfer;
+
+import static io.spillway.system.transfer.Operator.OLD;
+import static io.spillway.system.transfer.Operator.bytes;
+import static io.spillway.system.transfer.Operator.id;
+import static io.spillway.system.transfer.Operator.objects;
+import static io.spillway.system.transfer.Operator.oldFile;
+import static io.spillway.system.transfer.Operator.sh;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.spillway.system.appliance.ApplianceCredentials;
+import io.spillway.system.appliance.ApplianceProcess;
+import io.spillway.system.appliance.ApplianceProcess.Launch;
+import io.spillway.system.command.CommandProcess;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.Bucket;
+import software.amazon.awssdk.services.s3.model.S3Object;
+
+/** Folders in and out of one appliance, which runs in the C locale as it does under systemd. */
+class FolderImportIT {
+    private static final String LISTING = "find . -mindepth 1 ! -type p -printf '%p %y %m %U %G %T@ %l\\n' | LC_ALL=C sort";
+
+    @TempDir
+    private static Path home;
+    private static Launch launch;
+    private static ApplianceProcess appliance;
+    private static Operator operator;
+    private static S3Client s3;
+
+    @TempDir
+    private Path share;
+    @TempDir
+    private Path out;
+
+    @BeforeAll
+    static void start() throws Exception {
+        launch = Launch.on(home.resolve("data")).startedBy("env", "LC_ALL=C").with("tier.release-grace=0s",
+                "tier.interval=500ms", "import.folders=" + home.resolve("allowed"),
+                "export.folders=" + home.resolve("restored"));
+        operator = new Operator(launch.data());
+        connect();
+        operator.ask("target", "add", "cold", "--type", "directory", "--path", home.resolve("cold"));
+    }
+
+    private static void connect() throws Exception {
+        appliance = ApplianceProcess.start(launch);
+        s3 = Operator.s3(appliance.s3(), ApplianceCredentials.of(launch.data()));
+    }
+
+    @AfterAll
+    static void stop() throws Exception {
+        s3.close();
+        appliance.close();
+    }
+
+    @Test
+    void filesKeepTheirAgeAndWhatThePlanPromisesMoves() throws Exception {
+        for (int i = 0; i < 22; i++) {
+            oldFile(share, "2015/" + i + ".jpg", 20_000);
+        }
+        Files.write(share.resolve("today.txt"), bytes("today", 100));
+        operator.apply("aged", "{ name: old, when: object.age > days(730), then: { tier: cold } }");
+
+        JsonNode plan = operator.ask("import", share, "aged/share", "--plan");
+        assertThat(objects(plan, "/plan/added")).isEqualTo(23);
+        assertThat(objects(plan, "/plan/moves")).isEqualTo(22);
+        assertThat(s3.listBuckets().buckets()).extracting(Bucket::name).doesNotContain("aged");
+
+        assertThat(objects(operator.ask("import", share, "aged/share", "--wait"), "/report/identical")).isEqualTo(23);
+        var head = s3.headObject(request -> request.bucket("aged").key("share/2015/7.jpg"));
+        assertThat(head.lastModified()).isEqualTo(OLD.truncatedTo(ChronoUnit.SECONDS));
+        assertThat(head.contentType()).isEqualTo("image/jpeg");
+        assertThat(head.metadata()).containsEntry("mtime", "1425445567.123456789")
+                .containsEntry("file-mtime", "1425445567123456789ns")
+                .containsEntry("uid", Files.getAttribute(share, "unix:uid").toString())
+                .containsKeys("gid", "mode", "atime", "file-owner", "file-group", "file-permissions", "file-atime");
+        assertThat(Files.getAttribute(share.resolve("2015/7.jpg"), "lastAccessTime")).isEqualTo(FileTime.from(OLD));
+
+        operator.ask("policy", "run", "aged", "--wait");
+        assertThat(s3.listObjectsV2(request -> request.bucket("aged")).contents())
+                .filteredOn(object -> !object.storageClassAsString().equals("STANDARD")).hasSize(22);
+        operator.ask("export", "aged/share", out, "--wait", "--checksum");
+        assertThat(out.resolve("2015/7.jpg")).hasBinaryContent(bytes("2015/7.jpg", 20_000));
+        assertThat(objects(operator.ask("import", share, "aged/share", "--wait"), "/progress/copied")).isZero();
+    }
+
+    @Test
+    void anOddTreeComesBackAsItWas() throws Exception {
+        oldFile(share, "a/b/large", 9 << 20);
+        sh(share, """
+                mkdir empty private; echo 1 > private/x; chmod 750 private; chmod 400 private/x; mkfifo pipe
+                echo 2 > "$(printf 'caf\\351')"; echo 3 > "$(printf 'caf\\303\\251 %%41\\nb')"
+                echo 4 > "$(printf 'caf\\342\\200\\233E9')"
+                ln -s ../nowhere//x/ dangling; ln -s a linked
+                : > before-1970; touch -d '1960-01-02 03:04:05.5' before-1970; echo 5 > future; touch -d 2099-01-01 future
+                """);
+
+        JsonNode job = operator.ask("import", share, "odd", "--all-folders", "--wait");
+
+        assertThat(operator.findings(job)).containsExactlyInAnyOrder("empty-folder empty/", "special-file pipe",
+                "symbolic-link dangling", "symbolic-link linked", "escaped-name caf\u201BE9",
+                "escaped-name caf\u201BE2\u201B80\u201B9BE9");
+        assertThat(s3.getObjectAsBytes(request -> request.bucket("odd").key("caf\u00e9 %41\nb")).asUtf8String())
+                .isEqualTo("3\n");
+        assertThat(objects(operator.ask("import", share, "odd", "--all-folders", "--wait"), "/progress/copied")).isZero();
+        operator.ask("export", "odd", out, "--wait", "--checksum");
+        assertThat(sh(out, LISTING)).isEqualTo(sh(share, LISTING));
+        sh(share, "diff -r --no-dereference -x pipe . " + out);
+        assertThat(objects(operator.ask("export", "odd", out, "--wait"), "/progress/copied")).isZero();
+    }
+
+    @Test
+    void aSecondRunCopiesOnlyChangesAndKeepsWhatClientsWrote() throws Exception {
+        for (String name : new String[]{"same", "edited", "chmod", "deleted", "client", "rotten", "x.tmp"}) {
+            oldFile(share, name, 100);
+        }
+        operator.ask("import", share, "again", "--exclude", "*.tmp", "--wait");
+        sh(share, "echo more >> edited; chmod 700 chmod; rm deleted; echo new > new");
+        Files.setLastModifiedTime(Files.write(share.resolve("rotten"), bytes("other", 100)), FileTime.from(OLD));
+        s3.putObject(request -> request.bucket("again").key("client"), RequestBody.fromString("newer"));
+
+        JsonNode job = operator.exits(4, "import", share, "again", "--exclude", "*.tmp", "--wait");
+
+        assertThat(objects(job, "/progress/copied")).isEqualTo(3);
+        assertThat(objects(job, "/progress/unchanged")).isEqualTo(2);
+        assertThat(objects(job, "/report/different")).isOne();
+        assertThat(objects(job, "/report/extra")).isOne();
+        assertThat(operator.findings(job)).containsExactly("newer client");
+        assertThat(s3.getObjectAsBytes(request -> request.bucket("again").key("client")).asUtf8String()).isEqualTo("newer");
+        assertThat(objects(operator.ask("import", share, "again", "--exclude", "*.tmp", "--overwrite", "--checksum", "--wait"),
+                "/progress/copied")).as("client and rotten").isEqualTo(2);
+    }
+
+    @Test
+    void whatRcloneUploadedGetsItsAge() throws Exception {
+        oldFile(share, "photo", 100);
+        s3.createBucket(request -> request.bucket("uploaded"));
+        s3.putObject(request -> request.bucket("uploaded").key("photo").metadata(Map.of("mtime", "1425445567.123456789")),
+                RequestBody.fromBytes(bytes("photo", 100)));
+
+        operator.ask("import", share, "uploaded", "--wait");
+
+        assertThat(s3.listObjectsV2(request -> request.bucket("uploaded")).contents().getFirst().lastModified())
+                .isEqualTo(OLD.truncatedTo(ChronoUnit.MILLIS));
+    }
+
+    @Test
+    void anImportThatWouldExpireNeedsConsent() throws Exception {
+        oldFile(share, "old.log", 100);
+        s3.createBucket(request -> request.bucket("expiring"));
+        s3.putBucketLifecycleConfiguration(request -> request.bucket("expiring").lifecycleConfiguration(
+                rules -> rules.rules(rule -> rule.id("year").status("Enabled").filter(filter -> filter.prefix(""))
+                        .expiration(expiration -> expiration.days(365)))));
+
+        assertThat(operator.refusal("import", share, "expiring", "--wait")).contains("would DELETE 1 object", "--yes");
+        assertThat(s3.listObjectsV2(request -> request.bucket("expiring")).contents()).isEmpty();
+        assertThat(objects(operator.ask("import", share, "expiring", "--wait", "--yes"), "/plan/expires")).isOne();
+    }
+
+    @Test
+    void aLimitedJobPausesAndSurvivesAKillWithoutDuplicates() throws Exception {
+        for (int i = 0; i < 200; i++) {
+            oldFile(share, "%d/%d".formatted(i % 7, i), 10_000);
+        }
+        s3.createBucket(request -> request.bucket("killed"));
+        s3.putBucketVersioning(request -> request.bucket("killed").versioningConfiguration(it -> it.status("Enabled")));
+        String id = id(operator.ask("import", share, "killed", "--rate", "50KB"));
+        operator.await(id, job -> objects(job, "/progress/copied") > 0);
+        assertThat(id(operator.ask("import", share, "killed"))).as("the same command again").isEqualTo(id);
+        assertThat(operator.ask("transfers", "pause", id).get("state").asText()).isEqualTo("paused");
+        long paused = objects(operator.ask("transfers", "resume", id), "/progress/copied");
+        assertThat(objects(operator.await(id, job -> objects(job, "/progress/copied") > paused), "/progress/copied"))
+                .isLessThan(200);
+
+        appliance.kill();
+        stop();
+        connect();
+        operator.ask("transfers", "rate", id, "0");
+
+        JsonNode job = operator.ask("transfers", "show", id, "--wait");
+        assertThat(objects(job, "/progress/copied")).isEqualTo(200);
+        assertThat(objects(job, "/report/identical")).isEqualTo(200);
+        assertThat(s3.listObjectVersions(request -> request.bucket("killed")).versions()).hasSize(200);
+    }
+
+    @Test
+    void aShareThatGoesAwayIsWaitedFor() throws Exception {
+        Path mount = share.resolve("mount");
+        for (int i = 0; i < 100; i++) {
+            oldFile(mount, "f" + i, 10_000);
+        }
+        String id = id(operator.ask("import", mount, "unmounted", "--rate", "20KB"));
+        sh(share, "mv mount away; mkdir mount");
+        operator.ask("transfers", "rate", id, "0");
+        operator.await(id, job -> job.get("problem").asText().contains("mount it again"));
+
+        sh(share, "rmdir mount; mv away mount");
+
+        JsonNode job = operator.ask("transfers", "show", id, "--wait");
+        assertThat(objects(job, "/report/identical")).isEqualTo(100);
+        assertThat(operator.findings(job)).isEmpty();
+    }
+
+    @Test
+    void aFileThatKeepsChangingIsListedAndNotStoredTorn() throws Exception {
+        Path busy = oldFile(share, "busy", 100_000);
+        AtomicBoolean done = new AtomicBoolean();
+        Thread writer = Thread.ofPlatform().start(() -> {
+            while (!done.get()) {
+                try {
+                    Files.write(busy, bytes(Instant.now().toString(), 10), StandardOpenOption.WRITE);
+                } catch (IOException e) {
+                    throw new UncheckedIOException(e);
+                }
+            }
+        });
+        try {
+            assertThat(operator.findings(operator.exits(4, "import", share, "busy", "--rate", "200KB", "--wait")))
+                    .containsExactly("unstable busy", "missing busy");
+        } finally {
+            done.set(true);
+            writer.join();
+        }
+        assertThat(s3.listObjectsV2(request -> request.bucket("busy")).contents()).isEmpty();
+    }
+
+    @Test
+    void theApiReachesOnlyAllowedFoldersAndOnlyForOperators() throws Exception {
+        Path allowed = oldFile(home, "allowed/share/file", 10).getParent();
+        oldFile(share, "secret", 10);
+        Path link = Files.createSymbolicLink(home.resolve("allowed/link"), share);
+        String token = Files.readString(launch.data().resolve("admin-token")).strip();
+        String author = operator.ask("admin-key", "create", "anna", "--role", "author").get("token").asText();
+
+        assertThat(remote(author, "import", allowed, "remote").err()).contains("operator");
+        for (Object outside : new Object[]{share, link, allowed + "/../..", home.resolve("allowed-too")}) {
+            assertThat(remote(token, "import", outside, "remote").err()).contains("import.folders");
+        }
+        assertThat(remote(token, "import", allowed, "remote", "--wait").code()).isZero();
+        assertThat(remote(token, "export", "remote", allowed).err()).contains("export.folders");
+        assertThat(remote(token, "export", "remote", home.resolve("restored/new"), "--wait").code()).isZero();
+        assertThat(home.resolve("restored/new/file")).hasSize(10);
+        assertThat(operator.refusal("import", launch.data(), "remote")).contains("data directory");
+        assertThat(operator.findings(operator.ask("import", home, "home", "--wait"))).contains("own-folder data/",
+                "own-folder cold/");
+        assertThat(s3.listObjectsV2(request -> request.bucket("home")).contents()).extracting(S3Object::key)
+                .contains("allowed/share/file").noneMatch(key -> key.contains("master.key"));
+    }
+
+    private static CommandProcess remote(String token, Object... words) {
+        return CommandProcess.within(
+                Stream.concat(Stream.of(words), Stream.of("--admin", appliance.admin(), "--token", token)).toArray());
+    }
+
+    @Test
+    void anExportStaysInsideItsFolderAndKeepsNewerFiles() throws Exception {
+        s3.createBucket(request -> request.bucket("keys"));
+        Path folder = Files.createDirectory(out.resolve("export"));
+        s3.putObject(request -> request.bucket("keys").key("link").metadata(Map.of("file-permissions", "120777")),
+                RequestBody.fromString(share.toString()));
+        Files.createSymbolicLink(folder.resolve("there"), share);
+        for (String key : new String[]{"../up", "there/in", "a//b", "x".repeat(300), "edited", "tool"}) {
+            s3.putObject(request -> request.bucket("keys").key(key).metadata(Map.of("mode", "104755", "mtime", "1000")),
+                    RequestBody.fromString("text"));
+        }
+        Files.writeString(folder.resolve("edited"), "newer");
+
+        JsonNode job = operator.exits(4, "export", "keys", folder, "--wait");
+
+        assertThat(operator.findings(job)).contains("bad-name ../up", "bad-name a//b", "bad-name " + "x".repeat(300),
+                "unwritable there/in", "newer edited");
+        assertThat(share).isEmptyDirectory();
+        assertThat(sh(out, "ls -A . export; stat -c '%a %Y' export/tool").split("\\s+")).containsExactly(".:", "export",
+                "export:", "edited", "link", "there", "tool", "755", "1000");
+        assertThat(folder.resolve("edited")).hasContent("newer");
+    }
+}

@@ -1,0 +1,106 @@
+package io.spillway.system.transfer;
+
+import static io.spillway.system.transfer.Operator.OLD;
+import static io.spillway.system.transfer.Operator.bytes;
+import static io.spillway.system.transfer.Operator.id;
+import static io.spillway.system.transfer.Operator.objects;
+import static io.spillway.system.transfer.Operator.oldFile;
+import static io.spillway.system.transfer.Operator.sh;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.temporal.ChronoUnit;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.spillway.system.appliance.ApplianceCredentials;
+import io.spillway.system.appliance.ApplianceProcess;
+import io.spillway.system.appliance.ApplianceProcess.Launch;
+import io.spillway.system.disk.LoopDisk;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import software.amazon.awssdk.services.s3.S3Client;
+
+/** Imports that need an appliance of their own: a small disk, a user without permissions, a second site. */
+@Tag("faults")
+class ImportInTroubleIT {
+    @TempDir
+    private Path folder;
+
+    /** The defaults would keep each local copy for an hour, and the rule for a week more. */
+    @Test
+    void anArchiveLargerThanTheDiskFlowsThroughToItsTarget() throws Exception {
+        Path share = folder.resolve("share");
+        for (int i = 0; i < 100; i++) {
+            oldFile(share, "f" + i, i % 2 == 0 ? 12 << 20 : 100_000);
+        }
+        try (LoopDisk disk = LoopDisk.make(LoopDisk.Kind.EXT4, folder, 550L << 20)) {
+            Launch launch = Launch.on(folder.resolve("data")).with("volumes=" + disk.mountPoint().resolve("volume"));
+            Operator operator = new Operator(launch.data());
+            Files.createDirectory(disk.mountPoint().resolve("volume"));
+            try (ApplianceProcess appliance = ApplianceProcess.start(launch);
+                    S3Client s3 = Operator.s3(appliance.s3(), ApplianceCredentials.of(launch.data()))) {
+                assertThat(operator.refusal("import", share, "large")).contains("the local disks can take");
+                String id = id(operator.ask("import", share, "large", "--yes"));
+                operator.await(id, job -> job.get("problem").asText().contains("no policy moves"));
+
+                operator.ask("target", "add", "cold", "--type", "directory", "--path", folder.resolve("cold"));
+                operator.apply("large", "{ name: old, when: object.age > days(730), then: { tier: cold, keep: { local: 7d } } }");
+
+                JsonNode job = operator.await(id, now -> !now.get("state").asText().equals("running"));
+                assertThat(objects(job, "/report/identical")).isEqualTo(100);
+                assertThat(s3.getObjectAsBytes(request -> request.bucket("large").key("f0")).asByteArray())
+                        .isEqualTo(bytes("f0", 12 << 20));
+            }
+        }
+    }
+
+    /** Root reads everything, unless it gives up the capabilities for that. */
+    @Test
+    void unreadableFilesAndFoldersAreListedAndTheRestArrives() throws Exception {
+        Path share = oldFile(folder, "share/fine", 10).getParent();
+        sh(share, "echo x > closed; mkdir shut; echo y > shut/inside; chmod 0 closed shut");
+        Launch launch = Launch.on(folder.resolve("data"));
+        boolean root = Files.getAttribute(share, "unix:uid").equals(0);
+        Operator operator = new Operator(launch.data());
+        try (ApplianceProcess _ = ApplianceProcess
+                .start(root ? launch.startedBy("setpriv", "--bounding-set=-dac_override,-dac_read_search") : launch)) {
+            JsonNode job = operator.exits(4, "import", share, "partly", "--wait");
+            assertThat(operator.findings(job)).containsExactly("unreadable closed", "unreadable shut");
+            assertThat(objects(job, "/report/identical")).isOne();
+
+            sh(share, "chmod 700 closed shut");
+            assertThat(objects(operator.ask("import", share, "partly", "--wait"), "/progress/copied")).isEqualTo(2);
+        }
+    }
+
+    @Test
+    void aSecondSiteGetsTheAgeAndExportsButDoesNotImport() throws Exception {
+        Path share = oldFile(folder, "share/file", 100_000).getParent();
+        int port;
+        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            port = free.getLocalPort();
+        }
+        Operator primary = new Operator(folder.resolve("a"));
+        Operator secondary = new Operator(folder.resolve("b"));
+        try (ApplianceProcess _ = ApplianceProcess.start(Launch.on(primary.data()));
+                ApplianceProcess b = ApplianceProcess.start(Launch.on(secondary.data()).atPort(port));
+                S3Client there = Operator.s3(b.s3(), ApplianceCredentials.of(primary.data()))) {
+            primary.ask("site", "add", "b", "--endpoint", b.s3(), "--invitation",
+                    secondary.ask("site", "invite").get("token").asText());
+            primary.ask("site", "replicate", "--buckets", "*");
+
+            primary.ask("import", share, "both", "--wait");
+
+            assertThat(primary.ask("site", "verify").get("equal").asBoolean()).isTrue();
+            assertThat(there.listObjectsV2(request -> request.bucket("both")).contents().getFirst().lastModified())
+                    .isEqualTo(OLD.truncatedTo(ChronoUnit.MILLIS));
+            secondary.ask("export", "both", folder.resolve("out"), "--wait");
+            assertThat(folder.resolve("out/file")).hasSameBinaryContentAs(share.resolve("file"));
+            assertThat(secondary.refusal("import", share, "here", "--wait")).contains("read only");
+        }
+    }
+}
