@@ -32,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.Bucket;
+import software.amazon.awssdk.services.s3.model.LifecycleRule;
 import software.amazon.awssdk.services.s3.model.S3Object;
 
 /** Folders in and out of one appliance, which runs in the C locale as it does under systemd. */
@@ -143,7 +144,7 @@ class FolderImportIT {
         assertThat(objects(job, "/progress/unchanged")).isEqualTo(2);
         assertThat(objects(job, "/report/different")).isOne();
         assertThat(objects(job, "/report/extra")).isOne();
-        assertThat(operator.findings(job)).containsExactly("newer client");
+        assertThat(operator.findings(job)).containsExactly("newer client", "different client");
         assertThat(s3.getObjectAsBytes(request -> request.bucket("again").key("client")).asUtf8String()).isEqualTo("newer");
         assertThat(objects(operator.ask("import", share, "again", "--exclude", "*.tmp", "--overwrite", "--checksum", "--wait"),
                 "/progress/copied")).as("client and rotten").isEqualTo(2);
@@ -167,8 +168,8 @@ class FolderImportIT {
         oldFile(share, "old.log", 100);
         s3.createBucket(request -> request.bucket("expiring"));
         s3.putBucketLifecycleConfiguration(request -> request.bucket("expiring").lifecycleConfiguration(
-                rules -> rules.rules(rule -> rule.id("year").status("Enabled").filter(filter -> filter.prefix(""))
-                        .expiration(expiration -> expiration.days(365)))));
+                rules -> rules.rules(LifecycleRule.builder().id("year").status("Enabled").filter(filter -> filter.prefix(""))
+                        .expiration(expiration -> expiration.days(365)).build())));
 
         assertThat(operator.refusal("import", share, "expiring", "--wait")).contains("would DELETE 1 object", "--yes");
         assertThat(s3.listObjectsV2(request -> request.bucket("expiring")).contents()).isEmpty();

@@ -69,7 +69,7 @@ class ImportInTroubleIT {
         try (ApplianceProcess _ = ApplianceProcess
                 .start(root ? launch.startedBy("setpriv", "--bounding-set=-dac_override,-dac_read_search") : launch)) {
             JsonNode job = operator.exits(4, "import", share, "partly", "--wait");
-            assertThat(operator.findings(job)).containsExactly("unreadable closed", "unreadable shut");
+            assertThat(operator.findings(job)).containsExactly("unreadable closed", "unreadable shut", "missing closed");
             assertThat(objects(job, "/report/identical")).isOne();
 
             sh(share, "chmod 700 closed shut");

@@ -32,6 +32,7 @@ import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
 import software.amazon.awssdk.services.s3.model.ObjectVersion;
+import software.amazon.awssdk.services.s3.model.Tag;
 
 /** What an import from any S3 service keeps. The source and the copy are both read with the AWS SDK, and compared. */
 abstract class S3ImportContract {
@@ -103,7 +104,7 @@ abstract class S3ImportContract {
 
             put(source, "history", odd, "back");
             source.putObjectTagging(request -> request.bucket("history").key("doc").versionId(first)
-                    .tagging(tags -> tags.tagSet(tag -> tag.key("late").value("yes"))));
+                    .tagging(tags -> tags.tagSet(Tag.builder().key("late").value("yes").build())));
             source.putObjectLegalHold(request -> request.bucket("history").key("parts").legalHold(hold -> hold.status("ON")));
 
             assertThat(objects(operator.ask(command("history", "history", "--wait")), "/progress/copied")).isEqualTo(3);
@@ -125,7 +126,7 @@ abstract class S3ImportContract {
             JsonNode job = operator.exits(4, command("plain/2019", "plain/old", "--wait"));
 
             assertThat(objects(job, "/progress/copied")).isOne();
-            assertThat(operator.findings(job)).containsExactly("newer b");
+            assertThat(operator.findings(job)).containsExactly("newer b", "missing b");
             assertThat(copy.getObjectAsBytes(request -> request.bucket("plain").key("old/a")).asUtf8String())
                     .isEqualTo("changed");
             assertThat(copy.getBucketVersioning(request -> request.bucket("plain")).status()).isNull();
@@ -135,6 +136,7 @@ abstract class S3ImportContract {
 
     /** The versions of one key span two pages of the listing, and the kill comes in their middle. */
     @Test
+    @org.junit.jupiter.api.Tag("faults") // a thousand objects, and a restart
     void versionsStayInOrderThroughAKillAndANewMasterKey() throws Exception {
         try (S3Client source = source()) {
             source.createBucket(request -> request.bucket("many"));
@@ -145,7 +147,7 @@ abstract class S3ImportContract {
             }
             String id = id(operator.ask(command("many", "many", "--rate", "2KB")));
             operator.await(id, job -> job.at("/progress/done/bytes").asLong() > 3000);
-            assertThat(operator.run("master-key", "renew", "--yes").code()).isZero();
+            assertThat(operator.run("master-key", "renew").code()).isZero();
 
             appliance.kill();
             assertThat(appliance.output() + Operator.sh(launch.data(), "grep -rlaF -e '%s' . || true"

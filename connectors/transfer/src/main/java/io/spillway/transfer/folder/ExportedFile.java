@@ -13,8 +13,6 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.BasicFileAttributeView;
-import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -186,8 +184,7 @@ final class ExportedFile {
 
     /** Sets times, mode and owner; returns whether the owner could be set. */
     boolean setAttributes(Path file) throws IOException {
-        Files.getFileAttributeView(file, BasicFileAttributeView.class, NOFOLLOW_LINKS)
-                .setTimes(FileTime.from(modified), FileTime.from(metadata.accessed().orElse(modified)), null);
+        Posix.setTimes(file, metadata.accessed().orElse(modified), modified);
         if (type != FileStatus.LINK) {
             Files.setAttribute(file, "unix:mode", permissions, NOFOLLOW_LINKS);
         }

@@ -248,7 +248,7 @@ public final class FolderExport implements Transfer {
                 } else if (difference.isEmpty() && hasContents(file, object)) {
                     tally.add(Count.IDENTICAL, object.size());
                     return;
-                } else if (difference.isEmpty() || !isKept(file, existing.get())) {
+                } else {
                     tally.report(Kind.DIFFERENT, name, difference.orElse("contents"));
                 }
             } catch (IOException e) {

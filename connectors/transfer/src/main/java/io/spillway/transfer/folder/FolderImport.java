@@ -228,8 +228,7 @@ public final class FolderImport implements Transfer {
             if (object.isEmpty()) {
                 boolean expired = forecast.expires(facts(file));
                 tally.add(expired ? Count.EXPIRED : Count.DIFFERENT, file.length());
-                // The copy has listed an unreadable file already.
-                if (!expired && (file.type() != FileStatus.FILE || Files.isReadable(entry.path()))) {
+                if (!expired) {
                     tally.report(Kind.MISSING, name(), "");
                 }
                 return;
@@ -245,7 +244,7 @@ public final class FolderImport implements Transfer {
                 difference = Optional.of("contents cannot be compared: " + Posix.reason(e));
             }
             tally.add(difference.isEmpty() ? Count.IDENTICAL : Count.DIFFERENT, file.length());
-            if (difference.isPresent() && !isKept(object.get(), file)) {
+            if (difference.isPresent()) {
                 tally.report(Kind.DIFFERENT, name(), difference.get());
             }
         }

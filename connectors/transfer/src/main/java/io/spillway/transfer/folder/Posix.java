@@ -17,16 +17,19 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.time.Instant;
 
 /**
- * The calls of Linux that Java's file API lacks: opening a file without updating its access time or blocking on a pipe, and link
- * targets as bytes.
+ * The calls of Linux that Java's file API lacks: opening a file without updating its access time or blocking on a pipe, link
+ * targets as bytes, and exact times before 1970.
  */
 final class Posix {
     /** The same on x86-64 and AArch64. */
     private static final int O_NONBLOCK = 0x800;
     private static final int O_NOATIME = 0x40000;
     private static final int O_CLOEXEC = 0x80000;
+    private static final int AT_FDCWD = -100;
+    private static final int AT_SYMLINK_NOFOLLOW = 0x100;
     private static final int EPERM = 1;
     private static final int ENOENT = 2;
     private static final int EINTR = 4;
@@ -42,6 +45,8 @@ final class Posix {
     private static final MethodHandle READLINK = function("readlink",
             FunctionDescriptor.of(JAVA_LONG, ADDRESS, ADDRESS, JAVA_LONG));
     private static final MethodHandle SYMLINK = function("symlink", FunctionDescriptor.of(JAVA_INT, ADDRESS, ADDRESS));
+    private static final MethodHandle UTIMENSAT = function("utimensat",
+            FunctionDescriptor.of(JAVA_INT, JAVA_INT, ADDRESS, ADDRESS, JAVA_INT));
     private static final MethodHandle STRERROR = function("strerror", FunctionDescriptor.of(ADDRESS, JAVA_INT));
 
     private Posix() {}
@@ -101,6 +106,16 @@ final class Posix {
             MemorySegment to = string(arena, target);
             MemorySegment name = string(arena, FileNames.bytes(link));
             call(arena, link, state -> (int) SYMLINK.invokeExact(state, to, name));
+        }
+    }
+
+    /** Does not follow a symbolic link. */
+    static void setTimes(Path file, Instant accessed, Instant modified) throws IOException {
+        try (Arena arena = Arena.ofConfined()) {
+            MemorySegment name = string(arena, FileNames.bytes(file));
+            MemorySegment times = arena.allocateFrom(JAVA_LONG, accessed.getEpochSecond(), accessed.getNano(),
+                    modified.getEpochSecond(), modified.getNano());
+            call(arena, file, state -> (int) UTIMENSAT.invokeExact(state, AT_FDCWD, name, times, AT_SYMLINK_NOFOLLOW));
         }
     }
 

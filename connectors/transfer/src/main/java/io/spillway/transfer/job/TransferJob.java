@@ -131,7 +131,7 @@ public record TransferJob(String id, TransferRequest request, Instant created, S
         return all.found();
     }
 
-    /** How many findings mean that the copy lacks something. */
+    /** How many findings mean that the copy lacks something. The copy and the comparison can both list one file. */
     public long problems() {
         return found().entrySet().stream().filter(found -> found.getKey().isProblem()).mapToLong(Map.Entry::getValue).sum();
     }

@@ -281,9 +281,7 @@ record ImportedKey(String name, ObjectKey key, List<SourceVersion> versions, Tra
             if (forecast.matters() && forecast.expires(facts(index))) {
                 return Count.EXPIRED;
             }
-            if (!isKept(match)) {
-                tally.report(Kind.MISSING, name, version + (index < match.next() ? ", older than the bucket's versions" : ""));
-            }
+            tally.report(Kind.MISSING, name, version + (index < match.next() ? ", older than the bucket's versions" : ""));
             return Count.DIFFERENT;
         }
         Optional<ObjectStat> copy = stat(match.copy(index).get());
