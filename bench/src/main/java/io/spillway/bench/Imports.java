@@ -77,7 +77,8 @@ record Imports(Bed bed, Path rclone, long smallFiles, long largeFiles) implement
             case RCLONE -> run(rclone(appliance, share, bucket, List.of()));
             case RCLONE_TUNED -> run(rclone(appliance, share, bucket, TUNED));
         }
-        return new Measurement(tool.title + ", " + what, files, files * size.bytes(), (System.nanoTime() - begun) / 1e9, 0,
+        return new Measurement(tool.title + ", " + what, files, files * size.bytes(), (System.nanoTime() - begun) / 1e9,
+                0,
                 new Latencies(), Optional.of(ProcessUsage.of(appliance.pid()).since(before)));
     }
 

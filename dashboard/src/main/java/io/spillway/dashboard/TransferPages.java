@@ -4,6 +4,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
+import gg.jte.generated.precompiled.JtetransferGenerated;
+import gg.jte.generated.precompiled.JtetransfersGenerated;
 import io.micronaut.http.HttpRequest;
 import io.micronaut.http.HttpResponse;
 import io.micronaut.http.MediaType;
@@ -23,8 +25,6 @@ import io.spillway.admin.DataSize;
 import io.spillway.admin.TransferAnswer;
 import io.spillway.admin.TransferAnswer.FindingAnswer;
 import io.spillway.admin.TransferAnswer.FindingCount;
-import gg.jte.generated.precompiled.JtetransferGenerated;
-import gg.jte.generated.precompiled.JtetransfersGenerated;
 
 /** Imports and exports: the list, the forms that plan one, and the plan, progress and report of each. */
 @Controller("/transfers")
@@ -49,7 +49,8 @@ public class TransferPages {
         Visit visit = PageAccess.visit(request);
         TransferAnswer job = visit.get(route(id), TransferAnswer.class);
         boolean named = visit.may("operator") && !Shown.isBusy(job) && !job.findings().isEmpty();
-        Shown shown = new Shown(job, named ? List.of(visit.get(route(id) + "/findings", FindingAnswer[].class)) : List.of());
+        Shown shown = new Shown(job,
+                named ? List.of(visit.get(route(id) + "/findings", FindingAnswer[].class)) : List.of());
         return Visit.show(out -> JtetransferGenerated.render(out, null, visit, shown));
     }
 

@@ -1,7 +1,5 @@
 package io.spillway.demo;
 
-import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
-
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -16,6 +14,8 @@ import io.spillway.demo.ObjectDoor.MissingObjectException;
 import io.spillway.demo.ObjectDoor.ObjectName;
 import io.spillway.demo.ObjectDoor.Seen;
 import io.spillway.transfer.folder.FileNames;
+
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
 /**
  * Compares the demo's bucket and its export with the source, as an S3 client and without relying on the appliance's own reports.

@@ -52,7 +52,9 @@ record ArchiveTour(Narration narration, CommandText commands, DemoFolder folder,
                 if (attributes.isRegularFile() && attributes.size() > 0) {
                     oldest.accumulate(now - attributes.lastModifiedTime().toInstant().getEpochSecond());
                 }
-                return oldest.get() > AGES.getFirst().toSeconds() ? FileVisitResult.TERMINATE : FileVisitResult.CONTINUE;
+                return oldest.get() > AGES.getFirst().toSeconds()
+                        ? FileVisitResult.TERMINATE
+                        : FileVisitResult.CONTINUE;
             }
 
             @Override
@@ -68,7 +70,8 @@ record ArchiveTour(Narration narration, CommandText commands, DemoFolder folder,
         TransferAnswer imported = narration.step("Import the folder with its real ages", this::importFolder);
         Volume promised = narration.step("Ask for the bill", this::bill);
         narration.step("Apply the policy, and run it by the real clock", () -> move(promised));
-        ArchiveCheck check = new ArchiveCheck(appliance.s3(), source, narration, imported.progress().copied().objects());
+        ArchiveCheck check = new ArchiveCheck(appliance.s3(), source, narration,
+                imported.progress().copied().objects());
         narration.step("Read every object back over S3, and compare it with its file",
                 () -> narration.line(check.readBack()));
         narration.step("Export everything, and compare the two folders", () -> {
@@ -104,7 +107,8 @@ record ArchiveTour(Narration narration, CommandText commands, DemoFolder folder,
         String target = DemoRule.TARGET + "=" + cloud.place();
         show("policy", "simulate", folder.policy(), "--target", target);
         List<BillAnswer.Week> atOnce = AdminClient
-                .read(run("policy", "simulate", folder.policy(), "--target", target, "--json"), BillAnswer.class).weeks()
+                .read(run("policy", "simulate", folder.policy(), "--target", target, "--json"), BillAnswer.class)
+                .weeks()
                 .stream().filter(week -> week.week() == 0).toList();
         return new Volume(atOnce.stream().mapToLong(BillAnswer.Week::objects).sum(),
                 atOnce.stream().mapToLong(BillAnswer.Week::bytes).sum());

@@ -140,8 +140,10 @@ public final class Demo implements Callable<Integer> {
                     narration.line("\nThe tour is over after %s: nothing was lost, nothing was changed.".formatted(
                             narration.soFar()));
                     if (!exit) {
-                        narration.line("dashboard  %s\nS3         %s, with the keys in %s\n\nThe appliance stays up until Ctrl-C."
-                                .formatted(appliance.pages(), appliance.s3Address(), commands.shorten(folder.credentials())));
+                        narration.line(
+                                "dashboard  %s\nS3         %s, with the keys in %s\n\nThe appliance stays up until Ctrl-C."
+                                        .formatted(appliance.pages(), appliance.s3Address(),
+                                                commands.shorten(folder.credentials())));
                         children.stayWith(appliance.process());
                         throw new DemoException("the appliance has ended by itself; its log is " + folder.log());
                     }

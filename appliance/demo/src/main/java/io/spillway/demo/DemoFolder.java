@@ -117,7 +117,8 @@ record DemoFolder(Path path) {
     }
 
     private List<Path> made() {
-        List<Path> made = new ArrayList<>(List.of(appliance(), cloud(), exported(), policy(), log(), cloudLog("localstack"),
+        List<Path> made = new ArrayList<>(List.of(appliance(), cloud(), exported(), policy(), log(),
+                cloudLog("localstack"),
                 cloudLog("b2_simulator"),
                 cloudCredentials(), site(FIRST_SITE), siteLog(FIRST_SITE), site(SECOND_SITE), siteLog(SECOND_SITE)));
         for (int number = 1; number <= NODES; number++) {

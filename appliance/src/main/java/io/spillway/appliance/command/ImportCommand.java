@@ -18,7 +18,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-@Command(name = "import", description = {"Copies a folder, or a bucket of another S3 service, into a bucket. Objects keep their age.",
+@Command(name = "import", description = {
+        "Copies a folder, or a bucket of another S3 service, into a bucket. Objects keep their age.",
         "Files keep their owner, mode and times as metadata. From S3, all versions come with their delete markers, ETags, metadata, tags and locks.",
         "The plan comes first, with what the rules in force would move or expire on arrival. The appliance then copies in the"
                 + " background, also after a restart, and compares the copy with the source; see \"spillway transfers\"."

@@ -117,7 +117,8 @@ final class TransferOptions {
                 if (!running) {
                     watch.change(job, "cancel");
                 }
-                answer.print(out, AdminClient.write(job), () -> text + "\nNothing was copied; leave out --plan to start.\n");
+                answer.print(out, AdminClient.write(job),
+                        () -> text + "\nNothing was copied; leave out --plan to start.\n");
                 return ExitCode.DONE;
             }
             answer.preface(out, err, TransferText.plan(job));
@@ -125,7 +126,8 @@ final class TransferOptions {
                 confirm(watch, job);
                 job = watch.change(job, "resume");
             }
-            answer.preface(out, err, "Transfer " + job.transfer() + (running ? " is running already." : " has started."));
+            answer.preface(out, err,
+                    "Transfer " + job.transfer() + (running ? " is running already." : " has started."));
             if (waits) {
                 return watch.report(job, limit, answer, out);
             }

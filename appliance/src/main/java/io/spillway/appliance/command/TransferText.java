@@ -28,7 +28,9 @@ public final class TransferText {
         StringBuilder text = new StringBuilder("Plan: %s %s to %s%n".formatted(job.kind(), Shell.quote(job.source()),
                 Shell.quote(job.destination())));
         row(text, "source", new Volume(plan.objects(), plan.bytes())
-                + (plan.deleteMarkers() > 0 ? ", including " + Plural.count(plan.deleteMarkers(), "delete marker") : ""));
+                + (plan.deleteMarkers() > 0
+                        ? ", including " + Plural.count(plan.deleteMarkers(), "delete marker")
+                        : ""));
         row(text, "new", plan.added());
         rowIfAny(text, "changed", plan.changed());
         rowIfAny(text, "unchanged", plan.unchanged());
@@ -96,7 +98,8 @@ public final class TransferText {
     public static String findings(TransferAnswer job, List<FindingAnswer> names) {
         StringBuilder text = new StringBuilder();
         for (FindingCount count : job.findings()) {
-            text.append("%s %s (%,d)%n".formatted(count.problem() ? "Problem:" : "Note:", count.outcome(), count.count()));
+            text.append(
+                    "%s %s (%,d)%n".formatted(count.problem() ? "Problem:" : "Note:", count.outcome(), count.count()));
             names.stream().filter(finding -> finding.kind().equals(count.kind())).limit(EXAMPLES)
                     .forEach(finding -> text.append("  ").append(named(finding)).append('\n'));
         }
@@ -122,8 +125,9 @@ public final class TransferText {
             return "no imports or exports%n".formatted();
         }
         TextTable table = new TextTable("TRANSFER", "STATE", "OBJECTS", "DONE", "PROBLEMS", "FROM", "TO");
-        jobs.forEach(job -> table.add(job.transfer(), job.state(), job.plan().objects(), job.progress().done().objects(),
-                job.problems(), Shell.quote(job.source()), Shell.quote(job.destination())));
+        jobs.forEach(
+                job -> table.add(job.transfer(), job.state(), job.plan().objects(), job.progress().done().objects(),
+                        job.problems(), Shell.quote(job.source()), Shell.quote(job.destination())));
         return table + jobs.stream().filter(job -> job.problem() != null)
                 .map(job -> Paragraph.of(job.transfer() + ": " + job.problem())).collect(Collectors.joining());
     }

@@ -87,7 +87,8 @@ final class TransferWatch implements AutoCloseable {
     }
 
     /** Waits for the end of a job, prints its report, and returns the exit code. */
-    int report(TransferAnswer started, Optional<Duration> limit, AnswerOptions answer, PrintWriter out) throws Exception {
+    int report(TransferAnswer started, Optional<Duration> limit, AnswerOptions answer, PrintWriter out)
+            throws Exception {
         TransferAnswer job = until(started, now -> now.isOver() || now.state().equals("ready"), limit);
         String findings = answer.json() ? "" : findings(job);
         answer.print(out, AdminClient.write(job), () -> TransferText.result(job) + findings);

@@ -81,7 +81,8 @@ final class TransfersCommand {
 
     @Command(description = "Continues a paused transfer, or starts one whose plan is ready.", footer = {"%nExample:",
             "  spillway transfers resume " + ID})
-    int resume(@Parameters(paramLabel = "TRANSFER", description = TRANSFER) String id, @Mixin ApplianceOptions appliance,
+    int resume(@Parameters(paramLabel = "TRANSFER", description = TRANSFER) String id,
+            @Mixin ApplianceOptions appliance,
             @Mixin AnswerOptions answer) throws Exception {
         return change(id, "resume", Map.of(), appliance, answer);
     }
@@ -96,7 +97,8 @@ final class TransfersCommand {
 
     @Command(description = "Cancels a transfer, or ends the alarm about a failed one. What it has copied stays.", footer = {
             "%nExample:", "  spillway transfers cancel " + ID})
-    int cancel(@Parameters(paramLabel = "TRANSFER", description = TRANSFER) String id, @Mixin ApplianceOptions appliance,
+    int cancel(@Parameters(paramLabel = "TRANSFER", description = TRANSFER) String id,
+            @Mixin ApplianceOptions appliance,
             @Mixin AnswerOptions answer) throws Exception {
         return change(id, "cancel", Map.of(), appliance, answer);
     }

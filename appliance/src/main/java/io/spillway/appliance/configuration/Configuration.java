@@ -14,7 +14,8 @@ import io.spillway.cluster.placement.StoragePolicies;
  * @param settings every key as it was written, and where
  */
 public record Configuration(NodeConfiguration node, StoreConfiguration store, TierConfiguration tier,
-        S3Configuration s3, AdminConfiguration admin, LogConfiguration log, TransferConfiguration transfer, List<Setting> settings) {
+        S3Configuration s3, AdminConfiguration admin, LogConfiguration log, TransferConfiguration transfer,
+        List<Setting> settings) {
     public Configuration {
         settings = List.copyOf(settings);
         int volumes = node.volumes().size();

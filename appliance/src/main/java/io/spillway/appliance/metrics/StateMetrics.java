@@ -80,7 +80,8 @@ public final class StateMetrics {
      */
     public record Sources(ClusterView view, Garbage garbage, TargetAdministration targets, RegisteredPolicies policies,
             TieringEngine engine, CountedTransitions moves, TierCensus census, BackupRuns backups, Webhooks webhooks,
-            TransferJobs transfers,             Supplier<Map<String, Job.Progress>> jobs, Map<String, Path> certificates, Path directory,
+            TransferJobs transfers, Supplier<Map<String, Job.Progress>> jobs, Map<String, Path> certificates,
+            Path directory,
             Supplier<Map<String, Long>> droppedLines, Supplier<Optional<SitePair.Lag>> site, Clock clock) {}
 
     StateMetrics(MeterRegistry registry, Sources sources) {

@@ -34,7 +34,8 @@ public final class TransferAnswers {
         Tally compared = job.progress().of(Phase.COMPARE);
         Report report = job.progress().phase() == Phase.COMPARE
                 ? new Report(volume(compared, Count.TOTAL), volume(compared, Count.IDENTICAL),
-                        volume(compared, Count.DIFFERENT), volume(compared, Count.EXPIRED), volume(compared, Count.EXTRA))
+                        volume(compared, Count.DIFFERENT), volume(compared, Count.EXPIRED),
+                        volume(compared, Count.EXTRA))
                 : null;
         Volume done = volume(copy.get(Count.TOTAL).plus(new Amount(0, job.progress().underWay())));
         return new TransferAnswer(job.id(), job.request().isExport() ? "export" : "import", job.request().source(),
@@ -76,7 +77,8 @@ public final class TransferAnswers {
         long staying = job.toCopy().bytes() - moves.bytes();
         if (staying > free) {
             warnings.add(job.request().isExport()
-                    ? "The export needs %s, and the folder has %s free.".formatted(new DataSize(staying), new DataSize(free))
+                    ? "The export needs %s, and the folder has %s free.".formatted(new DataSize(staying),
+                            new DataSize(free))
                     : ("No rule moves %s by age or name, and the local disks can take %s. When they are full, the import"
                             + " waits until a rule makes space.").formatted(new DataSize(staying), new DataSize(free)));
         } else if (job.toCopy().bytes() > free) {
@@ -86,7 +88,8 @@ public final class TransferAnswers {
         long seconds = job.estimate().toSeconds();
         String assumption = "assuming %d MB/s and %,d objects a second".formatted(TransferJob.ASSUMED_BYTES / 1_000_000,
                 job.assumedObjects()) + (job.rate() == 0 ? "" : ", limited to " + new DataSize(job.rate()) + "/s");
-        return new Plan(plan.get(Count.TOTAL).objects(), plan.get(Count.TOTAL).bytes(), plan.get(Count.MARKERS).objects(),
+        return new Plan(plan.get(Count.TOTAL).objects(), plan.get(Count.TOTAL).bytes(),
+                plan.get(Count.MARKERS).objects(),
                 volume(plan, Count.NEW), volume(plan, Count.CHANGED), volume(plan, Count.UNCHANGED), seconds,
                 Math.round(seconds / SECONDS_PER_HOUR * 100) / 100.0, assumption, volume(moves), volume(expires), rules,
                 free, notes, warnings);

@@ -66,7 +66,8 @@ public final class TransferRequests {
     /** An export of the current objects of {@code bucket} under {@code prefix} to an absolute {@code folder}. The other fields are as for an import. */
     @Serdeable
     public record WantedExport(@Nullable String bucket, @Nullable String prefix, @Nullable String folder,
-            @Nullable Long rate, @Nullable List<String> exclude, @Nullable Boolean overwrite, @Nullable Boolean checksum,
+            @Nullable Long rate, @Nullable List<String> exclude, @Nullable Boolean overwrite,
+            @Nullable Boolean checksum,
             @Nullable String grant) {}
 
     public TransferRequests(TransferJobs jobs, Transfers transfers, DirectoryEngine directory, Seal seal) {
@@ -88,14 +89,16 @@ public final class TransferRequests {
         Route route;
         if (source.startsWith(S3)) {
             if (isSet(wanted.checksum()) || isSet(wanted.allFolders())) {
-                throw new Refused("--checksum and --all-folders are for folders; the bytes of an S3 source are always verified");
+                throw new Refused(
+                        "--checksum and --all-folders are for folders; the bytes of an S3 source are always verified");
             }
             route = s3(source.substring(S3.length()), wanted);
             new S3Source((Route.FromS3) route, credentials).close();
         } else {
             if (wanted.endpoint() != null || wanted.region() != null || wanted.sourceCa() != null
                     || !credentials.isEmpty()) {
-                throw new Refused("--endpoint, --region, --source-ca and --credentials need a source that begins with " + S3);
+                throw new Refused(
+                        "--endpoint, --region, --source-ca and --credentials need a source that begins with " + S3);
             }
             route = new Route.FromFolder(transfers.sources().admit(source, granted(wanted.grant(), source)));
         }
@@ -116,20 +119,25 @@ public final class TransferRequests {
         if (granted.isEmpty()) {
             transfers.destinations().create(folder);
         }
-        return jobs.plan(new TransferRequest(new Route.ToFolder(transfers.destinations().admit(folder, granted)), account,
-                bucket, prefix, excludes, options(wanted.overwrite(), wanted.checksum(), false)), Map.of(), rate);
+        return jobs.plan(
+                new TransferRequest(new Route.ToFolder(transfers.destinations().admit(folder, granted)), account,
+                        bucket, prefix, excludes, options(wanted.overwrite(), wanted.checksum(), false)),
+                Map.of(), rate);
     }
 
     /** In bytes a second; 0 for no limit. */
     public static long rate(@Nullable Long rate) throws Refused {
         if (rate != null && rate != 0 && rate < MIN_RATE) {
-            throw new Refused("a rate of " + rate + " bytes a second is too low; write at least 1KB, or 0 for no limit");
+            throw new Refused(
+                    "a rate of " + rate + " bytes a second is too low; write at least 1KB, or 0 for no limit");
         }
         return rate == null ? 0 : rate;
     }
 
     private OptionalLong granted(@Nullable String grant, String folder) {
-        return grant == null ? OptionalLong.empty() : FolderGrant.verify(seal, grant, folder, transfers.clock().instant());
+        return grant == null
+                ? OptionalLong.empty()
+                : FolderGrant.verify(seal, grant, folder, transfers.clock().instant());
     }
 
     private static Route s3(String path, WantedImport wanted) throws Refused {
@@ -152,7 +160,8 @@ public final class TransferRequests {
 
     /** The text is not repeated, since it may hold a password. */
     private static URI endpoint(String text) throws Refused {
-        Refused refusal = new Refused("--endpoint is not a URL like https://minio.example.com:9000, without user or query");
+        Refused refusal = new Refused(
+                "--endpoint is not a URL like https://minio.example.com:9000, without user or query");
         try {
             URI uri = new URI(text);
             if (text.length() > MAX_TEXT || uri.getHost() == null || uri.getUserInfo() != null || uri.getQuery() != null

@@ -105,7 +105,8 @@ class PagesTest {
         for (String page : List.of("/", "/objects", "/objects/raw-1", "/objects/raw-1?prefix=x",
                 "/objects/raw-1/expired",
                 "/policies", "/editor",
-                "/targets", "/sites", "/usage", "/work", "/transfers", "/settings", "/settings/webhooks", "/settings/administrators",
+                "/targets", "/sites", "/usage", "/work", "/transfers", "/settings", "/settings/webhooks",
+                "/settings/administrators",
                 "/settings/changes",
                 "/settings/configuration")) {
             HttpResponse<String> answer = send(request(page).header("Cookie", cookie));

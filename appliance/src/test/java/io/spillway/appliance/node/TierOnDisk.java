@@ -153,7 +153,8 @@ public final class TierOnDisk implements AutoCloseable {
                 SealedSites.open(directory, master), transfers, accountKeys, MasterKeyRenewal.Others.NONE);
         renewal.resume();
         TierStart.Tier tier = new TierStart(configuration, identity, clock, random, parts).run(cluster,
-                new TierStart.Registry(targets, StoredPolicies.open(directory), webhooks, accountKeys, renewal, transfers),
+                new TierStart.Registry(targets, StoredPolicies.open(directory), webhooks, accountKeys, renewal,
+                        transfers),
                 SiteCopies.NONE);
         readable.set(tier.readable());
         tier.engine().start();

@@ -1,7 +1,5 @@
 package io.spillway.system.cluster;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -15,6 +13,8 @@ import io.spillway.system.appliance.Poll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+
+import static org.assertj.core.api.Assertions.assertThat;
 
 /** An import is started on a follower's command line, and loses its leader half-way. */
 @Tag("faults")
@@ -36,8 +36,9 @@ class ImportOnThreeNodesIT {
             int other = (leader + 1) % 3;
             String id = json(nodes.spillway(other, "import", share.toString(), "archive", "--rate", "50KB", "--json"))
                     .get("transfer").asText();
-            Poll.awaitThat("some files have arrived", SOON, () -> json(nodes.spillway(other, "transfers", "show", id, "--json"))
-                    .at("/progress/copied/objects").asInt() > 10);
+            Poll.awaitThat("some files have arrived", SOON,
+                    () -> json(nodes.spillway(other, "transfers", "show", id, "--json"))
+                            .at("/progress/copied/objects").asInt() > 10);
 
             nodes.node(leader).kill();
             Poll.awaitThat("a new leader takes a change", SOON,

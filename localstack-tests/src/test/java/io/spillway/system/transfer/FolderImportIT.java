@@ -1,13 +1,5 @@
 package io.spillway.system.transfer;
 
-import static io.spillway.system.transfer.Operator.OLD;
-import static io.spillway.system.transfer.Operator.bytes;
-import static io.spillway.system.transfer.Operator.id;
-import static io.spillway.system.transfer.Operator.objects;
-import static io.spillway.system.transfer.Operator.oldFile;
-import static io.spillway.system.transfer.Operator.sh;
-import static org.assertj.core.api.Assertions.assertThat;
-
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -34,6 +26,14 @@ import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.Bucket;
 import software.amazon.awssdk.services.s3.model.LifecycleRule;
 import software.amazon.awssdk.services.s3.model.S3Object;
+
+import static io.spillway.system.transfer.Operator.OLD;
+import static io.spillway.system.transfer.Operator.bytes;
+import static io.spillway.system.transfer.Operator.id;
+import static io.spillway.system.transfer.Operator.objects;
+import static io.spillway.system.transfer.Operator.oldFile;
+import static io.spillway.system.transfer.Operator.sh;
+import static org.assertj.core.api.Assertions.assertThat;
 
 /** Folders in and out of one appliance, which runs in the C locale as it does under systemd. */
 class FolderImportIT {
@@ -106,13 +106,14 @@ class FolderImportIT {
     @Test
     void anOddTreeComesBackAsItWas() throws Exception {
         oldFile(share, "a/b/large", 9 << 20);
-        sh(share, """
-                mkdir empty private; echo 1 > private/x; chmod 750 private; chmod 400 private/x; mkfifo pipe
-                echo 2 > "$(printf 'caf\\351')"; echo 3 > "$(printf 'caf\\303\\251 %%41\\nb')"
-                echo 4 > "$(printf 'caf\\342\\200\\233E9')"
-                ln -s ../nowhere//x/ dangling; ln -s a linked
-                : > before-1970; touch -d '1960-01-02 03:04:05.5' before-1970; echo 5 > future; touch -d 2099-01-01 future
-                """);
+        sh(share,
+                """
+                        mkdir empty private; echo 1 > private/x; chmod 750 private; chmod 400 private/x; mkfifo pipe
+                        echo 2 > "$(printf 'caf\\351')"; echo 3 > "$(printf 'caf\\303\\251 %%41\\nb')"
+                        echo 4 > "$(printf 'caf\\342\\200\\233E9')"
+                        ln -s ../nowhere//x/ dangling; ln -s a linked
+                        : > before-1970; touch -d '1960-01-02 03:04:05.5' before-1970; echo 5 > future; touch -d 2099-01-01 future
+                        """);
 
         JsonNode job = operator.ask("import", share, "odd", "--all-folders", "--wait");
 
@@ -121,7 +122,8 @@ class FolderImportIT {
                 "escaped-name caf\u201BE2\u201B80\u201B9BE9");
         assertThat(s3.getObjectAsBytes(request -> request.bucket("odd").key("caf\u00e9 %41\nb")).asUtf8String())
                 .isEqualTo("3\n");
-        assertThat(objects(operator.ask("import", share, "odd", "--all-folders", "--wait"), "/progress/copied")).isZero();
+        assertThat(objects(operator.ask("import", share, "odd", "--all-folders", "--wait"), "/progress/copied"))
+                .isZero();
         operator.ask("export", "odd", out, "--wait", "--checksum");
         assertThat(sh(out, LISTING)).isEqualTo(sh(share, LISTING));
         sh(share, "diff -r --no-dereference -x pipe . " + out);
@@ -145,8 +147,10 @@ class FolderImportIT {
         assertThat(objects(job, "/report/different")).isOne();
         assertThat(objects(job, "/report/extra")).isOne();
         assertThat(operator.findings(job)).containsExactly("newer client", "different client");
-        assertThat(s3.getObjectAsBytes(request -> request.bucket("again").key("client")).asUtf8String()).isEqualTo("newer");
-        assertThat(objects(operator.ask("import", share, "again", "--exclude", "*.tmp", "--overwrite", "--checksum", "--wait"),
+        assertThat(s3.getObjectAsBytes(request -> request.bucket("again").key("client")).asUtf8String())
+                .isEqualTo("newer");
+        assertThat(objects(
+                operator.ask("import", share, "again", "--exclude", "*.tmp", "--overwrite", "--checksum", "--wait"),
                 "/progress/copied")).as("client and rotten").isEqualTo(2);
     }
 
@@ -154,7 +158,8 @@ class FolderImportIT {
     void whatRcloneUploadedGetsItsAge() throws Exception {
         oldFile(share, "photo", 100);
         s3.createBucket(request -> request.bucket("uploaded"));
-        s3.putObject(request -> request.bucket("uploaded").key("photo").metadata(Map.of("mtime", "1425445567.123456789")),
+        s3.putObject(
+                request -> request.bucket("uploaded").key("photo").metadata(Map.of("mtime", "1425445567.123456789")),
                 RequestBody.fromBytes(bytes("photo", 100)));
 
         operator.ask("import", share, "uploaded", "--wait");
@@ -168,8 +173,9 @@ class FolderImportIT {
         oldFile(share, "old.log", 100);
         s3.createBucket(request -> request.bucket("expiring"));
         s3.putBucketLifecycleConfiguration(request -> request.bucket("expiring").lifecycleConfiguration(
-                rules -> rules.rules(LifecycleRule.builder().id("year").status("Enabled").filter(filter -> filter.prefix(""))
-                        .expiration(expiration -> expiration.days(365)).build())));
+                rules -> rules
+                        .rules(LifecycleRule.builder().id("year").status("Enabled").filter(filter -> filter.prefix(""))
+                                .expiration(expiration -> expiration.days(365)).build())));
 
         assertThat(operator.refusal("import", share, "expiring", "--wait")).contains("would DELETE 1 object", "--yes");
         assertThat(s3.listObjectsV2(request -> request.bucket("expiring")).contents()).isEmpty();

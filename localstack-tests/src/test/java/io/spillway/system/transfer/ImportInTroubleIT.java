@@ -1,13 +1,5 @@
 package io.spillway.system.transfer;
 
-import static io.spillway.system.transfer.Operator.OLD;
-import static io.spillway.system.transfer.Operator.bytes;
-import static io.spillway.system.transfer.Operator.id;
-import static io.spillway.system.transfer.Operator.objects;
-import static io.spillway.system.transfer.Operator.oldFile;
-import static io.spillway.system.transfer.Operator.sh;
-import static org.assertj.core.api.Assertions.assertThat;
-
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
@@ -23,6 +15,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.services.s3.S3Client;
+
+import static io.spillway.system.transfer.Operator.OLD;
+import static io.spillway.system.transfer.Operator.bytes;
+import static io.spillway.system.transfer.Operator.id;
+import static io.spillway.system.transfer.Operator.objects;
+import static io.spillway.system.transfer.Operator.oldFile;
+import static io.spillway.system.transfer.Operator.sh;
+import static org.assertj.core.api.Assertions.assertThat;
 
 /** Imports that need an appliance of their own: a small disk, a user without permissions, a second site. */
 @Tag("faults")
@@ -48,7 +48,8 @@ class ImportInTroubleIT {
                 operator.await(id, job -> job.get("problem").asText().contains("no policy moves"));
 
                 operator.ask("target", "add", "cold", "--type", "directory", "--path", folder.resolve("cold"));
-                operator.apply("large", "{ name: old, when: object.age > days(730), then: { tier: cold, keep: { local: 7d } } }");
+                operator.apply("large",
+                        "{ name: old, when: object.age > days(730), then: { tier: cold, keep: { local: 7d } } }");
 
                 JsonNode job = operator.await(id, now -> !now.get("state").asText().equals("running"));
                 assertThat(objects(job, "/report/identical")).isEqualTo(100);
@@ -69,7 +70,8 @@ class ImportInTroubleIT {
         try (ApplianceProcess _ = ApplianceProcess
                 .start(root ? launch.startedBy("setpriv", "--bounding-set=-dac_override,-dac_read_search") : launch)) {
             JsonNode job = operator.exits(4, "import", share, "partly", "--wait");
-            assertThat(operator.findings(job)).containsExactly("unreadable closed", "unreadable shut", "missing closed");
+            assertThat(operator.findings(job)).containsExactly("unreadable closed", "unreadable shut",
+                    "missing closed");
             assertThat(objects(job, "/report/identical")).isOne();
 
             sh(share, "chmod 700 closed shut");

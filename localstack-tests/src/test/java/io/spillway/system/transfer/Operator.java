@@ -1,7 +1,5 @@
 package io.spillway.system.transfer;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -24,6 +22,8 @@ import io.spillway.system.command.CommandProcess;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
+
+import static org.assertj.core.api.Assertions.assertThat;
 
 /** The command line of the appliance on a data directory. */
 record Operator(Path data) {
@@ -110,7 +110,8 @@ record Operator(Path data) {
 
     /** Runs a shell script in a folder, and returns its output. */
     static String sh(Path folder, String script) throws IOException, InterruptedException {
-        Process shell = new ProcessBuilder("sh", "-ec", script).directory(folder.toFile()).redirectErrorStream(true).start();
+        Process shell = new ProcessBuilder("sh", "-ec", script).directory(folder.toFile()).redirectErrorStream(true)
+                .start();
         String output = new String(shell.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1);
         assertThat(shell.waitFor()).as(output).isZero();
         return output;

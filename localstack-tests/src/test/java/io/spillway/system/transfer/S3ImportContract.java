@@ -1,10 +1,5 @@
 package io.spillway.system.transfer;
 
-import static io.spillway.system.transfer.Operator.bytes;
-import static io.spillway.system.transfer.Operator.id;
-import static io.spillway.system.transfer.Operator.objects;
-import static org.assertj.core.api.Assertions.assertThat;
-
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -33,6 +28,11 @@ import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
 import software.amazon.awssdk.services.s3.model.ObjectVersion;
 import software.amazon.awssdk.services.s3.model.Tag;
+
+import static io.spillway.system.transfer.Operator.bytes;
+import static io.spillway.system.transfer.Operator.id;
+import static io.spillway.system.transfer.Operator.objects;
+import static org.assertj.core.api.Assertions.assertThat;
 
 /** What an import from any S3 service keeps. The source and the copy are both read with the AWS SDK, and compared. */
 abstract class S3ImportContract {
@@ -66,8 +66,9 @@ abstract class S3ImportContract {
     }
 
     Object[] command(String from, String to, Object... more) throws IOException {
-        Path file = Files.writeString(home.resolve("source-key"), "[default]\naws_access_key_id = %s\naws_secret_access_key = %s\n"
-                .formatted(credentials().accessKeyId(), credentials().secretAccessKey()));
+        Path file = Files.writeString(home.resolve("source-key"),
+                "[default]\naws_access_key_id = %s\naws_secret_access_key = %s\n"
+                        .formatted(credentials().accessKeyId(), credentials().secretAccessKey()));
         return Stream.concat(Stream.of("import", "s3://" + from, to, "--endpoint", endpoint(), "--credentials", file),
                 Stream.of(more)).toArray();
     }
@@ -85,7 +86,8 @@ abstract class S3ImportContract {
             put(source, "history", odd, "gone");
             source.deleteObject(request -> request.bucket("history").key(odd));
             source.putObject(request -> request.bucket("history").key("locked").contentType("text/x-own")
-                    .cacheControl("no-cache").contentEncoding("gzip").metadata(Map.of("author", "Ann Lee")).tagging("a=1&b=2")
+                    .cacheControl("no-cache").contentEncoding("gzip").metadata(Map.of("author", "Ann Lee"))
+                    .tagging("a=1&b=2")
                     .objectLockMode("COMPLIANCE").objectLockRetainUntilDate(until).objectLockLegalHoldStatus("ON"),
                     RequestBody.fromString("not really gzip"));
             put(source, "history", "folder/", "");
@@ -97,7 +99,8 @@ abstract class S3ImportContract {
             assertThat(objects(job, "/progress/copied")).isEqualTo(9);
             assertThat(job.at("/plan/deleteMarkers").asInt()).isEqualTo(2);
             assertThat(operator.findings(job)).isEmpty();
-            assertThat(describe(copy, "history")).isEqualTo(before).anyMatch(line -> line.contains("COMPLIANCE " + until));
+            assertThat(describe(copy, "history")).isEqualTo(before)
+                    .anyMatch(line -> line.contains("COMPLIANCE " + until));
             assertThat(describe(source, "history")).as("the source").isEqualTo(before);
             assertThat(copy.headObject(request -> request.bucket("history").key("parts").partNumber(2)).contentLength())
                     .isEqualTo(5 << 20);
@@ -105,7 +108,8 @@ abstract class S3ImportContract {
             put(source, "history", odd, "back");
             source.putObjectTagging(request -> request.bucket("history").key("doc").versionId(first)
                     .tagging(tags -> tags.tagSet(Tag.builder().key("late").value("yes").build())));
-            source.putObjectLegalHold(request -> request.bucket("history").key("parts").legalHold(hold -> hold.status("ON")));
+            source.putObjectLegalHold(
+                    request -> request.bucket("history").key("parts").legalHold(hold -> hold.status("ON")));
 
             assertThat(objects(operator.ask(command("history", "history", "--wait")), "/progress/copied")).isEqualTo(3);
             assertThat(describe(copy, "history")).isEqualTo(describe(source, "history"));
@@ -119,7 +123,8 @@ abstract class S3ImportContract {
             for (String key : List.of("2019/a", "2019/b", "2019/c", "2019-other")) {
                 put(source, "plain", key, key);
             }
-            assertThat(objects(operator.ask(command("plain/2019", "plain/old", "--wait")), "/report/identical")).isEqualTo(3);
+            assertThat(objects(operator.ask(command("plain/2019", "plain/old", "--wait")), "/report/identical"))
+                    .isEqualTo(3);
             put(source, "plain", "2019/a", "changed");
             put(copy, "plain", "old/b", "a client's");
 
@@ -140,7 +145,8 @@ abstract class S3ImportContract {
     void versionsStayInOrderThroughAKillAndANewMasterKey() throws Exception {
         try (S3Client source = source()) {
             source.createBucket(request -> request.bucket("many"));
-            source.putBucketVersioning(request -> request.bucket("many").versioningConfiguration(it -> it.status("Enabled")));
+            source.putBucketVersioning(
+                    request -> request.bucket("many").versioningConfiguration(it -> it.status("Enabled")));
             IntStream.range(0, 980).parallel().forEach(i -> put(source, "many", "a/" + i, ""));
             for (int i = 0; i < 40; i++) {
                 put(source, "many", "b", "%1000d".formatted(i / 2));
@@ -158,7 +164,8 @@ abstract class S3ImportContract {
 
             assertThat(objects(operator.ask("transfers", "show", id, "--wait"), "/report/identical")).isEqualTo(1020);
             assertThat(versions(copy, "many").stream().map(S3ImportContract::identity))
-                    .containsExactlyElementsOf(versions(source, "many").stream().map(S3ImportContract::identity).toList());
+                    .containsExactlyElementsOf(
+                            versions(source, "many").stream().map(S3ImportContract::identity).toList());
         }
     }
 
@@ -194,16 +201,21 @@ abstract class S3ImportContract {
     private static List<String> describe(S3Client client, String bucket) {
         List<String> lines = new ArrayList<>();
         for (ObjectVersion version : versions(client, bucket)) {
-            var read = client.getObjectAsBytes(request -> request.bucket(bucket).key(version.key()).versionId(version.versionId()));
+            var read = client.getObjectAsBytes(
+                    request -> request.bucket(bucket).key(version.key()).versionId(version.versionId()));
             var got = read.response();
-            var tags = client.getObjectTagging(request -> request.bucket(bucket).key(version.key()).versionId(version.versionId()));
-            lines.add("%s bytes=%d %s %s %s %s %s %s %s %s".formatted(identity(version), Arrays.hashCode(read.asByteArray()),
+            var tags = client.getObjectTagging(
+                    request -> request.bucket(bucket).key(version.key()).versionId(version.versionId()));
+            lines.add("%s bytes=%d %s %s %s %s %s %s %s %s".formatted(identity(version),
+                    Arrays.hashCode(read.asByteArray()),
                     got.contentType(), got.cacheControl(), got.contentEncoding(), got.metadata(),
                     tags.tagSet().stream().map(tag -> tag.key() + "=" + tag.value()).sorted().toList(),
-                    got.objectLockModeAsString(), got.objectLockRetainUntilDate(), got.objectLockLegalHoldStatusAsString()));
+                    got.objectLockModeAsString(), got.objectLockRetainUntilDate(),
+                    got.objectLockLegalHoldStatusAsString()));
         }
         client.listObjectVersions(request -> request.bucket(bucket)).deleteMarkers().forEach(
-                marker -> lines.add("marker %s %s latest=%b".formatted(marker.key(), marker.lastModified(), marker.isLatest())));
+                marker -> lines.add(
+                        "marker %s %s latest=%b".formatted(marker.key(), marker.lastModified(), marker.isLatest())));
         return lines;
     }
 }

@@ -1,7 +1,5 @@
 package io.spillway.system.transfer;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -14,6 +12,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
+
+import static org.assertj.core.api.Assertions.assertThat;
 
 /** Imports from another Spillway. */
 class SpillwaySourceIT extends S3ImportContract {
@@ -41,11 +41,13 @@ class SpillwaySourceIT extends S3ImportContract {
 
     @Test
     void aWrongKeyIsNamedAndCreatesNothing() throws Exception {
-        Path wrong = Files.writeString(home.resolve("wrong"), "aws_access_key_id = NOBODY\naws_secret_access_key = hush\n");
+        Path wrong = Files.writeString(home.resolve("wrong"),
+                "aws_access_key_id = NOBODY\naws_secret_access_key = hush\n");
 
         assertThat(operator.refusal("import", "s3://any", "never", "--endpoint", endpoint(), "--credentials", wrong))
                 .contains("InvalidAccessKeyId", "--credentials").doesNotContain("hush");
-        assertThat(operator.refusal("import", "s3://any", "never", "--endpoint", endpoint())).contains("--credentials FILE");
+        assertThat(operator.refusal("import", "s3://any", "never", "--endpoint", endpoint()))
+                .contains("--credentials FILE");
         assertThat(copy.listBuckets().buckets()).noneMatch(bucket -> bucket.name().equals("never"));
     }
 

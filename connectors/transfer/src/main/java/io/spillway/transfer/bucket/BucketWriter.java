@@ -14,7 +14,6 @@ import io.spillway.cluster.api.object.Checksum.ChecksumAlgorithm;
 import io.spillway.cluster.api.object.Containers.Versioning;
 import io.spillway.cluster.api.object.KeyRights;
 import io.spillway.cluster.api.object.ObjectImports;
-import io.spillway.cluster.api.object.SourceHistory;
 import io.spillway.cluster.api.object.ObjectLock;
 import io.spillway.cluster.api.object.ObjectRef;
 import io.spillway.cluster.api.object.ObjectSource;
@@ -24,6 +23,7 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.object.ObjectWriter.PutRequest;
 import io.spillway.cluster.api.object.RequestContext;
 import io.spillway.cluster.api.object.RequestContext.Principal.AccountPrincipal;
+import io.spillway.cluster.api.object.SourceHistory;
 import io.spillway.cluster.api.object.Tags;
 import io.spillway.transfer.Throttle;
 import io.spillway.transfer.TransferException;
@@ -47,7 +47,8 @@ public final class BucketWriter {
     private final Semaphore large = new Semaphore(LARGE_AT_ONCE, true);
 
     /** @param created when the job was created */
-    public BucketWriter(ObjectStore store, ObjectImports imports, TransferRequest request, String job, Instant created, FreeSpace space,
+    public BucketWriter(ObjectStore store, ObjectImports imports, TransferRequest request, String job, Instant created,
+            FreeSpace space,
             Throttle throttle) {
         this.store = store;
         this.imports = imports;
@@ -140,7 +141,8 @@ public final class BucketWriter {
             }
         }
 
-        public ObjectStat put(PutRequest request, SourceHistory history, ObjectSource source) throws ObjectStoreException, IOException {
+        public ObjectStat put(PutRequest request, SourceHistory history, ObjectSource source)
+                throws ObjectStoreException, IOException {
             return imports.importObject(context, request, history, new ObjectSource() {
                 private long credit = Math.min(size, PREPAID);
 

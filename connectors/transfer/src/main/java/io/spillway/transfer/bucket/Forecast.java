@@ -6,11 +6,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-import io.spillway.policy.evaluation.Evaluator;
-import io.spillway.policy.fact.Facts;
 import io.spillway.policy.Policy.PolicyVersion;
 import io.spillway.policy.Rule.Action;
+import io.spillway.policy.evaluation.Evaluator;
 import io.spillway.policy.evaluation.Verdict;
+import io.spillway.policy.fact.Facts;
 import io.spillway.transfer.Tally;
 import io.spillway.transfer.Tally.Effect;
 

@@ -34,7 +34,8 @@ public record AllowedFolders(String setting, List<Path> roots, Supplier<List<Pat
      */
     public Folder admit(String text, OptionalLong granted) throws Refused {
         if (!text.startsWith("/") || text.indexOf('\0') >= 0) {
-            throw new Refused("the folder " + text + " is not an absolute path; the appliance has another working directory");
+            throw new Refused(
+                    "the folder " + text + " is not an absolute path; the appliance has another working directory");
         }
         Path path = real(FileNames.path(text).normalize());
         requireAllowed(path, granted.isPresent());

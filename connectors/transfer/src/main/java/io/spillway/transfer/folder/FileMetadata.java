@@ -57,7 +57,8 @@ record FileMetadata(Optional<Integer> mode, Optional<Integer> uid, Optional<Inte
     /** rclone writes the mode in octal, s3fs and s3cmd in decimal. Only the right base gives a type that fits the key. */
     private static Optional<Integer> mode(Map<String, String> all, int base, boolean folder) {
         return parse(all, "mode", text -> Integer.parseUnsignedInt(text, base))
-                .filter(mode -> TYPES.contains(mode & ~07777) && ((mode & FileStatus.TYPE) == FileStatus.FOLDER) == folder
+                .filter(mode -> TYPES.contains(mode & ~07777)
+                        && ((mode & FileStatus.TYPE) == FileStatus.FOLDER) == folder
                         || base == 8 && (mode & ~07777) == 0);
     }
 

@@ -1,7 +1,5 @@
 package io.spillway.transfer.folder;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.io.ByteArrayOutputStream;
 import java.net.URI;
 import java.nio.ByteBuffer;
@@ -13,6 +11,8 @@ import java.util.HexFormat;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 /**
  * Converts between the bytes of a path and the text of a key, one to one. A byte that is not UTF-8 becomes U+201B and two hex digits,
@@ -77,7 +77,8 @@ public final class FileNames {
         int end = encoded.endsWith("/") ? encoded.length() - 1 : encoded.length();
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         for (int at = 0; at < end; at += encoded.charAt(at) == '%' ? 3 : 1) {
-            bytes.write(encoded.charAt(at) == '%' ? HexFormat.fromHexDigits(encoded, at + 1, at + 3) : encoded.charAt(at));
+            bytes.write(
+                    encoded.charAt(at) == '%' ? HexFormat.fromHexDigits(encoded, at + 1, at + 3) : encoded.charAt(at));
         }
         return bytes.toByteArray();
     }

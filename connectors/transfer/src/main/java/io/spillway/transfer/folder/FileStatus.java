@@ -29,7 +29,8 @@ record FileStatus(int mode, int uid, int gid, long size, Instant modified, Insta
         Map<String, Object> all = Files.readAttributes(path,
                 "unix:mode,uid,gid,size,lastModifiedTime,lastAccessTime,ctime", options);
         return new FileStatus((int) get(all, "mode"), (int) get(all, "uid"), (int) get(all, "gid"),
-                (long) get(all, "size"), time(all, "lastModifiedTime"), time(all, "lastAccessTime"), time(all, "ctime"));
+                (long) get(all, "size"), time(all, "lastModifiedTime"), time(all, "lastAccessTime"),
+                time(all, "ctime"));
     }
 
     private static Object get(Map<String, Object> all, String name) {

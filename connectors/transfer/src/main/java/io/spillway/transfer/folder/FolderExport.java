@@ -205,7 +205,8 @@ public final class FolderExport implements Transfer {
                 tally.report(Kind.UNREADABLE, name, String.valueOf(e.getMessage()));
             } catch (IOException e) {
                 if (freeBytes() < object.get().size() + NEARLY_FULL) {
-                    throw new TransferException.Unreachable("the disk of " + folder.path() + " is full; make space there");
+                    throw new TransferException.Unreachable(
+                            "the disk of " + folder.path() + " is full; make space there");
                 }
                 tally.report(Kind.UNWRITABLE, name, Posix.reason(e));
             }

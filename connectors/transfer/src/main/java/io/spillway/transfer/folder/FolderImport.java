@@ -15,12 +15,12 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 import io.spillway.cluster.api.name.ObjectKey;
-import io.spillway.cluster.api.object.SourceHistory;
 import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.object.ObjectWriter.PutRequest;
 import io.spillway.cluster.api.object.ObjectWriter.WriteCondition;
+import io.spillway.cluster.api.object.SourceHistory;
 import io.spillway.policy.fact.Facts;
 import io.spillway.transfer.Excludes;
 import io.spillway.transfer.Finding.Kind;
@@ -68,7 +68,8 @@ public final class FolderImport implements Transfer {
             if (entries.findAny().isEmpty()) {
                 notices.add(new Notice(folder.path() + " is empty. Is the share mounted?", false));
             } else if (!request.has(Option.ALL_FOLDERS)) {
-                notices.add(new Notice("To keep the owners, modes and times of folders too, add --all-folders.", false));
+                notices.add(
+                        new Notice("To keep the owners, modes and times of folders too, add --all-folders.", false));
             }
         } catch (IOException e) {
             throw new TransferException.Refused(unreadable(e));
@@ -306,7 +307,8 @@ public final class FolderImport implements Transfer {
         }
 
         private Facts facts(FileStatus file) {
-            return bucket.facts(key, FileMetadata.write(file)).withSize(file.length()).withCreated(lastModified(file)).withTags(Map.of())
+            return bucket.facts(key, FileMetadata.write(file)).withSize(file.length()).withCreated(lastModified(file))
+                    .withTags(Map.of())
                     .withLockedUntil(Instant.MIN);
         }
     }

@@ -1,10 +1,5 @@
 package io.spillway.transfer.folder;
 
-import static java.lang.foreign.ValueLayout.ADDRESS;
-import static java.lang.foreign.ValueLayout.JAVA_BYTE;
-import static java.lang.foreign.ValueLayout.JAVA_INT;
-import static java.lang.foreign.ValueLayout.JAVA_LONG;
-
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
@@ -18,6 +13,11 @@ import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Instant;
+
+import static java.lang.foreign.ValueLayout.ADDRESS;
+import static java.lang.foreign.ValueLayout.JAVA_BYTE;
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 /**
  * The calls of Linux that Java's file API lacks: opening a file without updating its access time or blocking on a pipe, link
@@ -74,8 +74,11 @@ final class Posix {
     /** Returns the number of bytes read, which is 0 at the end. */
     static int read(int descriptor, Path file, ByteBuffer target) throws IOException {
         try (Arena arena = Arena.ofConfined()) {
-            MemorySegment into = target.isDirect() ? MemorySegment.ofBuffer(target) : arena.allocate(target.remaining());
-            int read = (int) call(arena, file, state -> (long) READ.invokeExact(state, descriptor, into, into.byteSize()));
+            MemorySegment into = target.isDirect()
+                    ? MemorySegment.ofBuffer(target)
+                    : arena.allocate(target.remaining());
+            int read = (int) call(arena, file,
+                    state -> (long) READ.invokeExact(state, descriptor, into, into.byteSize()));
             if (target.isDirect()) {
                 target.position(target.position() + read);
             } else {

@@ -121,7 +121,8 @@ final class JobRunner implements Runnable {
         try {
             jobs.finish(job.id(), progress, Optional.of(reason));
         } catch (ObjectStoreException e) {
-            LOG.warn("the failure of transfer {} could not be recorded, so it will be retried: {}", job.id(), e.getMessage());
+            LOG.warn("the failure of transfer {} could not be recorded, so it will be retried: {}", job.id(),
+                    e.getMessage());
         }
         return true;
     }
@@ -195,7 +196,9 @@ final class JobRunner implements Runnable {
         private long counted = passed;
 
         void add(OrderedPool.Result result) {
-            Map<Finding.Kind, Long> before = result.tally().findings().isEmpty() ? Map.of() : new HashMap<>(tally.found());
+            Map<Finding.Kind, Long> before = result.tally().findings().isEmpty()
+                    ? Map.of()
+                    : new HashMap<>(tally.found());
             for (Finding finding : result.tally().findings()) {
                 if (before.merge(finding.kind(), 1L, Long::sum) <= JobStore.MAX_LISTED) {
                     unsaved.add(finding);

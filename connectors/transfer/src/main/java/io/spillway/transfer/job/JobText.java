@@ -1,7 +1,5 @@
 package io.spillway.transfer.job;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.net.URI;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
@@ -32,6 +30,8 @@ import io.spillway.transfer.job.TransferJob.Phase;
 import io.spillway.transfer.job.TransferJob.Progress;
 import io.spillway.transfer.job.TransferJob.State;
 import io.spillway.transfer.job.TransferJob.Survey;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 /** The stored form of a job: lines of URL-encoded words, as {@code docs/formats/transfer-jobs.md} describes them. */
 final class JobText {
@@ -85,7 +85,8 @@ final class JobText {
         for (Phase phase : Phase.values()) {
             Tally tally = progress.of(phase);
             Arrays.stream(Count.values()).filter(count -> tally.get(count).objects() > 0).forEach(
-                    count -> lines.add(line("count", phase, count, tally.get(count).objects(), tally.get(count).bytes())));
+                    count -> lines
+                            .add(line("count", phase, count, tally.get(count).objects(), tally.get(count).bytes())));
             tally.effects().forEach((effect, amount) -> lines.add(line("effect", phase, effect.policy(), effect.rule(),
                     effect.target().orElse(""), amount.objects(), amount.bytes())));
             tally.found().forEach((kind, number) -> lines.add(line("found", phase, kind, number)));
@@ -94,7 +95,8 @@ final class JobText {
     }
 
     static TransferJob read(String id, String text) {
-        Map<String, List<Words>> lines = text.lines().map(Words::of).collect(Collectors.groupingBy(line -> line.text(0)));
+        Map<String, List<Words>> lines = text.lines().map(Words::of)
+                .collect(Collectors.groupingBy(line -> line.text(0)));
         Words bucket = one(lines, "bucket");
         TransferRequest request = new TransferRequest(route(one(lines, "route")), new AccountName(bucket.text(1)),
                 new ContainerName(bucket.text(2)), bucket.text(3), all(lines, "exclude").map(it -> it.text(1)).toList(),
@@ -102,7 +104,8 @@ final class JobText {
         Map<Phase, Tally> tallies = new EnumMap<>(Phase.class);
         all(lines, "count").forEach(it -> tally(tallies, it).add(Count.valueOf(it.text(2)), it.amount(3)));
         all(lines, "effect")
-                .forEach(it -> tally(tallies, it).add(new Effect(it.text(2), it.text(3), it.optional(4)), it.amount(5)));
+                .forEach(
+                        it -> tally(tallies, it).add(new Effect(it.text(2), it.text(3), it.optional(4)), it.amount(5)));
         all(lines, "found").forEach(it -> tally(tallies, it).add(Finding.Kind.valueOf(it.text(2)), it.number(3)));
         Words at = one(lines, "progress");
         Survey survey = new Survey(
@@ -110,7 +113,8 @@ final class JobText {
                 at.number(4), at.number(5));
         Words job = one(lines, "job");
         return new TransferJob(id, request, Instant.parse(job.text(1)), State.valueOf(job.text(2)), job.number(3),
-                new Progress(Phase.valueOf(at.text(1)), at.text(2), survey, tallies, Duration.ofMillis(at.number(3)), 0),
+                new Progress(Phase.valueOf(at.text(1)), at.text(2), survey, tallies, Duration.ofMillis(at.number(3)),
+                        0),
                 job.optional(4), job.optional(5).map(Instant::parse));
     }
 

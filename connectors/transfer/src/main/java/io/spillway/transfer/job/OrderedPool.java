@@ -46,7 +46,8 @@ final class OrderedPool implements AutoCloseable {
     private record Pending(String name, int weight, Future<Tally> tally) {}
 
     OrderedPool(int threads, Step step) {
-        this.workers = Executors.newFixedThreadPool(threads, Thread.ofPlatform().daemon().name("transfer-", 0).factory());
+        this.workers = Executors.newFixedThreadPool(threads,
+                Thread.ofPlatform().daemon().name("transfer-", 0).factory());
         this.step = step;
     }
 
@@ -93,7 +94,8 @@ final class OrderedPool implements AutoCloseable {
                 case TransferException failure -> throw failure;
                 case ObjectStoreException failure -> throw failure;
                 case CancellationException stopped -> throw stopped;
-                case null, default -> throw new IllegalStateException("the transfer of " + oldest.name() + " failed", e);
+                case null, default ->
+                    throw new IllegalStateException("the transfer of " + oldest.name() + " failed", e);
             }
         }
     }

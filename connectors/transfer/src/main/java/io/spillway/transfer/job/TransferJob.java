@@ -66,7 +66,8 @@ public record TransferJob(String id, TransferRequest request, Instant created, S
      */
     public record Progress(Phase phase, String cursor, Survey survey, Map<Phase, Tally> tallies, Duration copying,
             long underWay) {
-        static final Progress NONE = new Progress(Phase.PLAN, "", new Survey(List.of(), 0, 0), Map.of(), Duration.ZERO, 0);
+        static final Progress NONE = new Progress(Phase.PLAN, "", new Survey(List.of(), 0, 0), Map.of(), Duration.ZERO,
+                0);
 
         public Tally of(Phase of) {
             return tallies.getOrDefault(of, new Tally());
@@ -76,7 +77,8 @@ public record TransferJob(String id, TransferRequest request, Instant created, S
             Map<Phase, Tally> all = new EnumMap<>(Phase.class);
             all.putAll(tallies);
             all.put(phase, new Tally().addAll(tally));
-            return new Progress(phase, name, survey, all, phase == Phase.COPY ? copying.plus(took) : copying, bytesUnderWay);
+            return new Progress(phase, name, survey, all, phase == Phase.COPY ? copying.plus(took) : copying,
+                    bytesUnderWay);
         }
 
         Progress begin(Phase next) {
@@ -111,7 +113,8 @@ public record TransferJob(String id, TransferRequest request, Instant created, S
 
     /** How long the rest of the copy takes, by the speed so far. */
     public Duration remaining() {
-        double done = assumedSeconds(progress.of(Phase.COPY).get(Count.COPIED).plus(new Amount(0, progress.underWay())));
+        double done = assumedSeconds(
+                progress.of(Phase.COPY).get(Count.COPIED).plus(new Amount(0, progress.underWay())));
         double left = progress.phase() == Phase.COMPARE ? 0 : Math.max(0, assumedSeconds(toCopy()) - done);
         boolean measured = done > 0 && progress.copying().compareTo(MEASURED_AFTER) > 0;
         return Duration.ofSeconds((long) Math.ceil(measured ? left * progress.copying().toSeconds() / done : left));
@@ -133,7 +136,8 @@ public record TransferJob(String id, TransferRequest request, Instant created, S
 
     /** How many findings mean that the copy lacks something. The copy and the comparison can both list one file. */
     public long problems() {
-        return found().entrySet().stream().filter(found -> found.getKey().isProblem()).mapToLong(Map.Entry::getValue).sum();
+        return found().entrySet().stream().filter(found -> found.getKey().isProblem()).mapToLong(Map.Entry::getValue)
+                .sum();
     }
 
     TransferJob in(State next) {

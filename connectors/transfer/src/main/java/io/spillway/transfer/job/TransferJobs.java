@@ -95,11 +95,13 @@ public final class TransferJobs implements AutoCloseable {
         boolean leader = open && leads.getAsBoolean();
         List<TransferJob> jobs = leader ? store.open().reversed() : List.of();
         quietLooks = leader && jobs.isEmpty() && runners.isEmpty() ? IDLE_LOOKS : 0;
-        runners.forEach((id, runner) -> jobs.stream().filter(job -> job.id().equals(id) && job.state() == runner.state())
+        runners.forEach((id, runner) -> jobs.stream()
+                .filter(job -> job.id().equals(id) && job.state() == runner.state())
                 .findAny().ifPresentOrElse(job -> runner.throttle().limit(job.rate()), runner.throttle()::stop));
         for (TransferJob job : jobs) {
             if ((job.state() == State.PLANNING || job.state() == State.RUNNING) && !runners.containsKey(job.id())
-                    && runners.values().stream().filter(runner -> runner.state() == job.state()).count() < MAX_RUNNING) {
+                    && runners.values().stream().filter(runner -> runner.state() == job.state())
+                            .count() < MAX_RUNNING) {
                 JobRunner runner = new JobRunner(job, this, store, transfers);
                 runners.put(job.id(), runner);
                 Thread.ofPlatform().daemon().name("transfer").start(runner);
@@ -191,7 +193,8 @@ public final class TransferJobs implements AutoCloseable {
             if (!other.id().equals(id) && other.request().hasSameEnds(job.request())) {
                 alarm(other.id(), Optional.empty());
                 if (other.state() == State.RUNNING || other.state() == State.PAUSED) {
-                    store.save(other.ended(State.CANCELLED, Optional.of("replaced by " + id), transfers.clock().instant()));
+                    store.save(other.ended(State.CANCELLED, Optional.of("replaced by " + id),
+                            transfers.clock().instant()));
                 }
             }
         }
@@ -205,7 +208,8 @@ public final class TransferJobs implements AutoCloseable {
 
     /** What was copied stays. A job that has not started is forgotten, and a failed one loses its alarm. */
     public synchronized TransferJob cancel(String id) throws Refused, ObjectStoreException {
-        TransferJob job = expect(id, "cancelled", State.PLANNING, State.READY, State.RUNNING, State.PAUSED, State.FAILED);
+        TransferJob job = expect(id, "cancelled", State.PLANNING, State.READY, State.RUNNING, State.PAUSED,
+                State.FAILED);
         TransferJob cancelled = job.ended(State.CANCELLED, job.problem(), transfers.clock().instant());
         alarm(id, Optional.empty());
         if (job.state() == State.READY || job.progress().phase() == Phase.PLAN) {
@@ -259,7 +263,8 @@ public final class TransferJobs implements AutoCloseable {
         if (job.isPresent()) {
             store.save(job.get().with(progress, failure).ended(failure.isPresent() ? State.FAILED : State.DONE, failure,
                     transfers.clock().instant()));
-            LOG.info("transfer {} from {} to {} {}", id, job.get().request().source(), job.get().request().destination(),
+            LOG.info("transfer {} from {} to {} {}", id, job.get().request().source(),
+                    job.get().request().destination(),
                     failure.map(why -> "failed: " + why).orElse("is done"));
         }
     }

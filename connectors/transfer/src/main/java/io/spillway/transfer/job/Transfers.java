@@ -31,7 +31,8 @@ import io.spillway.transfer.s3.S3Source;
  * @param destinations the folders that exports may write to
  * @param threads how many items one job handles at a time
  */
-public record Transfers(ObjectStore store, ObjectImports imports, Tiering tiering, AllowedFolders sources, AllowedFolders destinations,
+public record Transfers(ObjectStore store, ObjectImports imports, Tiering tiering, AllowedFolders sources,
+        AllowedFolders destinations,
         int threads, InstantSource clock) {
     Transfer open(TransferJob job, Map<String, String> credentials, FreeSpace space, Throttle throttle)
             throws TransferException, ObjectStoreException {

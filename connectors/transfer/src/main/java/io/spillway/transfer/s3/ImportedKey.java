@@ -9,7 +9,6 @@ import java.util.Map;
 import java.util.Optional;
 
 import io.spillway.cluster.api.name.ObjectKey;
-import io.spillway.cluster.api.object.SourceHistory;
 import io.spillway.cluster.api.object.ObjectLock;
 import io.spillway.cluster.api.object.ObjectLock.Change;
 import io.spillway.cluster.api.object.ObjectLock.LegalHold;
@@ -21,6 +20,7 @@ import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.object.ObjectWriter.PutRequest;
 import io.spillway.cluster.api.object.ObjectWriter.WriteCondition;
+import io.spillway.cluster.api.object.SourceHistory;
 import io.spillway.cluster.api.object.Tags;
 import io.spillway.policy.fact.Facts;
 import io.spillway.transfer.Finding.Kind;
@@ -218,7 +218,9 @@ record ImportedKey(String name, ObjectKey key, List<SourceVersion> versions, Tra
                     writer.tag(stat.ref(), tags);
                     changed = true;
                 }
-                for (Change change : bucket.locks() ? missing(source.head(version).lock(), stat.lock()) : List.<Change>of()) {
+                for (Change change : bucket.locks()
+                        ? missing(source.head(version).lock(), stat.lock())
+                        : List.<Change>of()) {
                     writer.lock(stat.ref(), change);
                     changed = true;
                 }
@@ -281,7 +283,8 @@ record ImportedKey(String name, ObjectKey key, List<SourceVersion> versions, Tra
             if (forecast.matters() && forecast.expires(facts(index))) {
                 return Count.EXPIRED;
             }
-            tally.report(Kind.MISSING, name, version + (index < match.next() ? ", older than the bucket's versions" : ""));
+            tally.report(Kind.MISSING, name,
+                    version + (index < match.next() ? ", older than the bucket's versions" : ""));
             return Count.DIFFERENT;
         }
         Optional<ObjectStat> copy = stat(match.copy(index).get());

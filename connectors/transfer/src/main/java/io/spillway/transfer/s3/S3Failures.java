@@ -3,7 +3,6 @@ package io.spillway.transfer.s3;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
-
 import javax.net.ssl.SSLException;
 
 import io.spillway.transfer.Finding.Kind;
@@ -52,7 +51,8 @@ final class S3Failures {
     }
 
     private static boolean isTemporary(SdkException e) {
-        return status(e) == 0 || status(e) == 429 || status(e) >= 500 && status(e) != 501 || TEMPORARY.contains(code(e));
+        return status(e) == 0 || status(e) == 429 || status(e) >= 500 && status(e) != 501
+                || TEMPORARY.contains(code(e));
     }
 
     /** @param permission that the failed call needs */

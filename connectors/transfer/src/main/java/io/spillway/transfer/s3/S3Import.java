@@ -133,7 +133,8 @@ public final class S3Import implements Transfer {
         }
         return versions.stream().flatMap(version -> writer.tooLarge(version.size()).stream()).findFirst()
                 .<Item>map(why -> new Skipped(name, Kind.TOO_LARGE, why))
-                .orElseGet(() -> new ImportedKey(name, key.get(), versions, request, source, bucket, writer, forecast, throttle));
+                .orElseGet(() -> new ImportedKey(name, key.get(), versions, request, source, bucket, writer, forecast,
+                        throttle));
     }
 
     @Override

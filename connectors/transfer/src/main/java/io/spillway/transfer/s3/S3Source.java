@@ -16,7 +16,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
-
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 
@@ -128,7 +127,8 @@ public final class S3Source implements AutoCloseable {
     void requirePermissions(SourceVersion sample, boolean locks) throws TransferException {
         String id = sample.id().orElse(null);
         setting(sample.id().isPresent() ? "s3:GetObjectVersionTagging" : "s3:GetObjectTagging",
-                () -> client.getObjectTagging(request -> request.bucket(where.bucket()).key(sample.key()).versionId(id)));
+                () -> client
+                        .getObjectTagging(request -> request.bucket(where.bucket()).key(sample.key()).versionId(id)));
         if (locks) {
             setting("s3:GetObjectRetention", () -> client
                     .getObjectRetention(request -> request.bucket(where.bucket()).key(sample.key()).versionId(id)));

@@ -33,7 +33,8 @@ record SourceHeaders(SdkHttpResponse response) {
     private static final List<String> CONTENT = List.of("content-type", "cache-control", "content-disposition",
             "content-encoding", "content-language", "expires");
     /** How S3 answers a metadata value that is not ASCII (RFC 2047). */
-    private static final Pattern ENCODED = Pattern.compile("=\\?UTF-8\\?B\\?((?:[A-Za-z0-9+/]{4})*+(?:[A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?)\\?=");
+    private static final Pattern ENCODED = Pattern
+            .compile("=\\?UTF-8\\?B\\?((?:[A-Za-z0-9+/]{4})*+(?:[A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?)\\?=");
 
     ObjectAttributes attributes() {
         Map<String, String> headers = new TreeMap<>();
@@ -69,7 +70,8 @@ record SourceHeaders(SdkHttpResponse response) {
         Optional<String> until = header("x-amz-object-lock-retain-until-date");
         try {
             Optional<Retention> retention = mode.isPresent() && until.isPresent()
-                    ? Optional.of(new Retention(Mode.valueOf(mode.get().toUpperCase(Locale.ROOT)), instant(until.get())))
+                    ? Optional
+                            .of(new Retention(Mode.valueOf(mode.get().toUpperCase(Locale.ROOT)), instant(until.get())))
                     : Optional.empty();
             return new ObjectLock(retention, header("x-amz-object-lock-legal-hold")
                     .map(hold -> LegalHold.valueOf(hold.toUpperCase(Locale.ROOT))));

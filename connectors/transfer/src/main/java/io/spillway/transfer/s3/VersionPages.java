@@ -140,7 +140,9 @@ final class VersionPages {
         if (marker.latest() != version.latest()) {
             return marker.latest();
         }
-        return marker.modified().equals(version.modified()) ? atEqualTimes : marker.modified().isAfter(version.modified());
+        return marker.modified().equals(version.modified())
+                ? atEqualTimes
+                : marker.modified().isAfter(version.modified());
     }
 
     /** Notes the order of the entries of a listing before the SDK parses it. */

@@ -1,7 +1,5 @@
 package io.spillway.transfer.folder;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import java.io.ByteArrayOutputStream;
 import java.time.Instant;
 import java.util.Map;
@@ -11,11 +9,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 class FileMetadataTest {
     @ParameterizedTest
-    @CsvSource({"mtime, 1425445567.5, 2015-03-04T05:06:07.5Z", "mtime, 2015-03-04T06:06:07.5+01:00, 2015-03-04T05:06:07.5Z",
+    @CsvSource({"mtime, 1425445567.5, 2015-03-04T05:06:07.5Z",
+            "mtime, 2015-03-04T06:06:07.5+01:00, 2015-03-04T05:06:07.5Z",
             "mtime, -1.5, 1969-12-31T23:59:58.5Z", "file-mtime, 1425445567000000001ns, 2015-03-04T05:06:07.000000001Z",
-            "file-mtime, 1425445567500, 2015-03-04T05:06:07.5Z", "s3cmd-attrs, uid:0/mtime:1425445567, 2015-03-04T05:06:07Z",
+            "file-mtime, 1425445567500, 2015-03-04T05:06:07.5Z",
+            "s3cmd-attrs, uid:0/mtime:1425445567, 2015-03-04T05:06:07Z",
             "mtime, 1e999999999,", "mtime, 999999999999999999999,", "mtime, yesterday,"})
     void timesOfOtherToolsAreRead(String name, String value, Instant expected) {
         assertThat(FileMetadata.read(Map.of(name, value), false).modified().orElse(null)).isEqualTo(expected);
@@ -31,8 +33,10 @@ class FileMetadataTest {
     @Test
     void anyBytesOfANameSurviveAsAKey() {
         Random random = new Random(7);
-        byte[][] pieces = {{'E'}, {'9'}, {'a'}, {(byte) 0xE9}, {(byte) 0xC3}, {(byte) 0xA9}, {(byte) 0xE2, (byte) 0x80, (byte) 0x9B},
-                {(byte) 0xE2}, {(byte) 0xF0, (byte) 0x9F, (byte) 0x98, (byte) 0x80}, {(byte) 0xED, (byte) 0xA0, (byte) 0x80}};
+        byte[][] pieces = {{'E'}, {'9'}, {'a'}, {(byte) 0xE9}, {(byte) 0xC3}, {(byte) 0xA9},
+                {(byte) 0xE2, (byte) 0x80, (byte) 0x9B},
+                {(byte) 0xE2}, {(byte) 0xF0, (byte) 0x9F, (byte) 0x98, (byte) 0x80},
+                {(byte) 0xED, (byte) 0xA0, (byte) 0x80}};
         for (int i = 0; i < 5000; i++) {
             var name = new ByteArrayOutputStream();
             random.ints(1 + random.nextInt(6), 0, pieces.length).forEach(piece -> name.writeBytes(pieces[piece]));

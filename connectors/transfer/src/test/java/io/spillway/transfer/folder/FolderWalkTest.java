@@ -1,7 +1,5 @@
 package io.spillway.transfer.folder;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +15,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 class FolderWalkTest {
     @TempDir
     private Path root;
@@ -31,7 +31,8 @@ class FolderWalkTest {
 
         assertThat(all).hasSizeGreaterThan(20).containsExactlyInAnyOrderElementsOf(made);
         for (int i = 0; i < all.size(); i++) {
-            assertThat(walk(all.get(i), List.of())).as("behind " + all.get(i)).isEqualTo(all.subList(i + 1, all.size()));
+            assertThat(walk(all.get(i), List.of())).as("behind " + all.get(i))
+                    .isEqualTo(all.subList(i + 1, all.size()));
         }
     }
 
@@ -59,7 +60,8 @@ class FolderWalkTest {
     }
 
     /** The characters sort on both sides of the slash. */
-    private static void fill(Path folder, String prefix, Random random, List<String> made, int depth) throws IOException {
+    private static void fill(Path folder, String prefix, Random random, List<String> made, int depth)
+            throws IOException {
         for (String name : List.of("a", "a-", "a.b", "a0", "ab", "b", "\u201BE9", "\u00e9")) {
             Path path = FileNames.resolve(folder, name);
             if (depth > 0 && random.nextInt(3) == 0) {

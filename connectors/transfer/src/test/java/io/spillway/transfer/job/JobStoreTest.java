@@ -1,7 +1,5 @@
 package io.spillway.transfer.job;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -13,6 +11,8 @@ import io.spillway.transfer.Finding;
 import io.spillway.transfer.Tally;
 import io.spillway.transfer.job.TransferJob.Phase;
 import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
 
 class JobStoreTest {
     /** As a release stores it. */
@@ -51,7 +51,8 @@ class JobStoreTest {
         tally.add(Finding.Kind.MISSING, 710);
         TransferJob job = JobText.read("id", STORED);
 
-        List<Finding> listed = store.findings(job.with(job.progress().at("x", tally, Duration.ZERO, 0), Optional.empty()), Phase.COPY);
+        List<Finding> listed = store
+                .findings(job.with(job.progress().at("x", tally, Duration.ZERO, 0), Optional.empty()), Phase.COPY);
 
         assertThat(listed).hasSize(710).endsWith(findings("again, longer", 700).toArray(Finding[]::new));
         store.remove("id");

@@ -1,8 +1,5 @@
 package io.spillway.transfer.s3;
 
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -23,6 +20,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 /** Downloads from a server that cuts each answer off after 100,000 bytes. */
 class SourceBodyTest {
     private final byte[] bytes = new byte[450_000];
@@ -36,8 +36,10 @@ class SourceBodyTest {
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/", this::answer);
         server.start();
-        source = new S3Source(new FromS3("bucket", "", Optional.of(URI.create("http://127.0.0.1:" + server.getAddress().getPort())),
-                "us-east-1", Optional.empty()), Map.of(S3Source.ACCESS_KEY, "a", S3Source.SECRET_KEY, "b"));
+        source = new S3Source(
+                new FromS3("bucket", "", Optional.of(URI.create("http://127.0.0.1:" + server.getAddress().getPort())),
+                        "us-east-1", Optional.empty()),
+                Map.of(S3Source.ACCESS_KEY, "a", S3Source.SECRET_KEY, "b"));
     }
 
     @AfterEach
@@ -50,7 +52,8 @@ class SourceBodyTest {
         String range = exchange.getRequestHeaders().getFirst("Range");
         int from = range == null ? 0 : Integer.parseInt(range.replaceAll("\\D", ""));
         if (range != null) {
-            exchange.getResponseHeaders().add("Content-Range", "bytes %d-%d/%d".formatted(from, bytes.length - 1, bytes.length));
+            exchange.getResponseHeaders().add("Content-Range",
+                    "bytes %d-%d/%d".formatted(from, bytes.length - 1, bytes.length));
         }
         if (encrypted) {
             exchange.getResponseHeaders().add("x-amz-server-side-encryption", "aws:kms");
@@ -78,7 +81,8 @@ class SourceBodyTest {
     private boolean download(String etag) throws Exception {
         ByteBuffer all = ByteBuffer.allocate(bytes.length + 1);
         try (SourceBody body = new SourceBody(source,
-                new SourceVersion("key", Optional.empty(), Instant.EPOCH, bytes.length, etag, false, true, ""), List.of())) {
+                new SourceVersion("key", Optional.empty(), Instant.EPOCH, bytes.length, etag, false, true, ""),
+                List.of())) {
             int read = 0;
             while (read >= 0) {
                 read = body.read(all);
