@@ -1,3 +1,4 @@
+@import io.spillway.admin.UpgradeAnswer
 @import io.spillway.dashboard.NodePages.Nodes
 @import io.spillway.dashboard.Visit
 @import io.spillway.dashboard.Words
@@ -10,6 +11,15 @@
 @for(var single : nodes.single().stream().toList())
 <p>${single}</p>
 @endfor
+@if(nodes.upgrade().state() != UpgradeAnswer.State.FINISHED)
+<section>
+<h2>The upgrade is not finished</h2>
+<p>The appliance writes format level ${Integer.toString(nodes.upgrade().level())}. ${nodes.upgrade().advice()}</p>
+@if(nodes.upgrade().state() == UpgradeAnswer.State.READY)
+<form hx-post="/nodes/upgrade" hx-confirm="Finish the upgrade? Earlier releases can then neither open the data nor restore new backups." hx-target="#answer">@template.part.deed(visit = visit, needs = "operator", label = "Finish the upgrade")</form>
+@endif
+</section>
+@endif
 <p class="muted">Scores go from 0 to 100. What has 0 gets no new bytes.</p>
 @for(var node : nodes.services().nodes())
 <section>

@@ -1,5 +1,6 @@
 package io.spillway.dashboard;
 
+import io.spillway.admin.UpgradeAnswer;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,7 +40,8 @@ public class NodePages {
     HttpResponse<String> nodes(HttpRequest<?> request) throws UnreachableException, RefusedException {
         Visit visit = PageAccess.visit(request);
         Nodes nodes = new Nodes(visit.get("/v1/cluster", ClusterAnswer.class),
-                visit.get("/v1/services", ServicesAnswer.class), List.of(visit.get("/v1/jobs", JobAnswer[].class)));
+                visit.get("/v1/services", ServicesAnswer.class), List.of(visit.get("/v1/jobs", JobAnswer[].class)),
+visit.get("/v1/upgrade", UpgradeAnswer.class));
         return Visit.show(out -> JtenodesGenerated.render(out, null, visit, nodes));
     }
 
@@ -65,8 +67,14 @@ public class NodePages {
         return Visit.again();
     }
 
+    @Post("/upgrade")
+    HttpResponse<String> finishUpgrade(HttpRequest<?> request) throws UnreachableException, RefusedException {
+        UpgradeAnswer _ = PageAccess.visit(request).post("/v1/upgrade/finish", Map.of(), UpgradeAnswer.class);
+        return Visit.again();
+    }
+
     /** What the page says. */
-    public record Nodes(ClusterAnswer cluster, ServicesAnswer services, List<JobAnswer> jobs) {
+    public record Nodes(ClusterAnswer cluster, ServicesAnswer services, List<JobAnswer> jobs, UpgradeAnswer upgrade) {
         public String headline() {
             List<String> silent = cluster.nodes().stream().filter(node -> !node.answers()).map(NodeAnswer::node)
                     .toList();

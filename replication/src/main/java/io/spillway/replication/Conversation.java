@@ -1,5 +1,6 @@
 package io.spillway.replication;
 
+import io.spillway.cluster.api.format.FormatLevel;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -183,6 +184,7 @@ final class Conversation implements AutoCloseable {
             Optional<Message.Finding> finding = lastComparison.finding();
             Message.Heard other = roles.hear(link.say(roles.beat(finding)));
             replicator.readable(other.readable());
+replicator.levelThere(other.level().orElse(FormatLevel.BASE.number()));
             if (lastComparison.allows(other.wish(), finding) && replicator.isReady(roles.complete())) {
                 roles.seal();
             }

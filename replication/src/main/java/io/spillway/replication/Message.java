@@ -88,9 +88,9 @@ sealed interface Message {
      * @param wish for the writes, if somebody there has asked for them
      * @param left objects that were left behind there
      * @param readable fingerprints of the targets that are read there, by name
+     * @param level the format level there; absent from a site of format 23
      */
-    record Heard(Role role, long epoch, Optional<Wish> wish, long left,
-            Map<String, String> readable) implements Answered {}
+    record Heard(Role role, long epoch, Optional<Wish> wish, long left, Map<String, String> readable, Optional<Integer> level) implements Answered {}
 
     /** @param number tells it from earlier ones */
     record Wish(long number, Terms terms) {}

@@ -108,6 +108,10 @@ final class Replicator implements AutoCloseable {
         targets.readable(there);
     }
 
+    void levelThere(int level) {
+        sender.levelThere(level);
+    }
+
     /** Has all that has changed sent, and answers up to which time nothing is missing there but what is late. */
     Instant round(Site site) throws IOException, ObjectStoreException {
         if (!site.strict().equals(strict)) {

@@ -201,7 +201,7 @@ final class Roles {
     private Message.Heard answer() throws IOException {
         Site site = site();
         return new Message.Heard(site.role(), site.epoch(), wish, leftBehind.counted(),
-                members.targets().fingerprints());
+                members.targets().fingerprints(), Optional.of(members.node().directory().levels().current().number()));
     }
 
     // How the roles change.
@@ -343,7 +343,7 @@ final class Roles {
                 throw new IOException("the other site was offered the writes and does not answer: " + e.getMessage()
                         + ". If it is lost, take them back with: spillway site promote --lost", e);
             }
-            if (!(answer instanceof Message.Heard(Role role, long there, Optional<Wish> _, long _, var _)
+            if (!(answer instanceof Message.Heard(Role role, long there, Optional<Wish> _, long _, var _, var _)
                     && role == Role.FOLLOWS
                     && there == epoch)) {
                 Message.Heard _ = hear(answer);

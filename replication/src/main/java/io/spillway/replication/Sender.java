@@ -1,5 +1,6 @@
 package io.spillway.replication;
 
+import io.spillway.cluster.api.format.FormatLevel;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
@@ -94,6 +95,9 @@ final class Sender {
         void tellKeys() throws IOException;
     }
 
+    /** The format level of the other site, as it said last. */
+    private volatile int levelThere = FormatLevel.BASE.number();
+
     /**
      * @param strict whether a container's changes wait for the bytes of those before them, however long that takes
      */
@@ -152,7 +156,8 @@ final class Sender {
         Optional<Section> next = next(container, now, wanted, unsendable);
         while (next.isPresent()) {
             Section section = next.get();
-            boolean inOrder = strict.test(container);
+            requireLevel(section);
+boolean inOrder = strict.test(container);
             boolean mayLackKeys = !toldKeys;
             // Whether the next turn can go on from here. It does not know what could not be sent in this one.
             boolean canRest = false;
@@ -426,4 +431,16 @@ final class Sender {
         return transfers.anyEnded() && !now.late().isEmpty();
     }
 
+    void levelThere(int level) {
+        levelThere = level;
+    }
+
+    /** An older site would drop what it does not know, and count as complete. */
+    private void requireLevel(Section section) throws IOException {
+        int needed = section.minimumLevel().number();
+        if (levelThere < needed) {
+            throw new IOException("the bucket has settings of format level " + needed + ", and the other site has level "
+                    + levelThere + "; upgrade that site, then run there: spillway upgrade finish");
+        }
+    }
 }

@@ -47,7 +47,7 @@ final class LeaderFilter implements Ordered {
     HttpResponse<?> forward(HttpRequest<?> request, @Body byte @Nullable [] body) {
         URI uri = request.getUri();
         String path = uri.getRawPath();
-        if (!nodes.isTogether() || !path.startsWith(OwnApi.ROUTES)) {
+        if (!nodes.isTogether() || !path.startsWith(OwnApi.ROUTES) || path.startsWith(UpgradeController.ROUTE)) {
             return null;
         }
         AccessFilter.leaveToOthers(request);

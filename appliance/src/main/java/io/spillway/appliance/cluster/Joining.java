@@ -1,5 +1,6 @@
 package io.spillway.appliance.cluster;
 
+import io.spillway.cluster.api.format.FormatLevel;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -51,13 +52,15 @@ public final class Joining {
         out.write(invitation.secret());
         out.writeUTF(node.toString());
         out.writeUTF(address.toString());
-        out.writeInt(NodeIdentity.FORMAT);
+        // A node of format 23 admits that number alone, and reads no further than the flag.
+        out.writeInt(FormatLevel.BASE.number());
         out.writeBoolean(former.isPresent());
+        out.writeInt(FormatLevel.NEWEST.number());
         try (NodeClient client = NodeClient.unknown(invitation.node(), invitation.authority())) {
             DataInputStream granted = new DataInputStream(
                     new ByteArrayInputStream(client.call("POST", NodeCluster.JOIN, asked.toByteArray(), PATIENCE)));
             ClusterId cluster = new ClusterId(UUID.fromString(granted.readUTF()));
-            return new Joining(new NodeIdentity(NodeIdentity.FORMAT, cluster, node,
+            return new Joining(new NodeIdentity(FormatLevel.BASE.number(), cluster, node,
                     clock.instant().truncatedTo(ChronoUnit.SECONDS)), former.map(GroupMember::anew).orElse(""), address,
                     granted);
         }

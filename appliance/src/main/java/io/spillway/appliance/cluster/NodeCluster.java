@@ -84,7 +84,8 @@ public final class NodeCluster implements AutoCloseable {
         throw new RefusedCall(RefusedCall.BUSY, "this node starts");
     };
     private volatile Reading newFiles = () -> {};
-    private final Thread watch;
+    private final Upgrade upgrade;
+private final Thread watch;
 
     /** @param configured where others reach this node, if the configuration says so */
     public NodeCluster(Path data, NodeIdentity identity, Optional<NodeAddress> configured, SecureRandom random,
@@ -95,6 +96,7 @@ public final class NodeCluster implements AutoCloseable {
         this.random = random;
         this.clock = clock;
         this.files = new SharedFiles(data);
+this.upgrade = new Upgrade(this, data, identity);
         this.invitations = new Invitations(clock);
         this.membership = MemberFile.read(data);
         if (membership.isPresent()) {
@@ -123,6 +125,10 @@ public final class NodeCluster implements AutoCloseable {
 
     public NodeId self() {
         return identity.node();
+    }
+
+    public Upgrade upgrade() {
+        return upgrade;
     }
 
     /** This node's own part. */
@@ -171,7 +177,8 @@ public final class NodeCluster implements AutoCloseable {
             // Keys may have been made while this node was away.
             others().forEach(this::mergeFrom);
         }
-        watch.start();
+        upgrade.recordLevel();
+watch.start();
     }
 
     private static void tell(int nodes) {
@@ -189,6 +196,7 @@ public final class NodeCluster implements AutoCloseable {
             switch (call.path()) {
                 case JOIN -> takeIn(call);
                 case FILES -> call.answer(200, files.read());
+case Upgrade.SUPPORTED -> call.answer(200, Upgrade.supportedHere());
                 case CHANGED -> merge(body(call));
                 case SITE -> call.answer(200, answerSite(body(call)));
                 case ADMIN -> call.answer(200,
@@ -262,21 +270,23 @@ public final class NodeCluster implements AutoCloseable {
         byte[] secret = new byte[16];
         NodeId node;
         NodeAddress address;
-        int format;
-        boolean hasVolumes;
+        int newest;
+boolean hasVolumes;
         try (DataInputStream asked = new DataInputStream(
                 new ByteArrayInputStream(call.body().readNBytes(LONGEST_QUESTION)))) {
             asked.readFully(secret);
             node = new NodeId(UUID.fromString(asked.readUTF()));
             address = NodeAddress.parse(asked.readUTF());
-            format = asked.readInt();
-            hasVolumes = format == NodeIdentity.FORMAT && asked.readBoolean();
+            int oldest = asked.readInt();
+            hasVolumes = asked.readBoolean();
+            newest = asked.available() > 0 ? asked.readInt() : oldest;
         } catch (EOFException | UTFDataFormatException | IllegalArgumentException e) {
             throw new RefusedCall(RefusedCall.BAD, "this is no question of a node that joins");
         }
-        if (format != NodeIdentity.FORMAT) {
-            throw new RefusedCall(RefusedCall.CONFLICT,
-                    "this node has another release of Spillway; run the same one on both");
+        int level = cluster().directory().levels().current().number();
+        if (newest < level) {
+            throw new RefusedCall(RefusedCall.CONFLICT, "its release of Spillway reads up to format " + newest
+                    + ", and the cluster has format level " + level + "; install the cluster's release on it");
         }
         String replaced = invitations.use(secret);
         if (hasVolumes && (replaced.isEmpty() || !GroupMember.nodeOf(replaced).equals(node))) {
@@ -395,7 +405,7 @@ public final class NodeCluster implements AutoCloseable {
                 .map(member -> client(GroupMember.addressOf(member))).toList();
     }
 
-    private NodeClient client(NodeAddress address) {
+    NodeClient client(NodeAddress address) {
         return clients.computeIfAbsent(address, there -> new NodeClient(there, certificates()));
     }
 
@@ -477,7 +487,8 @@ public final class NodeCluster implements AutoCloseable {
                 Thread.sleep(LOOK_EVERY);
                 Optional<MemberFile> known = membership;
                 if (known.isPresent()) {
-                    look();
+                    recordLevel();
+look();
                     departures.look(cluster(), identity.node());
                     if (round % ROUNDS_A_RENEWAL == 0) {
                         renewCertificate(known.get());
@@ -495,6 +506,14 @@ public final class NodeCluster implements AutoCloseable {
             (cluster().directory().leads() ? others() : leader().stream().toList()).forEach(this::mergeFrom);
         } catch (RuntimeException e) {
             LOG.debug("the other nodes are not known now", e);
+        }
+    }
+
+    private void recordLevel() {
+        try {
+            upgrade.recordLevel();
+        } catch (IOException e) {
+            LOG.warn("The identity file cannot be updated to the new format level; retrying: {}", e.getMessage());
         }
     }
 

@@ -54,7 +54,7 @@ public final class SpillwayCommand {
             new Part("recovery", RecoveryCommand::new), new Part("master-key", MasterKeyCommand::new),
             new Part("key", KeyCommand::new),
             new Part("cluster", ClusterCommand::new), new Part("services", ServicesCommand::new),
-            new Part("jobs", JobsCommand::new), new Part("site", SpillwayCommand::site),
+            new Part("upgrade", UpgradeCommand::new), new Part("jobs", JobsCommand::new), new Part("site", SpillwayCommand::site),
             new Part("webhook", WebhookCommand::new),
             new Part("usage", UsageCommand::new),
             new Part("account", QuotaCommands.AccountCommand::new),

@@ -1,5 +1,6 @@
 package io.spillway.appliance.datadirectory;
 
+import io.spillway.cluster.api.format.FormatLevel;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -134,6 +135,11 @@ public final class DataDirectory implements AutoCloseable {
     @Override
     public void close() throws IOException {
         lock.close();
+    }
+
+    /** Records that the data directory at this path, which this process holds, has reached a format. */
+    public static void raiseFormat(Path path, NodeIdentity identity, FormatLevel level) throws IOException {
+        identity.withFormat(level.number()).write(path.resolve(IDENTITY));
     }
 
     /** The identity of the data directory at a path, if a complete one is there, without taking it. */

@@ -1,5 +1,6 @@
 package io.spillway.appliance.datadirectory;
 
+import io.spillway.cluster.api.format.FormatLevel;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Files;
@@ -17,12 +18,14 @@ import io.spillway.cluster.api.name.NodeId;
 /**
  * Whose a data directory is, made once.
  *
- * @param format of the data directory, {@value #FORMAT} now
+ * @param format of the data directory. It follows the directory's format level, so that an earlier release refuses the folder by name
  * @param created in whole seconds
  */
 public record NodeIdentity(int format, ClusterId cluster, NodeId node, Instant created) {
-    /** The one format that this build reads and writes: of the folder and of every file in it. */
-    public static final int FORMAT = 23;
+    /** The newest format that this release reads, and that of new installations. */
+    public static final int FORMAT = FormatLevel.NEWEST.number();
+    /** The format of the first release, which is converted at the first start. */
+    public static final int FIRST_FORMAT = 1;
 
     /** A new node of a new cluster. */
     public static NodeIdentity fresh(Clock clock) {
@@ -30,16 +33,21 @@ public record NodeIdentity(int format, ClusterId cluster, NodeId node, Instant c
                 clock.instant().truncatedTo(ChronoUnit.SECONDS));
     }
 
+    public NodeIdentity withFormat(int other) {
+        return new NodeIdentity(other, cluster, node, created);
+    }
+
     static NodeIdentity read(Path file) throws DataDirectoryException {
         Properties properties = new Properties();
         try {
             properties.load(new StringReader(Files.readString(file)));
             int format = Integer.parseInt(properties.getProperty("format", ""));
-            if (format != FORMAT) {
+            if (format > FORMAT || (format < FormatLevel.BASE.number() && format != FIRST_FORMAT)) {
                 throw new DataDirectoryException(
-                        "the data directory of %s has format %d, and this build of Spillway reads format %d;"
-                                .formatted(file, format, FORMAT)
-                                + " nothing was changed; start it with a build of that format (see: spillway version)");
+                        "the data directory of %s has format %d, and this build of Spillway reads format %d; nothing was changed. %s"
+                                .formatted(file, format, FORMAT, format > FORMAT
+                                        ? "A newer release wrote it: install that release (see: spillway version)"
+                                        : "No release had that format: copy the objects out with the build that wrote it"));
             }
             return new NodeIdentity(format, new ClusterId(UUID.fromString(properties.getProperty("cluster", ""))),
                     new NodeId(UUID.fromString(properties.getProperty("node", ""))),

@@ -1,5 +1,7 @@
 package io.spillway.appliance.metrics;
 
+import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.format.FormatLevels;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -82,7 +84,7 @@ public final class StateMetrics {
             TieringEngine engine, CountedTransitions moves, TierCensus census, BackupRuns backups, Webhooks webhooks,
             TransferJobs transfers, Supplier<Map<String, Job.Progress>> jobs, Map<String, Path> certificates,
             Path directory,
-            Supplier<Map<String, Long>> droppedLines, Supplier<Optional<SitePair.Lag>> site, Clock clock) {}
+            Supplier<Map<String, Long>> droppedLines, Supplier<Optional<SitePair.Lag>> site, FormatLevels levels, Clock clock) {}
 
     StateMetrics(MeterRegistry registry, Sources sources) {
         this.registry = registry;

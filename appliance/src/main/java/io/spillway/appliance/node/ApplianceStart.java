@@ -136,13 +136,14 @@ final class ApplianceStart {
         Logs logs = parts.add("the logs", Logs.open(configuration.log()));
         NodeIdentity identity = directory.identity()
                 .orElseThrow(() -> new IllegalStateException(data + " was claimed without an identity"));
-        AccessKeyGenerator generator = new AccessKeyGenerator(random);
+        NativeLibraries.keepIn(data.resolve(NodeFolders.NATIVE));
+identity = NodeFolders.convertFirstFormat(data, identity, clock);
+AccessKeyGenerator generator = new AccessKeyGenerator(random);
         AccessKey root = RootCredentials.ensure(data, environment, () -> generator.next(RootCredentials.ACCOUNT));
         Secret token = AdminToken.ensure(data, random);
         AdminKeys adminKeys = AdminKeys.open(data, token, random, clock);
 
-        NativeLibraries.keepIn(data.resolve(NodeFolders.NATIVE));
-        VolumeOwner owner = new VolumeOwner(identity.cluster(), identity.node());
+VolumeOwner owner = new VolumeOwner(identity.cluster(), identity.node());
         AtomicReference<ReadableTargets> readable = new AtomicReference<>(_ -> Optional.empty());
         NodeCluster nodes = parts.add("the way to other nodes", new NodeCluster(data, identity, among, random, clock));
         nodes.copyDirectory(data.resolve(NodeFolders.DIRECTORY));
@@ -192,7 +193,7 @@ final class ApplianceStart {
                 () -> Map.of(Repair.NAME, cluster.repair().progress(), Verification.NAME,
                         cluster.verification().progress()),
                 certificates(),
-                data.resolve(NodeFolders.DIRECTORY), logs::dropped, pair::lag, clock)));
+                data.resolve(NodeFolders.DIRECTORY), logs::dropped, pair::lag, engine.levels(), clock)));
         RequestLog requestLog = new RequestLog();
         ClientLatency latency = new ClientLatency(routes.engine().clients());
         S3Gateway gateway = parts.add("the S3 gateway",

@@ -1,5 +1,7 @@
 package io.spillway.appliance.node;
 
+import io.spillway.cluster.directory.rebuild.FirstFormatDirectory;
+import io.spillway.cluster.api.format.FormatLevel;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -133,6 +135,22 @@ public final class NodeFolders {
             initialise();
         }
         return DataDirectory.claim(configuration.data());
+    }
+
+    /** Converts the data directory of the first release; any other is left as it is. Answers the identity that it has afterwards. */
+    static NodeIdentity convertFirstFormat(Path data, NodeIdentity identity, Clock clock) throws StartException {
+        FirstFormatDirectory directory = new FirstFormatDirectory(data.resolve(DIRECTORY));
+        boolean first = identity.format() == NodeIdentity.FIRST_FORMAT;
+        try {
+            if (first) {
+                directory.convert(identity.cluster(), clock.instant());
+                DataDirectory.raiseFormat(data, identity, FormatLevel.V24);
+            }
+            directory.discardOld();
+        } catch (IOException e) {
+            throw new StartException("the data directory " + data + " cannot be converted from format 1: " + e.getMessage(), e);
+        }
+        return first ? identity.withFormat(FormatLevel.V24.number()) : identity;
     }
 
     static List<Path> makeVolumes(NodeIdentity identity, List<Path> volumes) throws StartException {

@@ -1,5 +1,6 @@
 package io.spillway.appliance.node;
 
+import io.spillway.cluster.api.format.FormatLevel;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -239,6 +240,7 @@ public final class NodeRestore {
     /** The lost node's own, where a volume tells it; where none is left, nothing asks for it. */
     private NodeIdentity identity(ClusterId cluster, List<VolumeIdentity> volumes) {
         NodeId node = volumes.isEmpty() ? new NodeId(UUID.randomUUID()) : volumes.getFirst().node();
-        return new NodeIdentity(NodeIdentity.FORMAT, cluster, node, clock.instant().truncatedTo(ChronoUnit.SECONDS));
+        // The first start raises the format to the level of what was restored.
+return new NodeIdentity(FormatLevel.BASE.number(), cluster, node, clock.instant().truncatedTo(ChronoUnit.SECONDS));
     }
 }

@@ -36,10 +36,10 @@ class DataFormatTest {
                             + version(file))
                     .collect(Collectors.toCollection(TreeSet::new));
             assertThat(versions)
-                    .as("when one of these changes, raise NodeIdentity.FORMAT too; it is now " + NodeIdentity.FORMAT)
-                    .containsExactly("container 21", "directory.db 10", "group.db 4");
+                    .as("when one of these changes, add a FormatLevel too; it is now " + NodeIdentity.FORMAT)
+                    .containsExactly("container 22", "directory.db 11", "group.db 4");
         }
-        assertThat(NodeIdentity.FORMAT).isEqualTo(23);
+        assertThat(NodeIdentity.FORMAT).isEqualTo(24);
     }
 
     private static int version(Path file) {

@@ -34,9 +34,10 @@ public final class ApplianceProcess implements AutoCloseable {
      * @param s3 where its S3 port listens; port 0 takes any that is free
      * @param invitation of a cluster that it joins; empty for none
      * @param starter a command that starts it, with arguments
+     * @param lib the jars of the build that runs
      */
     public record Launch(Path data, List<String> jvmOptions, List<String> settings, String s3, String invitation,
-            List<String> starter) {
+            List<String> starter, Path lib) {
         public Launch {
             starter = List.copyOf(starter);
             jvmOptions = List.copyOf(jvmOptions);
@@ -44,41 +45,46 @@ public final class ApplianceProcess implements AutoCloseable {
         }
 
         public static Launch on(Path data) {
-            return new Launch(data, List.of("-XX:+UseSerialGC", "-Xmx256m"), List.of(), "127.0.0.1:0", "", List.of());
+            return new Launch(data, List.of("-XX:+UseSerialGC", "-Xmx256m"), List.of(), "127.0.0.1:0", "", List.of(), PackagedAppliance.lib());
         }
 
         public Launch withJvmOptions(String... options) {
-            return new Launch(data, List.of(options), settings, s3, invitation, starter);
+            return new Launch(data, List.of(options), settings, s3, invitation, starter, lib);
         }
 
         public Launch with(String... more) {
             List<String> all = new ArrayList<>(settings);
             all.addAll(List.of(more));
-            return new Launch(data, jvmOptions, all, s3, invitation, starter);
+            return new Launch(data, jvmOptions, all, s3, invitation, starter, lib);
         }
 
         /** At a port that stays the same after a restart. */
         public Launch atPort(int port) {
-            return new Launch(data, jvmOptions, settings, "127.0.0.1:" + port, invitation, starter);
+            return new Launch(data, jvmOptions, settings, "127.0.0.1:" + port, invitation, starter, lib);
         }
 
         public Launch at(String hostAndPort) {
-            return new Launch(data, jvmOptions, settings, hostAndPort, invitation, starter);
+            return new Launch(data, jvmOptions, settings, hostAndPort, invitation, starter, lib);
         }
 
         /** For the first start of a node that joins others. */
         public Launch joining(String token) {
-            return new Launch(data, jvmOptions, settings, s3, token, starter);
+            return new Launch(data, jvmOptions, settings, s3, token, starter, lib);
         }
 
         /** By a command that starts another one in its own place, such as {@code setpriv}. */
         public Launch startedBy(String... command) {
-            return new Launch(data, jvmOptions, settings, s3, invitation, List.of(command));
+            return new Launch(data, jvmOptions, settings, s3, invitation, List.of(command), lib);
+        }
+
+        /** Run by another build. */
+        public Launch of(Path jars) {
+            return new Launch(data, jvmOptions, settings, s3, invitation, starter, jars);
         }
 
         private List<String> command() {
             List<String> command = new ArrayList<>(starter);
-            command.addAll(PackagedAppliance.command(PackagedAppliance.Cache.STARTUP, jvmOptions));
+            command.addAll(PackagedAppliance.command(lib, PackagedAppliance.Cache.STARTUP, jvmOptions));
             command.addAll(List.of("serve", "--data", data.toString(), "--s3", s3, "--admin",
                     "127.0.0.1:0"));
             if (!invitation.isEmpty()) {

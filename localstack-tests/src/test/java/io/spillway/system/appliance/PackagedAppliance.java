@@ -21,7 +21,16 @@ public final class PackagedAppliance {
 
     /** Java with these options and the appliance's main class; its arguments are to follow. */
     public static List<String> command(Cache cache, List<String> jvmOptions) {
-        Path lib = Path.of(System.getProperty("spillway.lib", "../appliance/target/spillway/lib"));
+        return command(lib(), cache, jvmOptions);
+    }
+
+    /** The jars of this build. */
+    public static Path lib() {
+        return Path.of(System.getProperty("spillway.lib", "../appliance/target/spillway/lib")).toAbsolutePath();
+    }
+
+    /** @param lib the jars of any build */
+    public static List<String> command(Path lib, Cache cache, List<String> jvmOptions) {
         if (!Files.isDirectory(lib)) {
             throw new IllegalStateException(
                     "the packaged appliance is missing at " + lib + "; run ./mvnw package first");

@@ -1,5 +1,6 @@
 package io.spillway.system.cluster;
 
+import io.spillway.system.appliance.PackagedAppliance;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -75,11 +76,16 @@ final class Nodes implements AutoCloseable {
     }
 
     void add() throws IOException, InterruptedException {
+        add(PackagedAppliance.lib());
+    }
+
+    /** @param lib the jars of the build that the node runs */
+    void add(Path lib) throws IOException, InterruptedException {
         int port = freePorts();
         Launch launch = Launch.on(folder.resolve("node-" + launches.size()))
                 .at("127.0.0." + (2 + launches.size()) + ":" + s3Port)
                 .with("cluster.address=127.0.0.1:" + port, "metachunk.size=1MiB").with(settings)
-                .startedBy(starters.apply(launches.size()));
+                .startedBy(starters.apply(launches.size())).of(lib);
         running.add(ApplianceProcess.start(launches.isEmpty() ? launch : launch.joining(invitation("invite"))));
         launches.add(launch);
         ports.add(port);
@@ -147,6 +153,13 @@ final class Nodes implements AutoCloseable {
     void restart(int index) throws IOException, InterruptedException {
         running.get(index).close();
         running.set(index, ApplianceProcess.start(launches.get(index)));
+    }
+
+    /** Stops a node as an operator would, and starts another build in its place. */
+    void restartWith(int index, Path lib) throws IOException, InterruptedException {
+        int _ = running.get(index).stop();
+        launches.set(index, launches.get(index).of(lib));
+        restart(index);
     }
 
     /** All at once, since each waits for the others. */

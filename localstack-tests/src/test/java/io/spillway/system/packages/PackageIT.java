@@ -87,7 +87,7 @@ class PackageIT {
         serve(Bucket::create);
         String identity = Files.readString(machine.changed("/var/lib/spillway/identity"));
 
-        Path other = rebuilt("other", "s/\"\\$format\" != \"[0-9]*\"/\"$format\" != \"0\"/", "DEBIAN/preinst");
+        Path other = rebuilt("other", "s/-gt \"[0-9]*\"/-gt \"0\"/", "DEBIAN/preinst");
         ThrowawayMachine.Said refused = machine.run("dpkg", "-i", other.toString());
 
         assertThat(refused.code()).isNotZero();

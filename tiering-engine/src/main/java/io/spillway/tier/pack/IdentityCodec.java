@@ -1,5 +1,6 @@
 package io.spillway.tier.pack;
 
+import java.util.Optional;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -58,7 +59,8 @@ final class IdentityCodec {
         return fields;
     }
 
-    static PackIdentity decode(byte[] fields, long offset) throws MalformedPackException {
+    /** @param firstDigest of the block checksums, if the pack has format 1, whose identities lack it */
+static PackIdentity decode(byte[] fields, long offset, Optional<String> firstDigest) throws MalformedPackException {
         try {
             ByteBuffer buffer = ByteBuffer.wrap(fields);
             var cluster = new ClusterId(new UUID(buffer.getLong(), buffer.getLong()));
@@ -69,9 +71,9 @@ final class IdentityCodec {
             int metachunk = buffer.getInt();
             int metachunks = buffer.getInt();
             long length = buffer.getLong();
-            long stored = buffer.getLong();
+            long stored = firstDigest.isPresent() ? length : buffer.getLong();
             return new PackIdentity(cluster, account, container, key, version, metachunk, metachunks, length,
-                    HEX.formatHex(bytes(buffer, PackFormat.SHA256_BYTES)), stored);
+                    firstDigest.orElseGet(() -> HEX.formatHex(bytes(buffer, PackFormat.SHA256_BYTES))), stored);
         } catch (BufferUnderflowException | IllegalArgumentException e) {
             throw new MalformedPackException(
                     "the identity of the entry at offset " + offset + " is not legal: " + e.getMessage(), e);

@@ -12,7 +12,7 @@ import io.spillway.cluster.api.name.ClusterId;
 /**
  * Header, footer and index of a pack, checked against each other.
  */
-record PackFrame(ClusterId cluster, long indexOffset, List<Place> places) {
+record PackFrame(short version, ClusterId cluster, long indexOffset, List<Place> places) {
     /** Where the index puts an entry. */
     record Place(long offset, long dataOffset, long length) {}
 
@@ -23,27 +23,30 @@ record PackFrame(ClusterId cluster, long indexOffset, List<Place> places) {
             throw new MalformedPackException("this object is not a Spillway pack: it does not begin with SPILPACK");
         }
         short version = head.getShort();
-        if (version != PackFormat.VERSION) {
-            throw new MalformedPackException("this pack has format " + Short.toUnsignedInt(version)
-                    + "; this version of Spillway reads format " + PackFormat.VERSION);
-        }
         checkSeal(header, "the header");
+        if (version != PackFormat.VERSION && version != PackFormat.FIRST_VERSION) {
+            // The header is intact, so this is no damage.
+            throw new IOException("this pack has format " + Short.toUnsignedInt(version)
+                    + ", which a newer release of Spillway wrote; this one reads up to format " + PackFormat.VERSION);
+        }
         head.getShort();
         int entries = head.getInt();
         var cluster = new ClusterId(new UUID(head.getLong(), head.getLong()));
-        return footer(bytes, cluster, entries);
+        return footer(bytes, version, cluster, entries);
     }
 
-    private static PackFrame footer(PackBytes bytes, ClusterId cluster, int entries) throws IOException {
-        long footerOffset = bytes.length() - PackFormat.FOOTER_BYTES;
-        byte[] footer = read(bytes, footerOffset, PackFormat.FOOTER_BYTES, "the footer");
+    private static PackFrame footer(PackBytes bytes, short version, ClusterId cluster, int entries) throws IOException {
+        int digestBytes = version == PackFormat.FIRST_VERSION ? PackFormat.SHA256_BYTES : 0;
+        long footerOffset = bytes.length() - PackFormat.FOOTER_BYTES - digestBytes;
+        byte[] footer = read(bytes, footerOffset, PackFormat.FOOTER_BYTES + digestBytes, "the footer");
         ByteBuffer foot = ByteBuffer.wrap(footer);
-        if (foot.getLong(PackFormat.FOOTER_BYTES - 8) != PackFormat.FOOTER_MAGIC) {
+        if (foot.getLong(footer.length - 8) != PackFormat.FOOTER_MAGIC) {
             throw new MalformedPackException("the pack is cut off: it does not end with its footer");
         }
         long indexOffset = foot.getLong();
         int indexBytes = foot.getInt();
         long packBytes = foot.getLong();
+foot.position(foot.position() + digestBytes);
         if (PackFormat.crc(footer, 0, foot.position()) != foot.getInt()) {
             throw new MalformedPackException("the footer is damaged: its CRC32C is not that of its bytes");
         }
@@ -57,7 +60,7 @@ record PackFrame(ClusterId cluster, long indexOffset, List<Place> places) {
             throw new MalformedPackException("header and footer do not agree on an index of "
                     + Integer.toUnsignedString(entries) + " entries at offset " + indexOffset);
         }
-        return new PackFrame(cluster, indexOffset, index(read(bytes, indexOffset, indexBytes, "the index"), entries));
+        return new PackFrame(version, cluster, indexOffset, index(read(bytes, indexOffset, indexBytes, "the index"), entries));
     }
 
     private static List<Place> index(byte[] index, int entries) throws MalformedPackException {

@@ -1,5 +1,6 @@
 package io.spillway.tier.pack;
 
+import java.util.Optional;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -41,7 +42,7 @@ public final class PackReader {
         long expected = PackFormat.HEADER_BYTES;
         long contentOffset = 0;
         for (PackFrame.Place place : frame.places()) {
-            PackIdentity identity = identity(bytes, place, expected);
+            PackIdentity identity = identity(bytes, frame, place, expected);
             entries.add(new PackLayout.Entry(identity, place.offset(), place.dataOffset(), contentOffset));
             contentOffset += identity.stored();
             expected = entries.getLast().end();
@@ -63,7 +64,7 @@ public final class PackReader {
 
     /** Writes the bytes of one metachunk to {@code out}, each block only after its CRC was found right. */
     public void copy(PackLayout.Entry entry, OutputStream out) throws IOException {
-        int[] crcs = table(entry);
+        int[] crcs = table(bytes, entry.tableOffset(), entry.identity().length(), describe(entry));
         if (!PackFormat.digest(crcs).equals(entry.identity().blocksDigest())) {
             throw new MalformedPackException(describe(entry) + " does not have the block checksums of its identity");
         }
@@ -90,16 +91,16 @@ public final class PackReader {
         }
     }
 
-    private int[] table(PackLayout.Entry entry) throws IOException {
-        int length = PackFormat.tableBytes(entry.identity().length());
-        byte[] table = PackFrame.read(bytes, entry.tableOffset(), length, "the block checksums of " + describe(entry));
-        PackFrame.checkSeal(table, "the block checksums of " + describe(entry));
+    private static int[] table(PackBytes bytes, long offset, long metachunkBytes, String entry) throws IOException {
+        int length = PackFormat.tableBytes(metachunkBytes);
+        byte[] table = PackFrame.read(bytes, offset, length, "the block checksums of " + entry);
+        PackFrame.checkSeal(table, "the block checksums of " + entry);
         var crcs = new int[length / 4 - 1];
         ByteBuffer.wrap(table).asIntBuffer().get(crcs);
         return crcs;
     }
 
-    private static PackIdentity identity(PackBytes bytes, PackFrame.Place place, long expected) throws IOException {
+    private static PackIdentity identity(PackBytes bytes, PackFrame frame, PackFrame.Place place, long expected) throws IOException {
         if (place.offset() != expected) {
             throw new MalformedPackException(
                     "the index puts an entry at offset " + place.offset() + " where " + expected + " was expected");
@@ -116,7 +117,9 @@ public final class PackReader {
         PackFrame.checkSeal(whole, "the identity at offset " + place.offset());
         var own = new byte[fields];
         System.arraycopy(whole, IdentityCodec.PREFIX_BYTES, own, 0, fields);
-        PackIdentity identity = IdentityCodec.decode(own, place.offset());
+        PackIdentity identity = IdentityCodec.decode(own, place.offset(), frame.version() == PackFormat.FIRST_VERSION && place.length() > 0 && place.length() <= PackFormat.MAX_ENTRY_BYTES
+                ? Optional.of(PackFormat.digest(table(bytes, place.dataOffset() + place.length(), place.length(), "the entry at offset " + place.offset())))
+                : Optional.empty());
         if (identity.stored() != place.length()) {
             throw new MalformedPackException("identity and index tell different lengths for the entry at offset "
                     + place.offset() + ": " + identity.stored() + " and " + place.length());

@@ -1,5 +1,6 @@
 package io.spillway.tier.pack;
 
+import java.nio.ByteBuffer;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.Random;
@@ -55,8 +56,9 @@ class PackReaderTest {
     void aLaterFormatIsNamed() throws IOException {
         byte[] stored = PackSamples.bytes(PackSamples.pack(PackSamples.content(2, 10), 10));
         stored[9] = 3;
-        assertThatThrownBy(() -> verify(stored)).hasMessage(
-                "this pack has format 3; this version of Spillway reads format 2");
+        ByteBuffer.wrap(stored).putInt(32, PackFormat.crc(stored, 0, 32));
+        assertThatThrownBy(() -> verify(stored)).isExactlyInstanceOf(IOException.class)
+                .hasMessageContaining("format 3, which a newer release of Spillway wrote");
     }
 
     @Test

@@ -9,9 +9,9 @@ import java.util.Locale;
  * @param hex lower-case hex of the algorithm's bytes, big end first
  */
 public record Checksum(Algorithm algorithm, Coverage coverage, String hex) {
-    /** What targets keep: B2 SHA-1, the others CRC-32C. */
+    /** What targets keep: B2 SHA-1, the others CRC-32C. The last two are of objects that the first release wrote. */
     public enum Algorithm {
-        CRC32C(4), SHA1(20);
+        CRC32C(4), SHA1(20), SHA256(32), CRC64NVME(8);
 
         private final int length;
 

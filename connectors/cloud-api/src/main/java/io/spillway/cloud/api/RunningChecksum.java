@@ -12,6 +12,8 @@ public sealed interface RunningChecksum {
         return switch (algorithm) {
             case CRC32C -> new Crc(new CRC32C());
             case SHA1 -> digest("SHA-1");
+case SHA256 -> digest("SHA-256");
+case CRC64NVME -> new Crc64();
         };
     }
 
@@ -55,6 +57,27 @@ public sealed interface RunningChecksum {
         @Override
         public byte[] digest() {
             return state.digest();
+        }
+    }
+
+    /** CRC-64/NVME, bit by bit: only a full audit of the first release's large objects in S3 computes it. */
+    final class Crc64 implements RunningChecksum {
+        private static final long REFLECTED_POLYNOMIAL = 0x9a6c9329ac4bc9b5L;
+        private long state = -1;
+
+        @Override
+        public void update(byte[] bytes, int from, int length) {
+            for (int i = from; i < from + length; i++) {
+                state ^= Byte.toUnsignedLong(bytes[i]);
+                for (int bit = 0; bit < Byte.SIZE; bit++) {
+                    state = (state >>> 1) ^ (REFLECTED_POLYNOMIAL & -(state & 1));
+                }
+            }
+        }
+
+        @Override
+        public byte[] digest() {
+            return ByteBuffer.allocate(Long.BYTES).putLong(~state).array();
         }
     }
 }

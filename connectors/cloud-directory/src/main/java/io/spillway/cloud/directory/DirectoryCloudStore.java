@@ -1,5 +1,8 @@
 package io.spillway.cloud.directory;
 
+import java.nio.channels.FileChannel;
+import java.nio.file.LinkOption;
+import java.nio.file.StandardOpenOption;
 import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
@@ -154,13 +157,14 @@ public final class DirectoryCloudStore implements CloudStore {
 
     private Optional<Listing.Item> item(FolderListing.Found found) throws IOException {
         Optional<CloudKey> key = KeyPath.key(found.key().substring(KeyPath.bytes(target.prefix()).length()));
-        try {
-            Optional<String> etag = ObjectFile.etag(found.file());
-            if (key.isEmpty() || etag.isEmpty()) {
-                return Optional.empty();
-            }
-            return Optional.of(new Listing.Stored(new ExactRef(key.get(), new Generation.Tagged(etag.get())),
-                    Math.max(0, Files.size(found.file()) - Trailer.BYTES),
+        if (key.isEmpty()) {
+            return Optional.empty();
+        }
+        try (FileChannel file = FileChannel.open(found.file(), StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS)) {
+            Optional<Trailer> trailer = Trailer.read(file);
+            return Optional.of(new Listing.Stored(
+                    new ExactRef(key.get(), new Generation.Tagged(trailer.map(Trailer::writeId).orElse(ObjectFile.DAMAGED))),
+                    trailer.isPresent() ? trailer.get().length() : Math.max(0, file.size() - Trailer.BYTES),
                     Files.getLastModifiedTime(found.file()).toInstant()));
         } catch (NoSuchFileException _) {
             return Optional.empty();
@@ -238,7 +242,9 @@ public final class DirectoryCloudStore implements CloudStore {
     }
 
     private Path path(CloudKey key) {
-        return KeyPath.of(folder.root(), target.prefix() + key);
+        Path path = KeyPath.of(folder.root(), target.prefix() + key);
+        Path first = KeyPath.ofFirstFormat(folder.root(), target.prefix() + key);
+        return !first.equals(path) && Files.exists(first) ? first : path;
     }
 
     @Override

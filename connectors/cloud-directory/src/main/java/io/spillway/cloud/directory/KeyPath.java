@@ -28,12 +28,21 @@ final class KeyPath {
     private KeyPath() {}
 
     static Path of(Path root, String key) {
+        return of(root, key, 3 * PIECE_BYTES);
+    }
+
+    /** The first release cut every segment of more than one piece. */
+    static Path ofFirstFormat(Path root, String key) {
+        return of(root, key, 0);
+    }
+
+    private static Path of(Path root, String key, int longestUncut) {
         List<String> names = new ArrayList<>();
         String[] segments = key.split("/", -1);
         for (int i = 0; i < segments.length; i++) {
             byte[] bytes = segments[i].getBytes(StandardCharsets.UTF_8);
             int at = 0;
-            boolean isTooLong = encode(bytes, 0, bytes.length).length() > 3 * PIECE_BYTES;
+            boolean isTooLong = encode(bytes, 0, bytes.length).length() > longestUncut;
             for (; isTooLong && bytes.length - at > PIECE_BYTES; at += PIECE_BYTES) {
                 names.add(encode(bytes, at, at + PIECE_BYTES) + CUT);
             }

@@ -11,7 +11,6 @@ import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.util.Optional;
 
-import io.spillway.cloud.api.Checksum;
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cloud.api.CloudKey;
 import io.spillway.cloud.api.CloudRef;
@@ -72,14 +71,14 @@ record ObjectFile(CloudKey key, FileChannel channel, Trailer trailer, Instant mo
 
     /** Reads all bytes again and answers what they prove. */
     StoredObject proven() throws CloudException {
-        RunningChecksum digest = RunningChecksum.of(Checksum.Algorithm.CRC32C);
+        RunningChecksum digest = RunningChecksum.of(trailer.checksum().algorithm());
         byte[] buffer = new byte[(int) Math.min(BUFFER_BYTES, Math.max(1, trailer.length()))];
         for (long at = 0; at < trailer.length();) {
             int read = read(ByteBuffer.wrap(buffer, 0, (int) Math.min(buffer.length, trailer.length() - at)), at);
             digest.update(buffer, 0, read);
             at += read;
         }
-        if (!digest.hex().equals(trailer.crc32c())) {
+        if (!digest.hex().equals(trailer.checksum().hex())) {
             throw new CloudException.Corrupt("the bytes of \"" + key + "\" are not those that were stored");
         }
         return written();
@@ -88,7 +87,7 @@ record ObjectFile(CloudKey key, FileChannel channel, Trailer trailer, Instant mo
     /** What stands there if the bytes are those of the trailer, as they are when both have just been written. */
     StoredObject written() {
         return new StoredObject(key, Optional.empty(), trailer.writeId(), trailer.length(),
-                Optional.of(Checksum.crc32c(trailer.crc32c())), modified);
+                Optional.of(trailer.checksum()), modified);
     }
 
     /** Reads at least one byte that must be there. */

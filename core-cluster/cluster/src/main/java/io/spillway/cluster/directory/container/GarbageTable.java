@@ -153,12 +153,12 @@ final class GarbageTable {
                 null, null);
     }
 
-    private static long next(Transaction tx) {
+    static long next(Transaction tx) {
         tx.header().garbageNotes++;
         return ++tx.header().lastNote;
     }
 
-    private static void insert(Transaction tx, GarbageNote note, byte @Nullable [] write, @Nullable Long pack) {
+    static void insert(Transaction tx, GarbageNote note, byte @Nullable [] write, @Nullable Long pack) {
         long due = note.due().toEpochMilli();
         tx.file().updateChecked("INSERT INTO garbage VALUES (?,?,?,?,?,?,?,?)", note.id(), due, due - tx.lag(), write,
                 pack, tx.header().lastChange,

@@ -120,7 +120,7 @@ public final class DirectoryRebuilder implements DirectoryRebuild {
         return rebuilder;
     }
 
-    private static void remove(Path folder) throws IOException {
+    static void remove(Path folder) throws IOException {
         if (Files.exists(folder)) {
             for (Path path : walk(folder).reversed()) {
                 Files.delete(path);
@@ -129,7 +129,7 @@ public final class DirectoryRebuilder implements DirectoryRebuild {
     }
 
     /** Folders before what is in them. */
-    private static List<Path> walk(Path folder) throws IOException {
+    static List<Path> walk(Path folder) throws IOException {
         try (Stream<Path> all = Files.walk(folder)) {
             return all.toList();
         }
@@ -137,7 +137,8 @@ public final class DirectoryRebuilder implements DirectoryRebuild {
 
     @Override
     public void takeNamespace(Path copy) throws UnusableCopyException, IOException {
-        try {
+        FirstFormatDirectory.convertNamespaceBackup(copy, clock.instant());
+try {
             NamespaceRefit.check(copy);
         } catch (FormatTooNewException e) {
             throw tooNew(e);
@@ -148,7 +149,8 @@ public final class DirectoryRebuilder implements DirectoryRebuild {
     @Override
     public void takeContainer(ContainerRef container, Path copy, RemoteObject backup, Instant made)
             throws UnusableCopyException, IOException {
-        Facts found;
+        FirstFormatDirectory.convertContainerBackup(copy, backup, clock.instant());
+Facts found;
         try {
             found = ContainerRefit.check(copy, container);
         } catch (FormatTooNewException e) {

@@ -296,6 +296,14 @@ public final class Database implements AutoCloseable {
         return rows;
     }
 
+    /** Hands every row to the reader, and keeps none. */
+    public void each(String sql, Row.Reader<?> reader, @Nullable Object... values) {
+        query(sql, row -> {
+            Object _ = reader.read(row);
+            return true;
+        }, values);
+    }
+
     /** Runs a query that is put together for what is asked; kept prepared, there would be one for every question. */
     public <T> List<T> allOnce(String sql, Row.Reader<T> reader, List<Object> values) {
         List<T> rows = new ArrayList<>();

@@ -1,0 +1,50 @@
+package io.spillway.admin;
+
+import java.util.stream.Collectors;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import io.micronaut.serde.annotation.Serdeable;
+
+/**
+ * How far an upgrade is.
+ *
+ * @param level the format level that the appliance writes
+ * @param newest the highest level that the answering node's release supports
+ */
+@Serdeable
+public record UpgradeAnswer(int level, int newest, State state, List<NodeLevel> nodes) {
+    public UpgradeAnswer {
+        nodes = List.copyOf(nodes);
+    }
+
+    /** What is left to do. */
+    public enum State {
+        /** Some nodes run an older release, or do not answer. */
+        WAITING,
+        /** All nodes support the newest level; a downgrade is still possible. */
+        READY, FINISHED
+    }
+
+    /**
+     * One node.
+     *
+     * @param address empty for a single node
+     * @param supports the highest level of its release; null if it does not answer
+     */
+    @Serdeable
+    public record NodeLevel(String node, String address, @Nullable Integer supports) {}
+
+    /** The state, and the operator's next step, in a sentence or two. */
+    public String advice() {
+        return switch (state) {
+            case FINISHED -> "There is no upgrade to finish.";
+            case READY -> "All nodes support level " + newest + ". You can still go back to the previous release; features"
+                    + " of the new level wait until you run: spillway upgrade finish";
+            case WAITING -> nodes.stream().filter(node -> node.supports() == null || node.supports() < newest)
+                    .map(node -> node.supports() == null
+                            ? "Node " + node.address() + " does not answer: start it, or remove it from the cluster."
+                            : "Node " + node.address() + " runs an older release: upgrade it.")
+                    .collect(Collectors.joining(" "));
+        };
+    }
+}

@@ -1,0 +1,61 @@
+package io.spillway.appliance.command;
+
+import io.spillway.admin.AdminClient;
+import picocli.CommandLine.Command;
+import java.util.Map;
+import picocli.CommandLine.Mixin;
+import java.io.PrintWriter;
+import io.spillway.appliance.text.TextTable;
+import io.spillway.admin.UpgradeAnswer;
+
+@Command(name = "upgrade", description = {"Shows and finishes an upgrade.",
+        "A new release writes the previous release's format, so you can go back, until you finish the upgrade."},
+        synopsisSubcommandLabel = "(status | finish)", footer = {"%nExamples:", "  spillway upgrade status", "  spillway upgrade finish"})
+final class UpgradeCommand {
+    private static final String ROUTE = "/v1/upgrade";
+
+    private final PrintWriter out;
+
+    UpgradeCommand(PrintWriter out) {
+        this.out = out;
+    }
+
+    @Command(name = "status", description = "Shows the format level in force, and the level that each node supports.", footer = {
+            "%nExample:", "  spillway upgrade status"})
+    int status(@Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
+        try (AdminClient client = appliance.connect()) {
+            answer.print(out, client.get(ROUTE, Map.of()), UpgradeAnswer.class, UpgradeCommand::text);
+        }
+        return ExitCode.DONE;
+    }
+
+    @Command(name = "finish", description = {"Raises the format level to that of this release, on all nodes.",
+            "All nodes must be up and upgraded. Clients are not interrupted. There is no way back afterwards."}, footer = {
+                    "%nExample:", "  spillway upgrade finish --yes"})
+    int finish(@Mixin Confirmation confirmation, @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer)
+            throws Exception {
+        try (AdminClient client = appliance.connect()) {
+            UpgradeAnswer before = AdminClient.read(client.get(ROUTE, Map.of()), UpgradeAnswer.class);
+            if (before.state() != UpgradeAnswer.State.FINISHED) {
+                if (before.state() == UpgradeAnswer.State.WAITING) {
+                    throw new AdminClient.RefusedException("the format level stays " + before.level() + ". " + before.advice());
+                }
+                confirmation.require("The format level rises from " + before.level() + " to " + before.newest()
+                        + ". Earlier releases can then neither open the data nor restore new backups.");
+            }
+            answer.print(out, client.post(ROUTE + "/finish", Map.of()), UpgradeAnswer.class,
+                    after -> (before.level() == after.level()
+                            ? "The format level is %d already.%n"
+                            : "The upgrade is finished: the format level is %d.%n").formatted(after.level()));
+        }
+        return ExitCode.DONE;
+    }
+
+    private static String text(UpgradeAnswer upgrade) {
+        TextTable table = new TextTable("NODE", "ADDRESS", "SUPPORTS");
+        upgrade.nodes().forEach(node -> table.add(node.node(), node.address().isEmpty() ? "-" : node.address(),
+                node.supports() == null ? "no answer" : "level " + node.supports()));
+        return "Format level %d; this release supports up to %d.%n%n%s%n%s%n".formatted(upgrade.level(), upgrade.newest(),
+                table, upgrade.advice());
+    }
+}

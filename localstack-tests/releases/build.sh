@@ -1,0 +1,16 @@
+#!/usr/bin/env bash
+# Builds a released commit from this repository's history, once, and prints the folder that holds it.
+set -euo pipefail
+
+commit=${1:?usage: build.sh COMMIT}
+tree=${XDG_CACHE_HOME:-$HOME/.cache}/spillway/releases/$commit
+if [[ ! -e $tree/built ]]; then
+    rm -rf "$tree"
+    mkdir -p "$tree"
+    git -C "$(dirname "$0")/../.." archive "$commit" | tar -x -C "$tree"
+    module=appliance
+    if [[ -d $tree/appliance/demo ]]; then module=appliance/demo; fi
+    (cd "$tree" && ./mvnw -B -q -pl "$module" -am package -DskipTests -Dspotless.check.skip) >&2
+    touch "$tree/built"
+fi
+echo "$tree"

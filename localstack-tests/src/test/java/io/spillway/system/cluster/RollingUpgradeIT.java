@@ -1,0 +1,115 @@
+package io.spillway.system.cluster;
+
+import io.spillway.system.appliance.ApplianceCredentials;
+import io.spillway.system.appliance.ApplianceProcess;
+import io.spillway.system.appliance.Bucket;
+import io.spillway.system.command.CommandProcess;
+import java.time.Duration;
+import java.nio.file.Files;
+import java.io.IOException;
+import io.spillway.system.appliance.ApplianceProcess.Launch;
+import io.spillway.system.appliance.PackagedAppliance;
+import java.nio.file.Path;
+import io.spillway.system.appliance.Poll;
+import java.util.Random;
+import io.spillway.system.release.Release;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.Test;
+import java.io.UncheckedIOException;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import org.junit.jupiter.api.Tag;
+
+/** This build beside the last release, which is built from the repository's history. */
+@Tag("releases")
+class RollingUpgradeIT {
+    @TempDir
+    Path folder;
+
+    private static CommandProcess ask(Path data, Object... words) {
+        return CommandProcess.within(Stream.concat(Stream.of(words), Stream.of("--data", data)).toArray());
+    }
+
+    @Test
+    void threeNodesAreUpgradedOneAtATimeUnderLoadAndCanGoBackUntilTheEnd() throws Exception {
+        Path old = Release.FORMAT_23.lib();
+        Path current = PackagedAppliance.lib();
+        try (Nodes nodes = Nodes.start(folder, 0)) {
+            nodes.add(old);
+            // Joins in both directions: a new node by an old leader, and an old one beside it.
+            nodes.add(current);
+            nodes.add(old);
+            assertThat(ask(nodes.data(1), "status").code()).isZero();
+            CommandProcess early = ask(nodes.data(1), "upgrade", "finish", "--yes");
+            assertThat(early.code()).isOne();
+            assertThat(early.err()).contains(nodes.address(0), nodes.address(2), "older release");
+
+            underLoad(nodes, 2, "first", () -> nodes.restartWith(0, current));
+            underLoad(nodes, 0, "last", () -> nodes.restartWith(2, current));
+            assertThat(nodes.spillway(2, "upgrade", "status", "--json")).contains("READY");
+            underLoad(nodes, 0, "back", () -> nodes.restartWith(1, old));
+            assertThat(nodes.spillway(2, "upgrade", "status", "--json")).contains("WAITING");
+            nodes.awaitEqualFiles();
+            underLoad(nodes, 2, "finish", () -> {
+                nodes.restartWith(1, current);
+                assertThat(ask(nodes.data(1), "upgrade", "finish", "--yes").code()).isZero();
+            });
+            nodes.awaitEqualFiles();
+
+            Poll.awaitThat("the identity file", Duration.ofMinutes(1), () -> hasFormat24(nodes.data(0)));
+            assertThatThrownBy(() -> nodes.add(old)).hasMessageContaining("install the cluster's release");
+            assertThatThrownBy(() -> nodes.restartWith(0, old)).hasMessageContaining("has format 24");
+        }
+    }
+
+    private static boolean hasFormat24(Path data) {
+        try {
+            return Files.readString(data.resolve("identity")).contains("format=24");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private interface Step {
+        void take() throws Exception;
+    }
+
+    /** No client of a node that stays up sees an error, and every node has all that was acknowledged. */
+    private static void underLoad(Nodes nodes, int serving, String bucket, Step step) throws Exception {
+        try (Clients clients = Clients.start(nodes, serving, bucket)) {
+            clients.awaitMore();
+            step.take();
+            clients.awaitMore();
+            clients.stopWithoutErrors();
+            for (int node = 0; node < 3; node++) {
+                clients.audit(node);
+            }
+        }
+    }
+
+    @Test
+    void twoSitesOfDifferentReleasesReplicateInBothDirections() throws Exception {
+        Launch newer = Launch.on(folder.resolve("newer"));
+        Launch older = Launch.on(folder.resolve("older")).of(Release.FORMAT_23.lib());
+        byte[] large = new byte[300_000];
+        new Random(1).nextBytes(large);
+        try (ApplianceProcess a = ApplianceProcess.start(newer); ApplianceProcess b = ApplianceProcess.start(older);
+                Bucket atA = new Bucket(a.s3(), ApplianceCredentials.of(newer.data()), "both", 3);
+                Bucket atB = new Bucket(b.s3(), ApplianceCredentials.of(newer.data()), "both", 3)) {
+            String invitation = new ObjectMapper().readTree(ask(older.data(), "site", "invite", "--json").out()).get("token").asText();
+            assertThat(ask(newer.data(), "site", "add", "b", "--endpoint", b.s3(), "--invitation", invitation).code()).isZero();
+            assertThat(ask(newer.data(), "site", "replicate", "--buckets", "*").code()).isZero();
+            atA.create();
+            atA.put("from-newer", large);
+            assertThat(ask(newer.data(), "site", "verify", "--json").out()).contains("\"equal\":true");
+
+            assertThat(ask(older.data(), "site", "promote", "--yes").code()).isZero();
+            assertThat(atB.read("from-newer")).contains(large);
+            atB.put("from-older", large);
+            assertThat(ask(newer.data(), "site", "fail-back", "--yes").code()).isZero();
+            assertThat(atA.read("from-older")).contains(large);
+        }
+    }
+}

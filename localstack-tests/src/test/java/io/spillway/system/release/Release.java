@@ -1,0 +1,46 @@
+package io.spillway.system.release;
+
+import java.io.IOException;
+import java.util.List;
+import java.nio.file.Path;
+import java.nio.charset.StandardCharsets;
+
+/** Every release. Add one here, then run {@code localstack-tests/releases/record.sh}. */
+public enum Release {
+    FORMAT_1(1, "e18dc15f"), FORMAT_23(23, "0f749e55");
+
+    private static final Path FOLDER = Path.of("releases").toAbsolutePath();
+
+    final int format;
+    private final String commit;
+
+    Release(int format, String commit) {
+        this.format = format;
+        this.commit = commit;
+    }
+
+    /** What was recorded of it. */
+    Path fixture(String name) {
+        return FOLDER.resolve("format-" + format).resolve(name);
+    }
+
+    /** Its sources and their build, which takes some minutes the first time. */
+    synchronized Path tree() throws IOException, InterruptedException {
+        return Path.of(run(FOLDER, FOLDER.resolve("build.sh").toString(), commit).strip());
+    }
+
+    public Path lib() throws IOException, InterruptedException {
+        return tree().resolve("appliance/target/spillway/lib");
+    }
+
+    /** Runs a program that has to succeed, and answers its standard output. */
+    static String run(Path folder, String... command) throws IOException, InterruptedException {
+        Process process = new ProcessBuilder(command).directory(folder.toFile())
+                .redirectError(ProcessBuilder.Redirect.INHERIT).start();
+        String out = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        if (process.waitFor() != 0) {
+            throw new IOException(List.of(command) + " failed: " + out);
+        }
+        return out;
+    }
+}

@@ -1,0 +1,265 @@
+package io.spillway.system.release;
+
+import java.nio.charset.StandardCharsets;
+import io.spillway.system.appliance.ApplianceCredentials;
+import io.spillway.system.appliance.ApplianceProcess;
+import java.util.ArrayList;
+import software.amazon.awssdk.services.s3.model.CompletedPart;
+import java.nio.file.Files;
+import java.util.HashMap;
+import java.io.IOException;
+import java.time.Instant;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.spillway.system.appliance.ApplianceProcess.Launch;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import io.spillway.system.appliance.PackagedAppliance;
+import java.nio.file.Path;
+import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.services.s3.S3Client;
+import java.util.SortedSet;
+import java.util.stream.Stream;
+import java.util.TreeSet;
+import static org.assertj.core.api.Assertions.assertThat;
+import com.fasterxml.jackson.databind.ObjectMapper;
+
+/**
+ * A program written against a release: it fills an appliance, tiers, recalls, backs up and restores. Run by the release, it leaves the
+ * fixture. Run by any build, it notes each command's exit code and JSON fields.
+ */
+final class ReleaseProgram {
+    static final String LOCAL = "local";
+    static final String PLAIN = "plain";
+    static final String ENCRYPTED = "encrypted";
+    static final String VERSIONED = "versioned";
+    /** In the bucket of a second account. */
+    static final String TENANT = "tenant";
+    static final String OPEN_UPLOAD = "open-upload";
+    /** Targets are named through it, so that a fixture holds no path of the machine that made it, and opens anywhere. */
+    static final String HERE = "/proc/self/cwd/";
+
+    private final Release release;
+    private final Path lib;
+    private final Path folder;
+    private final SortedSet<String> transcript = new TreeSet<>();
+    private final List<String> objects = new ArrayList<>();
+
+    /** @param lib the jars of the build that runs it */
+    ReleaseProgram(Release release, Path lib, Path folder) {
+        this.release = release;
+        this.lib = lib;
+        this.folder = folder;
+    }
+
+    SortedSet<String> transcript() {
+        return transcript;
+    }
+
+    /** As {@link StoredObjects} lists them at the end. */
+    List<String> objects() {
+        return objects;
+    }
+
+    /** The buckets of the default account. */
+    static List<String> buckets(Release release) {
+        return release == Release.FORMAT_1 ? List.of(LOCAL, PLAIN) : List.of(LOCAL, PLAIN, ENCRYPTED, VERSIONED);
+    }
+
+    /** The targets; each holds the objects of the bucket with its name. */
+    static List<String> targets(Release release) {
+        return release == Release.FORMAT_1 ? List.of(PLAIN) : List.of(PLAIN, ENCRYPTED);
+    }
+
+    static Launch launch(Path folder, String data) {
+        return Launch.on(folder.resolve(data)).with("metachunk.size=256KiB", "tier.release-grace=0s")
+                .startedBy("env", "-C", folder.toString());
+    }
+
+    /** Different for each seed and at each offset, and small in an archive. */
+    static byte[] bytes(int size, int seed) {
+        byte[] bytes = new byte[size];
+        for (int i = 0; i < size; i++) {
+            bytes[i] = (byte) (seed + i / 4099);
+        }
+        return bytes;
+    }
+
+    /** Ends with the appliance killed. */
+    void run() throws Exception {
+        Launch launch = launch(folder, "data").of(lib);
+        if (release == Release.FORMAT_1) {
+            launch = launch.with("store.readers-grace=1h");
+        }
+        try (ApplianceProcess first = ApplianceProcess.start(launch); S3Client s3 = client(first)) {
+            write(s3);
+            tenant(first);
+            tier(s3);
+            report();
+            transcript.add("serve exit " + first.stop());
+        }
+        Map<Path, byte[]> flushed = databases();
+        try (ApplianceProcess second = ApplianceProcess.start(launch); S3Client s3 = client(second)) {
+            put(s3, LOCAL, "last/inline", 50);
+            put(s3, LOCAL, "last/chunked", 20_000);
+            s3.deleteObject(request -> request.bucket(LOCAL).key("deleted-last"));
+            buckets(release).forEach(bucket -> objects.addAll(StoredObjects.of(s3, bucket)));
+            second.kill();
+        }
+        // Format 1 is converted without its log, so its fixture is what the kill left.
+        if (release != Release.FORMAT_1) {
+            loseUnsynced(flushed);
+        }
+        List<String> restore = new ArrayList<>(List.of("--from", PLAIN, "--type", "directory", "--path", HERE + "copy"));
+        if (release != Release.FORMAT_1) {
+            restore.addAll(List.of("--recovery-key", "recovery-key", "--trust-plain-backups", "--yes"));
+        }
+        Release.run(folder, "cp", "-a", PLAIN, "copy");
+        command("restore", "restored", restore.toArray(String[]::new));
+    }
+
+    private S3Client client(ApplianceProcess appliance) throws IOException {
+        return StoredObjects.client(appliance.s3(), ApplianceCredentials.of(folder.resolve("data")));
+    }
+
+    private static void put(S3Client s3, String bucket, String key, int size) {
+        s3.putObject(request -> request.bucket(bucket).key(key).contentType("text/x-fixture")
+                .metadata(Map.of("mtime", "1300000000", "size", Integer.toString(size))),
+                RequestBody.fromBytes(bytes(size, key.hashCode())));
+    }
+
+    private void write(S3Client s3) {
+        for (String bucket : buckets(release)) {
+            boolean versioned = bucket.equals(VERSIONED);
+            s3.createBucket(request -> request.bucket(bucket).objectLockEnabledForBucket(versioned ? true : null));
+            put(s3, bucket, "empty", 0);
+            put(s3, bucket, "inline ä+%.txt", 100);
+            put(s3, bucket, "chunked", 20_000);
+            put(s3, bucket, "sliced", 600_000);
+            put(s3, bucket, "recalled", 30_000);
+            put(s3, bucket, "chunked", 21_000);
+            put(s3, bucket, "deleted", 9_000);
+        }
+        put(s3, LOCAL, "deleted-last", 9_000);
+        for (String key : List.of("multipart", OPEN_UPLOAD)) {
+            String id = s3.createMultipartUpload(request -> request.bucket(LOCAL).key(key)).uploadId();
+            String etag = s3.uploadPart(request -> request.bucket(LOCAL).key(key).uploadId(id).partNumber(1),
+                    RequestBody.fromBytes(bytes(300_000, 1))).eTag();
+            if (!key.equals(OPEN_UPLOAD)) {
+                s3.completeMultipartUpload(request -> request.bucket(LOCAL).key(key).uploadId(id).multipartUpload(
+                        upload -> upload.parts(CompletedPart.builder().partNumber(1).eTag(etag).build())));
+            }
+        }
+        if (release != Release.FORMAT_1) {
+            s3.putObject(request -> request.bucket(VERSIONED).key("locked").tagging("matter=42").objectLockMode("COMPLIANCE")
+                    .objectLockRetainUntilDate(Instant.parse("2100-01-01T00:00:00Z")).objectLockLegalHoldStatus("ON"),
+                    RequestBody.fromString("evidence"));
+        }
+    }
+
+    private void tenant(ApplianceProcess appliance) throws Exception {
+        JsonNode key = command("key create", "data", "--account", TENANT);
+        Files.createDirectory(folder.resolve(TENANT));
+        Files.writeString(ApplianceCredentials.file(folder.resolve(TENANT)), "[default]\naws_access_key_id = %s\naws_secret_access_key = %s\n"
+                .formatted(key.get("accessKeyId").asText(), key.get("secretAccessKey").asText()));
+        try (S3Client s3 = StoredObjects.client(appliance.s3(), ApplianceCredentials.of(folder.resolve(TENANT)))) {
+            s3.createBucket(request -> request.bucket(TENANT));
+            put(s3, TENANT, "theirs", 10_000);
+            objects.addAll(StoredObjects.of(s3, TENANT));
+        }
+    }
+
+    private void tier(S3Client s3) throws Exception {
+        for (String target : targets(release)) {
+            Files.writeString(folder.resolve(target + ".yaml"), """
+                    apiVersion: spillway/v1
+                    policy: %1$s
+                    applies: { account: default, containers: [%1$s] }
+                    rules:
+                      - { name: all, when: object.size > 0, then: { tier: %1$s } }
+                    """.formatted(target));
+            if (target.equals(ENCRYPTED)) {
+                JsonNode added = command("target add", "data", target, "--type", "directory", "--path", HERE + target, "--encryption", "on");
+                Files.writeString(folder.resolve("recovery-key"), added.get("recoveryKey").asText());
+                command("recovery check", "data", "--recovery-key", "recovery-key");
+            } else {
+                command("target add", "data", target, "--type", "directory", "--path", HERE + target);
+            }
+            command("policy check", "data", target + ".yaml");
+            if (release == Release.FORMAT_1) {
+                command("policy run --dry-run", "data", target + ".yaml");
+                command("policy run", "data", target + ".yaml", "--wait");
+                command("recall", "data", target + "/recalled", "--wait");
+                command("recall --prefix none/", "data", target, "--wait");
+            } else {
+                command("policy plan", "data", target + ".yaml");
+                command("policy simulate", "data", target + ".yaml");
+                command("policy apply", "data", target + ".yaml", "--yes");
+                command("policy run", "data", target, "--wait");
+                command("recall", "data", target + "/recalled", "--wait", "--stay", "forever");
+            }
+            assertThat(s3.headObject(request -> request.bucket(target).key("sliced")).storageClassAsString()).isNotNull();
+        }
+        buckets(release).forEach(bucket -> s3.deleteObject(request -> request.bucket(bucket).key("deleted")));
+        for (String target : targets(release)) {
+            command("backup", "data", "--to", target);
+        }
+    }
+
+    private void report() throws Exception {
+        for (String words : List.of("status", "key list", "target list", "target probe plain", "explain plain/sliced", "explain local/sliced")) {
+            command(words, "data");
+        }
+        if (release != Release.FORMAT_1) {
+            for (String words : List.of("policy list", "usage", "outlook",  "lost")) {
+                command(words, "data");
+            }
+        }
+    }
+
+    /** The directory's files but for the log's entries. */
+    private Map<Path, byte[]> databases() throws IOException {
+        Map<Path, byte[]> files = new HashMap<>();
+        try (Stream<Path> all = Files.walk(folder.resolve("data/directory"))) {
+            for (Path file : all.filter(path -> path.toString().endsWith(".db") || path.endsWith("raft/durable")).toList()) {
+                files.put(file, Files.readAllBytes(file));
+            }
+        }
+        return files;
+    }
+
+    /** As a power cut may: the last writes stand in the log alone. */
+    private static void loseUnsynced(Map<Path, byte[]> flushed) throws IOException {
+        for (Map.Entry<Path, byte[]> file : flushed.entrySet()) {
+            Files.write(file.getKey(), file.getValue());
+            Files.deleteIfExists(Path.of(file.getKey() + "-wal"));
+            Files.deleteIfExists(Path.of(file.getKey() + "-shm"));
+        }
+    }
+
+    private JsonNode command(String words, String data, String... arguments) throws Exception {
+        List<String> command = PackagedAppliance.command(lib, PackagedAppliance.Cache.COMMANDS, List.of("-XX:+UseSerialGC"));
+        command.addAll(List.of(words.split(" ", -1)));
+        command.addAll(List.of(arguments));
+        command.addAll(List.of("--data", data, "--json"));
+        Process process = new ProcessBuilder(command).directory(folder.toFile()).redirectError(folder.resolve("err").toFile()).start();
+        byte[] out = process.getInputStream().readAllBytes();
+        int code = process.waitFor();
+        assertThat(code).as("spillway %s said: %s", words, Files.readString(folder.resolve("err")) + new String(out, StandardCharsets.UTF_8)).isIn(0, 4);
+        transcript.add(words + " exit " + code);
+        JsonNode answer = new ObjectMapper().readTree(out);
+        note(words + " ", answer);
+        return answer;
+    }
+
+    private void note(String path, JsonNode value) {
+        if (value.isArray()) {
+            value.forEach(element -> note(path + "[]", element));
+        } else if (value.isObject()) {
+            value.properties().forEach(field -> note(path + "." + field.getKey(), field.getValue()));
+        }
+        if (!value.isNull()) {
+            transcript.add(path + " " + value.getNodeType().name().toLowerCase(Locale.ROOT));
+        }
+    }
+}

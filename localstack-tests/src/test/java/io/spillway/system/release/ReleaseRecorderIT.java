@@ -1,0 +1,31 @@
+package io.spillway.system.release;
+
+import org.junit.jupiter.params.provider.EnumSource;
+import java.nio.file.Files;
+import org.junit.jupiter.params.ParameterizedTest;
+import java.nio.file.Path;
+import org.junit.jupiter.api.io.TempDir;
+import static org.assertj.core.api.Assertions.assertThat;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.Tag;
+
+/** Writes the fixtures; {@code releases/record.sh} runs it. */
+@Tag("releases")
+@EnabledIfSystemProperty(named = "spillway.record", matches = "true")
+class ReleaseRecorderIT {
+    @ParameterizedTest
+    @EnumSource(Release.class)
+    void record(Release release, @TempDir Path folder) throws Exception {
+        ReleaseProgram program = new ReleaseProgram(release, release.lib(), folder);
+        program.run();
+        assertThat(program.objects()).hasSizeGreaterThan(10);
+
+        Files.createDirectories(release.fixture(""));
+        Files.write(release.fixture("objects.txt"), program.objects());
+        Files.write(release.fixture("answers.txt"), program.transcript());
+        Files.write(release.fixture("interface.txt"), PublicInterface.of(release.tree()));
+        Release.run(folder, "tar", "--xattrs", "--sparse", "--owner=0", "--group=0", "--numeric-owner", "--exclude=./copy",
+                "--exclude=./restored", "--exclude=./err", "--exclude=./data/native", "--exclude=./data/directory/room-for-deletes", "--exclude=./data/logs",
+                "--exclude=*-shm", "-czf", release.fixture("stored.tar.gz").toString(), ".");
+    }
+}

@@ -1,0 +1,157 @@
+package io.spillway.system.release;
+
+import org.junit.jupiter.api.Test;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import io.spillway.system.appliance.ApplianceCredentials;
+import io.spillway.system.appliance.ApplianceProcess;
+import java.util.ArrayList;
+import io.spillway.system.command.CommandProcess;
+import software.amazon.awssdk.services.s3.model.CompletedPart;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import java.nio.file.Files;
+import java.io.IOException;
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import java.nio.file.Path;
+import software.amazon.awssdk.services.s3.S3Client;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.io.TempDir;
+import static org.assertj.core.api.Assertions.assertThat;
+import com.fasterxml.jackson.databind.ObjectMapper;
+
+/** What a release stored opens whole in this build. */
+class ReleasedDataIT {
+    @TempDir
+    Path folder;
+
+    private void unpack(Release release) throws Exception {
+        Release.run(folder, "tar", "--xattrs", "--no-same-owner", "-xzf", release.fixture("stored.tar.gz").toString());
+    }
+
+    private ApplianceProcess serve(String data) throws Exception {
+        // The fixture's open upload is as old as its recording.
+        return ApplianceProcess.start(ReleaseProgram.launch(folder, data).with("store.idle-uploads=36500d"));
+    }
+
+    private S3Client client(ApplianceProcess appliance, String credentials) throws IOException {
+        return StoredObjects.client(appliance.s3(), ApplianceCredentials.of(folder.resolve(credentials)));
+    }
+
+    private static List<String> recorded(Release release, String bucket) throws IOException {
+        List<String> lines = Files.readAllLines(release.fixture("objects.txt")).stream()
+                .filter(line -> line.startsWith(bucket + "/")).toList();
+        assertThat(lines).isNotEmpty();
+        return lines;
+    }
+
+    private void assertAllObjects(Release release, ApplianceProcess appliance) throws IOException {
+        try (S3Client s3 = client(appliance, "data"); S3Client tenant = client(appliance, ReleaseProgram.TENANT)) {
+            for (String bucket : ReleaseProgram.buckets(release)) {
+                assertThat(StoredObjects.of(s3, bucket)).isEqualTo(recorded(release, bucket));
+            }
+            assertThat(StoredObjects.of(tenant, ReleaseProgram.TENANT)).isEqualTo(recorded(release, ReleaseProgram.TENANT));
+        }
+    }
+
+    private JsonNode ask(String data, String... words) throws IOException {
+        CommandProcess answer = CommandProcess.within(
+                Stream.concat(Stream.of(words), Stream.of("--data", folder.resolve(data), "--json")).toArray());
+        assertThat(answer.code()).as("%s", answer).isZero();
+        return new ObjectMapper().readTree(answer.out());
+    }
+
+    @ParameterizedTest
+    @EnumSource(Release.class)
+    void itsDataDirectoryOpensAfterACrashAndIsUpgraded(Release release) throws Exception {
+        unpack(release);
+        try (ApplianceProcess appliance = serve("data")) {
+            assertAllObjects(release, appliance);
+            // Format 1 is converted at once; from 23 on, the way back stays open.
+            assertThat(folder.resolve("data/identity")).content().contains("format=" + (release == Release.FORMAT_1 ? 24 : release.format));
+
+            assertThat(ask("data", "upgrade", "finish", "--yes").get("level").asInt()).isEqualTo(24);
+            assertThat(folder.resolve("data/identity")).content().contains("format=24");
+            for (String target : ReleaseProgram.targets(release)) {
+                ask("data", "backup", "--to", target);
+            }
+            appliance.kill();
+        }
+        try (ApplianceProcess appliance = serve("data"); S3Client s3 = client(appliance, "data")) {
+            assertAllObjects(release, appliance);
+            assertThat(ask("data", "upgrade", "status").get("state").asText()).isEqualTo("FINISHED");
+            completeTheOpenUpload(s3);
+            for (String target : ReleaseProgram.targets(release)) {
+                ask("data", "target", "audit", target);
+                ask("data", "recall", target + "/sliced", "--wait");
+                assertThat(s3.getObjectAsBytes(request -> request.bucket(target).key("sliced")).asByteArray())
+                        .isEqualTo(ReleaseProgram.bytes(600_000, "sliced".hashCode()));
+            }
+            ask("data", "target", "add", "next", "--type", "directory", "--path", folder.resolve("next").toString());
+            ask("data", "target", "evacuate", ReleaseProgram.PLAIN, "--to", "next", "--yes", "--wait");
+            assertThat(s3.getObjectAsBytes(request -> request.bucket(ReleaseProgram.PLAIN).key("chunked")).asByteArray())
+                    .isEqualTo(ReleaseProgram.bytes(21_000, "chunked".hashCode()));
+            assertThat(ask("data", "explain", "plain/chunked").findValuesAsText("target")).contains("next");
+            assertThat(ask("data", "status").get("alarms").toString()).doesNotContain("damaged", "altered", "missing");
+        }
+    }
+
+    private static void completeTheOpenUpload(S3Client s3) {
+        String bucket = ReleaseProgram.LOCAL;
+        String key = ReleaseProgram.OPEN_UPLOAD;
+        String id = s3.listMultipartUploads(request -> request.bucket(bucket)).uploads().getFirst().uploadId();
+        String etag = s3.listParts(request -> request.bucket(bucket).key(key).uploadId(id)).parts().getFirst().eTag();
+        s3.completeMultipartUpload(request -> request.bucket(bucket).key(key).uploadId(id)
+                .multipartUpload(upload -> upload.parts(CompletedPart.builder().partNumber(1).eTag(etag).build())));
+        assertThat(s3.getObjectAsBytes(request -> request.bucket(bucket).key(key)).asByteArray())
+                .isEqualTo(ReleaseProgram.bytes(300_000, 1));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"FORMAT_1,plain", "FORMAT_23,plain", "FORMAT_23,encrypted"})
+    void itsBackupsRestoreWhatItsTargetHolds(Release release, String target) throws Exception {
+        unpack(release);
+        List<Object> restore = new ArrayList<>(List.of("restore", "--from", target, "--type", "directory", "--path",
+                folder.resolve(target), "--data", folder.resolve("restored"), "--master-key", folder.resolve("data/master.key"), "--yes"));
+        if (release != Release.FORMAT_1) {
+            restore.addAll(List.of("--recovery-key", folder.resolve("recovery-key"), "--trust-plain-backups"));
+        }
+        CommandProcess restored = CommandProcess.run(restore.toArray());
+        // What was on the lost node's disks alone is reported as lost.
+        assertThat(restored.code()).as("%s", restored).isEqualTo(4);
+
+        try (ApplianceProcess appliance = serve("restored"); S3Client s3 = client(appliance, "data")) {
+            s3.deleteObject(request -> request.bucket(target).key("recalled"));
+            assertThat(StoredObjects.of(s3, target)).isEqualTo(
+                    recorded(release, target).stream().filter(line -> !line.contains("/recalled ")).toList());
+        }
+    }
+
+    /** The states that a crash leaves: a half-built directory, one between the two renames, and one whose identity is still old. */
+    @Test
+    void theConversionOfFormat1ResumesAfterACrashAtEachStep() throws Exception {
+        unpack(Release.FORMAT_1);
+        Release.run(folder, "sh", "-ec", """
+                cp -a data/identity identity-1; cp -a data/directory directory-1
+                mkdir -p data/directory.converting/containers; echo torn > data/directory.converting/directory.db""");
+        for (String crashed : List.of("true",
+                "cp -a identity-1 data/identity; cp -a directory-1 data/directory.format-1; mv data/directory data/directory.converting",
+                "cp -a identity-1 data/identity; cp -a directory-1 data/directory.format-1")) {
+            Release.run(folder, "sh", "-ec", crashed);
+            try (ApplianceProcess appliance = serve("data")) {
+                assertAllObjects(Release.FORMAT_1, appliance);
+            }
+            assertThat(folder.resolve("data/directory.format-1")).doesNotExist();
+        }
+    }
+
+    @Test
+    void format1IsNotConvertedWhileItsLogHoldsWritesThatItsFilesLack() throws Exception {
+        unpack(Release.FORMAT_1);
+        Release.run(folder, "sh", "-ec", "rm data/directory/containers/*/*-wal data/directory/raft/durable");
+
+        assertThatThrownBy(() -> serve("data")).hasMessageContaining("start the release of format 1 once");
+        assertThat(folder.resolve("data/identity")).content().contains("format=1\n");
+    }
+}

@@ -1,0 +1,70 @@
+package io.spillway.replication;
+
+import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.change.ContainerRef;
+import java.nio.file.Files;
+import java.time.Instant;
+import java.util.Map;
+import io.spillway.cluster.directory.NamespaceCommand;
+import io.spillway.cluster.directory.namespace.NamespaceRefit;
+import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
+import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.object.ObjectStat;
+import java.util.Optional;
+import io.spillway.cluster.directory.Outcome;
+import java.nio.file.Path;
+import io.spillway.cluster.api.object.ObjectWriter.PutRequest;
+import java.util.Set;
+import io.spillway.cluster.api.object.SourceHistory;
+import org.junit.jupiter.api.Test;
+import io.spillway.cluster.api.object.ObjectWriter.WriteCondition;
+import static org.assertj.core.api.Assertions.assertThat;
+
+class FormatLevelsOfSitesTest extends TwoSites {
+    private static ContainerRef ref(SiteOnDisk site) {
+        return site.node().directory().findContainer(new ContainerName(BUCKET)).orElseThrow().ref();
+    }
+
+    private void awaitDocumentsAtB(Map<String, String> documents) throws Exception {
+        SiteOnDisk.await("the documents", () -> b.node().directory().findContainer(new ContainerName(BUCKET)).isPresent()
+                && b.node().directory().documents().documents(ref(b)).equals(documents));
+    }
+
+    @Test
+    void settingsDocumentsAndImportedTimesReachTheSecondSite() throws Exception {
+        a.create(BUCKET);
+        a.node().directory().documents().setDocument(ref(a), "cors", Optional.of("<one/>"));
+        Instant old = Instant.parse("2011-11-11T11:11:11Z");
+        ObjectStat imported = a.node().imports().importObject(SiteOnDisk.context(),
+                new PutRequest(new ContainerName(BUCKET), new ObjectKey("old"), ObjectAttributes.NONE, Set.of(),
+                        Optional.empty(), WriteCondition.ALWAYS),
+                SourceHistory.of(old), new SiteOnDisk.Bytes(text("old")));
+        a.pairWith(b, "*");
+        awaitDocumentsAtB(Map.of("cors", "<one/>"));
+        SiteOnDisk.awaitEqual(a, b, BUCKET);
+        assertThat(b.store().stat(SiteOnDisk.context(), imported.ref()).modified()).isEqualTo(old);
+
+        a.node().directory().documents().setDocument(ref(a), "cors", Optional.empty());
+        awaitDocumentsAtB(Map.of());
+    }
+
+    @Test
+    void aBucketWithDocumentsWaitsForASiteOfTheOlderLevel() throws Exception {
+        b.close();
+        Path directory = Files.createDirectories(folder.resolve("older/directory"));
+        try (NamespaceRefit level23 = NamespaceRefit.open(directory.resolve("directory.db"))) {
+            level23.commit(0);
+        }
+        b = site("older");
+        a.create(BUCKET);
+        a.put(BUCKET, "plain", text("plain"));
+        a.pairWith(b, "*");
+        SiteOnDisk.awaitEqual(a, b, BUCKET);
+
+        a.node().directory().documents().setDocument(ref(a), "cors", Optional.of("<one/>"));
+        SiteOnDisk.await("the reason", () -> a.pair().status().toString().contains("spillway upgrade finish"));
+
+        assertThat(b.node().directory().propose(new NamespaceCommand.RaiseLevel(24))).isInstanceOf(Outcome.Done.class);
+        awaitDocumentsAtB(Map.of("cors", "<one/>"));
+    }
+}
