@@ -1,6 +1,5 @@
 package io.spillway.dashboard;
 
-import io.spillway.admin.UpgradeAnswer;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,6 +26,7 @@ import io.spillway.admin.JobAnswer.NodeRun;
 import io.spillway.admin.ServicesAnswer;
 import io.spillway.admin.ServicesAnswer.NodeService;
 import io.spillway.admin.ServicesAnswer.VolumeService;
+import io.spillway.admin.UpgradeAnswer;
 
 /** Which machine or disk needs somebody? */
 @Controller("/nodes")
@@ -41,7 +41,7 @@ public class NodePages {
         Visit visit = PageAccess.visit(request);
         Nodes nodes = new Nodes(visit.get("/v1/cluster", ClusterAnswer.class),
                 visit.get("/v1/services", ServicesAnswer.class), List.of(visit.get("/v1/jobs", JobAnswer[].class)),
-visit.get("/v1/upgrade", UpgradeAnswer.class));
+                visit.get("/v1/upgrade", UpgradeAnswer.class));
         return Visit.show(out -> JtenodesGenerated.render(out, null, visit, nodes));
     }
 

@@ -1,6 +1,5 @@
 package io.spillway.replication;
 
-import io.spillway.cluster.api.format.FormatLevel;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -16,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
@@ -184,7 +184,7 @@ final class Conversation implements AutoCloseable {
             Optional<Message.Finding> finding = lastComparison.finding();
             Message.Heard other = roles.hear(link.say(roles.beat(finding)));
             replicator.readable(other.readable());
-replicator.levelThere(other.level().orElse(FormatLevel.BASE.number()));
+            replicator.levelThere(other.level().orElse(FormatLevel.BASE.number()));
             if (lastComparison.allows(other.wish(), finding) && replicator.isReady(roles.complete())) {
                 roles.seal();
             }

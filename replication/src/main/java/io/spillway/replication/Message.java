@@ -90,7 +90,8 @@ sealed interface Message {
      * @param readable fingerprints of the targets that are read there, by name
      * @param level the format level there; absent from a site of format 23
      */
-    record Heard(Role role, long epoch, Optional<Wish> wish, long left, Map<String, String> readable, Optional<Integer> level) implements Answered {}
+    record Heard(Role role, long epoch, Optional<Wish> wish, long left, Map<String, String> readable,
+            Optional<Integer> level) implements Answered {}
 
     /** @param number tells it from earlier ones */
     record Wish(long number, Terms terms) {}

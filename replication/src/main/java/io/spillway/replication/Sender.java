@@ -1,6 +1,5 @@
 package io.spillway.replication;
 
-import io.spillway.cluster.api.format.FormatLevel;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
@@ -17,6 +16,7 @@ import java.util.stream.Collectors;
 
 import io.spillway.cluster.api.change.ChangeLog.Mark;
 import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.ObjectStoreException;
@@ -157,7 +157,7 @@ final class Sender {
         while (next.isPresent()) {
             Section section = next.get();
             requireLevel(section);
-boolean inOrder = strict.test(container);
+            boolean inOrder = strict.test(container);
             boolean mayLackKeys = !toldKeys;
             // Whether the next turn can go on from here. It does not know what could not be sent in this one.
             boolean canRest = false;
@@ -439,8 +439,9 @@ boolean inOrder = strict.test(container);
     private void requireLevel(Section section) throws IOException {
         int needed = section.minimumLevel().number();
         if (levelThere < needed) {
-            throw new IOException("the bucket has settings of format level " + needed + ", and the other site has level "
-                    + levelThere + "; upgrade that site, then run there: spillway upgrade finish");
+            throw new IOException(
+                    "the bucket has settings of format level " + needed + ", and the other site has level "
+                            + levelThere + "; upgrade that site, then run there: spillway upgrade finish");
         }
     }
 }

@@ -1,23 +1,25 @@
 package io.spillway.replication;
 
-import io.spillway.cluster.api.name.ContainerName;
-import io.spillway.cluster.api.change.ContainerRef;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Map;
-import io.spillway.cluster.directory.NamespaceCommand;
-import io.spillway.cluster.directory.namespace.NamespaceRefit;
-import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
+import java.util.Optional;
+import java.util.Set;
+
+import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.ObjectStat;
-import java.util.Optional;
-import io.spillway.cluster.directory.Outcome;
-import java.nio.file.Path;
+import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
 import io.spillway.cluster.api.object.ObjectWriter.PutRequest;
-import java.util.Set;
-import io.spillway.cluster.api.object.SourceHistory;
-import org.junit.jupiter.api.Test;
 import io.spillway.cluster.api.object.ObjectWriter.WriteCondition;
+import io.spillway.cluster.api.object.SourceHistory;
+import io.spillway.cluster.directory.NamespaceCommand;
+import io.spillway.cluster.directory.Outcome;
+import io.spillway.cluster.directory.namespace.NamespaceRefit;
+import org.junit.jupiter.api.Test;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 class FormatLevelsOfSitesTest extends TwoSites {
@@ -26,8 +28,9 @@ class FormatLevelsOfSitesTest extends TwoSites {
     }
 
     private void awaitDocumentsAtB(Map<String, String> documents) throws Exception {
-        SiteOnDisk.await("the documents", () -> b.node().directory().findContainer(new ContainerName(BUCKET)).isPresent()
-                && b.node().directory().documents().documents(ref(b)).equals(documents));
+        SiteOnDisk.await("the documents",
+                () -> b.node().directory().findContainer(new ContainerName(BUCKET)).isPresent()
+                        && b.node().directory().documents().documents(ref(b)).equals(documents));
     }
 
     @Test

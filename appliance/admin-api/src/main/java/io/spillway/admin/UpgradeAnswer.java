@@ -1,9 +1,10 @@
 package io.spillway.admin;
 
-import java.util.stream.Collectors;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Collectors;
+
 import io.micronaut.serde.annotation.Serdeable;
+import org.jspecify.annotations.Nullable;
 
 /**
  * How far an upgrade is.
@@ -38,8 +39,9 @@ public record UpgradeAnswer(int level, int newest, State state, List<NodeLevel> 
     public String advice() {
         return switch (state) {
             case FINISHED -> "There is no upgrade to finish.";
-            case READY -> "All nodes support level " + newest + ". You can still go back to the previous release; features"
-                    + " of the new level wait until you run: spillway upgrade finish";
+            case READY ->
+                "All nodes support level " + newest + ". You can still go back to the previous release; features"
+                        + " of the new level wait until you run: spillway upgrade finish";
             case WAITING -> nodes.stream().filter(node -> node.supports() == null || node.supports() < newest)
                     .map(node -> node.supports() == null
                             ? "Node " + node.address() + " does not answer: start it, or remove it from the cluster."

@@ -190,6 +190,6 @@ public class PlacementController {
         // Of a pair, the pointer has the fingerprints of both, which tell nobody anything.
         String bucket = TargetRecords.members(copy.target()).size() == 1 ? copy.bucket() : null;
         return new PlacementAnswer.Remote(copy.target(), bucket, copy.key(), copy.version().orElse(null),
-                copy.offset(), copy.stored(), encryption.isShredded(copy.key()));
+                copy.offset(), copy.stored(), encryption.isShredded(copy.key()), null);
     }
 }

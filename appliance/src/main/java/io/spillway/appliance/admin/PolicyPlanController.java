@@ -73,12 +73,16 @@ public class PolicyPlanController {
             throw new HttpStatusException(HttpStatus.BAD_REQUEST,
                     "give either the text of a policy, or the name of one to remove");
         }
-        return switch (policies.check(change.text())) {
+        return answer(
+                plans.plan(accepted(policies.check(change.text())), change.text(), Parameter.instant(change.at())));
+    }
+
+    static Policy accepted(CheckResult checked) throws TierException {
+        return switch (checked) {
             case CheckResult.Rejected(List<Problem> problems) -> throw new TierException(
                     "the policy is not in order, beginning with line " + problems.getFirst().line() + ": "
                             + problems.getFirst().message() + "; look at it with: spillway policy check FILE");
-            case CheckResult.Accepted(Policy policy) ->
-                answer(plans.plan(policy, change.text(), Parameter.instant(change.at())));
+            case CheckResult.Accepted(Policy policy) -> policy;
         };
     }
 
@@ -138,7 +142,7 @@ public class PolicyPlanController {
     @Serdeable
     record Seen(@Nullable String text) {}
 
-    private Planned find(String plan) {
+    Planned find(String plan) {
         return plans.find(plan).orElseThrow(() -> new HttpStatusException(HttpStatus.NOT_FOUND,
                 "there is no plan " + plan + "; the last 16 since the start are known: plan it again"));
     }

@@ -1,5 +1,11 @@
 package io.spillway.appliance.admin;
 
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.UUID;
 
 import io.micronaut.core.annotation.Nullable;
@@ -10,6 +16,7 @@ import io.micronaut.scheduling.TaskExecutors;
 import io.micronaut.scheduling.annotation.ExecuteOn;
 import io.micronaut.serde.annotation.Serdeable;
 import io.spillway.admin.RecallAnswer;
+import io.spillway.admin.RecallJobAnswer;
 import io.spillway.appliance.admin.AccessFilter.Needs;
 import io.spillway.appliance.credentials.AdminKeys.Role;
 import io.spillway.appliance.tier.Recalls;
@@ -28,11 +35,14 @@ public class RecallController {
         this.recalls = recalls;
     }
 
-    /** Asks for one object. Many are a job of their own. */
+    /** Asks for one object, or for the next page of those with a prefix. A recall job does that better: it is priced and durable. */
     @Post
     @Needs(Role.AUTHOR)
     RecallAnswer recall(@Body Wanted wanted) throws ObjectStoreException {
         ContainerName bucket = Parameter.read(ContainerName::new, wanted.bucket());
+        if (wanted.prefix() != null && wanted.key() == null) {
+            return page(bucket, wanted.prefix(), wanted);
+        }
         return answer(
                 recalls.recall(bucket, Parameter.read(ObjectKey::new, wanted.key()), Parameter.stay(wanted.stays()),
                         UUID.randomUUID().toString(), RecallJobController.speed(wanted.speed())));
@@ -40,7 +50,27 @@ public class RecallController {
 
     private static RecallAnswer answer(Answer answer) {
         return new RecallAnswer(count(answer == Answer.LOCAL), count(answer == Answer.PLANNED),
-                count(answer == Answer.BUSY), count(answer == Answer.LOST));
+                count(answer == Answer.BUSY), count(answer == Answer.LOST), null);
+    }
+
+    private RecallAnswer page(ContainerName bucket, String prefix, Wanted wanted) throws ObjectStoreException {
+        List<ObjectKey> keys = recalls.page(bucket, prefix,
+                Optional.ofNullable(wanted.after()).map(key -> Parameter.read(ObjectKey::new, key)));
+        // The first release, which had this form, recalled for good.
+        Optional<Instant> stays = Parameter.stay(Objects.requireNonNullElse(wanted.stays(), RecallJobAnswer.FOREVER));
+        String request = UUID.randomUUID().toString();
+        List<Answer> answers = new ArrayList<>();
+        for (ObjectKey key : keys) {
+            try {
+                answers.add(recalls.recall(bucket, key, stays, request, RecallJobController.speed(wanted.speed())));
+            } catch (ObjectStoreException.NoSuchKey _) {
+                // Deleted since it was listed.
+            }
+        }
+        return new RecallAnswer(Collections.frequency(answers, Answer.LOCAL),
+                Collections.frequency(answers, Answer.PLANNED),
+                Collections.frequency(answers, Answer.BUSY), Collections.frequency(answers, Answer.LOST),
+                keys.size() < Recalls.PAGE ? null : keys.getLast().value());
     }
 
     private static long count(boolean is) {
@@ -53,5 +83,6 @@ public class RecallController {
      * class, {@code speed} says how fast it is restored: {@code bulk} (as without one), {@code standard} or {@code expedited}.
      */
     @Serdeable
-    record Wanted(@Nullable String bucket, @Nullable String key, @Nullable String stays, @Nullable String speed) {}
+    record Wanted(@Nullable String bucket, @Nullable String key, @Nullable String stays, @Nullable String speed,
+            @Nullable String prefix, @Nullable String after) {}
 }

@@ -29,7 +29,7 @@ import io.spillway.cloud.api.probe.ProbeStep;
 import io.spillway.tier.engine.TieringEngine;
 
 /** Whether targets can be used. */
-@Controller("/v1/target-probes")
+@Controller("/v1")
 @ExecuteOn(TaskExecutors.BLOCKING)
 public class TargetProbeController {
     private final TargetAdministration targets;
@@ -41,18 +41,27 @@ public class TargetProbeController {
     }
 
     /** Begins to put, read, list and delete an object of the probe's own in a target, and to ask what it can do. */
-    @Post
+    @Post("/target-probes")
     @Needs(Role.OPERATOR)
     ProbeAnswer begin(@Body TargetName target) throws TierException {
         return answer(probes.begin(target.given()));
     }
 
     /** The steps of a probe that have ended, and the rest when it is over; the last few are known. */
-    @Get("/{id}")
+    @Get("/target-probes/{id}")
     @Needs(Role.VIEWER)
     ProbeAnswer find(@PathVariable String id) throws TierException {
         return answer(probes.find(id).orElseThrow(() -> new HttpStatusException(HttpStatus.NOT_FOUND,
                 "no probe " + id + " is known; begin another one")));
+    }
+
+    /** Probes a target, and answers when the probe is over. */
+    @Post("/targets/probes")
+    @Needs(Role.OPERATOR)
+    ProbeAnswer probeAndWait(@Body TargetController.TargetName target) throws TierException {
+        Probe probe = probes.begin(target.given());
+        ProbeReport _ = reportOf(probe);
+        return answer(probe);
     }
 
     private ProbeAnswer answer(Probe probe) throws TierException {

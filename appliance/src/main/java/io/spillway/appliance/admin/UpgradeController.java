@@ -1,20 +1,21 @@
 package io.spillway.appliance.admin;
 
-import io.micronaut.http.annotation.Controller;
-import io.micronaut.scheduling.annotation.ExecuteOn;
-import io.micronaut.http.annotation.Get;
-import io.micronaut.http.HttpStatus;
-import io.micronaut.http.exceptions.HttpStatusException;
 import java.io.IOException;
+
+import io.micronaut.context.annotation.Requires;
+import io.micronaut.http.HttpStatus;
+import io.micronaut.http.annotation.Controller;
+import io.micronaut.http.annotation.Get;
+import io.micronaut.http.annotation.Post;
+import io.micronaut.http.exceptions.HttpStatusException;
+import io.micronaut.scheduling.TaskExecutors;
+import io.micronaut.scheduling.annotation.ExecuteOn;
+import io.spillway.admin.UpgradeAnswer;
 import io.spillway.appliance.admin.AccessFilter.Needs;
 import io.spillway.appliance.cluster.NodeCluster;
-import io.spillway.cluster.api.object.ObjectStoreException;
-import io.micronaut.http.annotation.Post;
-import io.micronaut.context.annotation.Requires;
-import io.spillway.appliance.credentials.AdminKeys.Role;
-import io.micronaut.scheduling.TaskExecutors;
 import io.spillway.appliance.cluster.Upgrade;
-import io.spillway.admin.UpgradeAnswer;
+import io.spillway.appliance.credentials.AdminKeys.Role;
+import io.spillway.cluster.api.object.ObjectStoreException;
 
 /** The format level. Every node answers by itself, since the leader may run a release without these routes. */
 @Controller(UpgradeController.ROUTE)

@@ -1,6 +1,5 @@
 package io.spillway.appliance.cluster;
 
-import io.spillway.cluster.api.format.FormatLevel;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -14,6 +13,7 @@ import java.util.Optional;
 import java.util.UUID;
 
 import io.spillway.appliance.datadirectory.NodeIdentity;
+import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.directory.engine.GroupMember;

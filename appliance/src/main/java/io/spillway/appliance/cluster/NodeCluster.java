@@ -85,7 +85,7 @@ public final class NodeCluster implements AutoCloseable {
     };
     private volatile Reading newFiles = () -> {};
     private final Upgrade upgrade;
-private final Thread watch;
+    private final Thread watch;
 
     /** @param configured where others reach this node, if the configuration says so */
     public NodeCluster(Path data, NodeIdentity identity, Optional<NodeAddress> configured, SecureRandom random,
@@ -96,7 +96,7 @@ private final Thread watch;
         this.random = random;
         this.clock = clock;
         this.files = new SharedFiles(data);
-this.upgrade = new Upgrade(this, data, identity);
+        this.upgrade = new Upgrade(this, data, identity);
         this.invitations = new Invitations(clock);
         this.membership = MemberFile.read(data);
         if (membership.isPresent()) {
@@ -178,7 +178,7 @@ this.upgrade = new Upgrade(this, data, identity);
             others().forEach(this::mergeFrom);
         }
         upgrade.recordLevel();
-watch.start();
+        watch.start();
     }
 
     private static void tell(int nodes) {
@@ -196,7 +196,7 @@ watch.start();
             switch (call.path()) {
                 case JOIN -> takeIn(call);
                 case FILES -> call.answer(200, files.read());
-case Upgrade.SUPPORTED -> call.answer(200, Upgrade.supportedHere());
+                case Upgrade.SUPPORTED -> call.answer(200, Upgrade.supportedHere());
                 case CHANGED -> merge(body(call));
                 case SITE -> call.answer(200, answerSite(body(call)));
                 case ADMIN -> call.answer(200,
@@ -271,7 +271,7 @@ case Upgrade.SUPPORTED -> call.answer(200, Upgrade.supportedHere());
         NodeId node;
         NodeAddress address;
         int newest;
-boolean hasVolumes;
+        boolean hasVolumes;
         try (DataInputStream asked = new DataInputStream(
                 new ByteArrayInputStream(call.body().readNBytes(LONGEST_QUESTION)))) {
             asked.readFully(secret);
@@ -488,7 +488,7 @@ boolean hasVolumes;
                 Optional<MemberFile> known = membership;
                 if (known.isPresent()) {
                     recordLevel();
-look();
+                    look();
                     departures.look(cluster(), identity.node());
                     if (round % ROUNDS_A_RENEWAL == 0) {
                         renewCertificate(known.get());

@@ -1,23 +1,24 @@
 package io.spillway.appliance.cluster;
 
-import io.spillway.appliance.datadirectory.DataDirectory;
-import java.time.Duration;
-import io.spillway.cluster.api.format.FormatLevel;
 import java.io.IOException;
-import java.util.List;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import io.spillway.cluster.directory.NamespaceCommand;
-import io.spillway.appliance.datadirectory.NodeIdentity;
-import org.jspecify.annotations.Nullable;
-import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.cluster.directory.Outcome;
-import java.nio.file.Path;
-import io.spillway.cluster.link.RefusedCall;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+
 import io.spillway.admin.UpgradeAnswer;
 import io.spillway.admin.UpgradeAnswer.NodeLevel;
 import io.spillway.admin.UpgradeAnswer.State;
+import io.spillway.appliance.datadirectory.DataDirectory;
+import io.spillway.appliance.datadirectory.NodeIdentity;
+import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.directory.NamespaceCommand;
+import io.spillway.cluster.directory.Outcome;
+import io.spillway.cluster.link.RefusedCall;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Raises the format level once every node runs a release that supports it. Any node can do so, also beside an older leader. */
 public final class Upgrade {
@@ -44,7 +45,8 @@ public final class Upgrade {
     public UpgradeAnswer status() {
         List<NodeLevel> levels = nodes.isTogether()
                 ? nodes.nodes().stream()
-                        .map(node -> new NodeLevel(node.node().toString(), node.address().toString(), supportedBy(node)))
+                        .map(node -> new NodeLevel(node.node().toString(), node.address().toString(),
+                                supportedBy(node)))
                         .toList()
                 : List.of(new NodeLevel(nodes.self().toString(), "", FormatLevel.NEWEST.number()));
         int level = nodes.cluster().directory().levels().current().number();

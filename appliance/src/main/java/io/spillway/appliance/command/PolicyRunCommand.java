@@ -1,9 +1,11 @@
 package io.spillway.appliance.command;
 
 import java.io.PrintWriter;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -13,6 +15,7 @@ import io.spillway.admin.AdminClient;
 import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.admin.AdminClient.UnreachableException;
 import io.spillway.admin.DataSize;
+import io.spillway.admin.OneOffRunAnswer;
 import io.spillway.admin.RunAnswer;
 import io.spillway.admin.RunAnswer.AskedAnswer;
 import io.spillway.appliance.command.PolicyPlanCommand.InstantConverter;
@@ -27,6 +30,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 @Command(name = "run", description = {"Runs a policy in force now, besides its runs by the clock.",
+        "Given a file instead of a name, it registers the text and runs it once, without a schedule.",
         "What it plans is durable and goes on in the background, over restarts too: Ctrl-C ends nothing but this command."}, footer = {
                 "%nExamples:", "  spillway policy run archive", "  spillway policy run archive --wait"})
 final class PolicyRunCommand implements Callable<Integer> {
@@ -34,12 +38,15 @@ final class PolicyRunCommand implements Callable<Integer> {
     private static final List<String> OPEN = List.of("planned", "uploading", "uploaded", "verified", "fetching",
             "fetched");
 
-    @Parameters(paramLabel = "NAME", description = "The policy's name.")
+    @Parameters(paramLabel = "NAME", description = "The policy's name; or a policy file, whose path has a dot or a slash.")
     private String name = "";
 
     @Option(names = "--at", paramLabel = "INSTANT", converter = InstantConverter.class, description = "Decide as if it were then: "
             + InstantConverter.FORMS + ". Releases that are due then are done too.")
     private Optional<Instant> at = Optional.empty();
+
+    @Option(names = "--dry-run", description = "With a file: show what would move, and change nothing. \"policy plan\" shows more.")
+    private boolean dryRun;
 
     @Mixin
     private final Waiting waiting = new Waiting();
@@ -62,16 +69,44 @@ final class PolicyRunCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         try (AdminClient client = appliance.connect()) {
-            RunAnswer result = run(client);
-            answer.print(out, AdminClient.write(result), () -> text(result));
+            boolean file = dryRun || name.contains(".") || name.contains("/");
+            String oneOff = file ? runFile(client) : "";
+            RunAnswer result = file ? AdminClient.read(oneOff, OneOffRunAnswer.class).numbered() : run(client);
+            answer.print(out, file ? oneOff : AdminClient.write(result),
+                    () -> (dryRun ? "Dry run: nothing is registered, and nothing moves.\n" : "") + text(result));
             if (result.problem() != null) {
                 throw new RefusedException("the run ended early: " + result.problem());
             }
             if (result.isOpen() || Boolean.FALSE.equals(result.settled())) {
                 throw new RefusedException("it was not over within " + waiting.limit() + waitsFor(result)
-                        + ". It goes on; look at it with: spillway policy history " + name);
+                        + ". It goes on; look at it with: spillway policy history " + result.policy());
             }
             return result.problems().isEmpty() && givenUp(result) == 0 ? ExitCode.DONE : ExitCode.PARTLY;
+        }
+    }
+
+    /** Answers the JSON of the run, as it came. */
+    private String runFile(AdminClient client) throws UnreachableException, RefusedException, InterruptedException {
+        PrintWriter err = spec.commandLine().getErr();
+        long end = waiting.end();
+        Map<String, Object> request = new HashMap<>(
+                Map.of("text", PolicyCommand.PolicyFile.read(Path.of(name)).text(), "dryRun", dryRun));
+        at.ifPresent(instant -> request.put("at", instant.toString()));
+        Heard begun = Heard.of(client.post("/v1/policies/runs", request));
+        String route = "/v1/policies/runs/" + begun.run().run();
+        Heard over = Waiting.until(now -> !now.run().state().equals("running"), end, begun,
+                () -> Heard.of(client.get(route, Map.of())),
+                now -> "looked at " + Plural.count(now.run().objects(), "object"), err);
+        return waiting.wanted() && !dryRun && over.run().state().equals("done")
+                ? Waiting.until(now -> Boolean.TRUE.equals(now.run().settled()), end, over,
+                        () -> Heard.of(client.post(route + "/settle", Map.of("seconds", PATIENCE_SECONDS))),
+                        now -> "%,d moves are open".formatted(count(now.run().numbered(), OPEN)), err).json()
+                : over.json();
+    }
+
+    private record Heard(String json, OneOffRunAnswer run) {
+        static Heard of(String json) throws RefusedException {
+            return new Heard(json, AdminClient.read(json, OneOffRunAnswer.class));
         }
     }
 

@@ -217,7 +217,7 @@ final class RecallCommand implements Callable<Integer> {
             if (plan) {
                 client.post(route + "/cancel", Map.of());
             }
-            answer.print(out, AdminClient.write(counted), () -> plan(counted));
+            answer.print(out, json(counted), () -> plan(counted));
             return ExitCode.DONE;
         }
         answer.preface(out, err, plan(counted).stripTrailing());
@@ -237,8 +237,14 @@ final class RecallCommand implements Callable<Integer> {
         if (waiting.wanted() && !last.isOver()) {
             throw late(Plural.count(last.left(), "object", "is", "are"));
         }
-        answer.print(out, AdminClient.write(last), () -> RecallsCommand.text(List.of(last)));
+        answer.print(out, json(last), () -> RecallsCommand.text(List.of(last)));
         return last.isOver() && last.left() > 0 ? ExitCode.PARTLY : ExitCode.DONE;
+    }
+
+    /** The job, and the counts that the first release printed for a prefix. */
+    private static String json(RecallJobAnswer job) {
+        return "{\"local\":" + (job.objects() - job.left() + job.staying()) + ",\"planned\":" + job.left()
+                + ",\"busy\":0," + AdminClient.write(job).substring(1);
     }
 
     private Map<String, Object> selecting(Map<String, Object> request) {

@@ -1,16 +1,17 @@
 package io.spillway.appliance.command;
 
-import io.spillway.admin.AdminClient;
-import picocli.CommandLine.Command;
-import java.util.Map;
-import picocli.CommandLine.Mixin;
 import java.io.PrintWriter;
-import io.spillway.appliance.text.TextTable;
+import java.util.Map;
+
+import io.spillway.admin.AdminClient;
 import io.spillway.admin.UpgradeAnswer;
+import io.spillway.appliance.text.TextTable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 
 @Command(name = "upgrade", description = {"Shows and finishes an upgrade.",
-        "A new release writes the previous release's format, so you can go back, until you finish the upgrade."},
-        synopsisSubcommandLabel = "(status | finish)", footer = {"%nExamples:", "  spillway upgrade status", "  spillway upgrade finish"})
+        "A new release writes the previous release's format, so you can go back, until you finish the upgrade."}, synopsisSubcommandLabel = "(status | finish)", footer = {
+                "%nExamples:", "  spillway upgrade status", "  spillway upgrade finish"})
 final class UpgradeCommand {
     private static final String ROUTE = "/v1/upgrade";
 
@@ -38,7 +39,8 @@ final class UpgradeCommand {
             UpgradeAnswer before = AdminClient.read(client.get(ROUTE, Map.of()), UpgradeAnswer.class);
             if (before.state() != UpgradeAnswer.State.FINISHED) {
                 if (before.state() == UpgradeAnswer.State.WAITING) {
-                    throw new AdminClient.RefusedException("the format level stays " + before.level() + ". " + before.advice());
+                    throw new AdminClient.RefusedException(
+                            "the format level stays " + before.level() + ". " + before.advice());
                 }
                 confirmation.require("The format level rises from " + before.level() + " to " + before.newest()
                         + ". Earlier releases can then neither open the data nor restore new backups.");
@@ -55,7 +57,8 @@ final class UpgradeCommand {
         TextTable table = new TextTable("NODE", "ADDRESS", "SUPPORTS");
         upgrade.nodes().forEach(node -> table.add(node.node(), node.address().isEmpty() ? "-" : node.address(),
                 node.supports() == null ? "no answer" : "level " + node.supports()));
-        return "Format level %d; this release supports up to %d.%n%n%s%n%s%n".formatted(upgrade.level(), upgrade.newest(),
+        return "Format level %d; this release supports up to %d.%n%n%s%n%s%n".formatted(upgrade.level(),
+                upgrade.newest(),
                 table, upgrade.advice());
     }
 }

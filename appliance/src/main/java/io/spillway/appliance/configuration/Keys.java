@@ -61,6 +61,8 @@ final class Keys {
     static final Key<Optional<DataSize>> ACCOUNT_BYTES = new Key<>("account.bytes", SINGLE,
             ValueType.optional(ValueType.SIZE), "",
             "How many bytes an account's objects may have; without it any number.");
+    static final Key<Duration> READERS_GRACE = new Key<>("store.readers-grace", SINGLE, ValueType.DURATION, "1h",
+            "Accepted and ignored: chunk files are kept for exactly as long as a client reads them.");
     static final Key<Duration> RELEASE_GRACE = new Key<>("tier.release-grace", SINGLE, ValueType.DURATION, "1h",
             "How long local bytes stay after their copy in a target is committed, besides what a rule keeps.");
     static final Key<Duration> GARBAGE_GRACE = new Key<>("tier.garbage-grace", SINGLE, ValueType.DURATION, "7d",
@@ -179,7 +181,7 @@ final class Keys {
             METACHUNK_SIZE, INLINE_MAX,
             IDLE_UPLOADS, KEPT_CHANGES, LONGEST_RETENTION, VERIFY_EVERY, ACCOUNT_BUCKETS, ACCOUNT_UPLOADS,
             ACCOUNT_OBJECTS,
-            ACCOUNT_BYTES, RELEASE_GRACE,
+            ACCOUNT_BYTES, READERS_GRACE, RELEASE_GRACE,
             GARBAGE_GRACE, LONGEST_UPLOAD, ERASE_WITHIN, PARALLEL_MOVES, BESIDE_CLIENTS, TIER_INTERVAL,
             BACKUP_INTERVAL, AUDIT_EVERY, AUDIT_REQUESTS, AUDIT_BYTES, PRICES_CONTRACT,
             PRICES_DISKS, IMPORT_FOLDERS, EXPORT_FOLDERS, CLUSTER_ADDRESS, CLUSTER_LOCATION, CLUSTER_TAGS,

@@ -1,6 +1,5 @@
 package io.spillway.appliance.datadirectory;
 
-import io.spillway.cluster.api.format.FormatLevel;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,6 +10,8 @@ import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+
+import io.spillway.cluster.api.format.FormatLevel;
 
 /**
  * A data directory that this process holds. It is complete once it has its identity file; until then it has the

@@ -1,6 +1,5 @@
 package io.spillway.appliance.datadirectory;
 
-import io.spillway.cluster.api.format.FormatLevel;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Files;
@@ -12,6 +11,7 @@ import java.util.Properties;
 import java.util.UUID;
 
 import io.spillway.appliance.datadirectory.DataDirectory.DataDirectoryException;
+import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.name.NodeId;
 

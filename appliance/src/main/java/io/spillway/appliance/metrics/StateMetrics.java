@@ -1,7 +1,5 @@
 package io.spillway.appliance.metrics;
 
-import io.spillway.cluster.api.format.FormatLevel;
-import io.spillway.cluster.api.format.FormatLevels;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -38,6 +36,8 @@ import io.spillway.appliance.webhook.Webhooks;
 import io.spillway.cloud.api.MeteredCloudStore.CloudOperation;
 import io.spillway.cloud.api.MeteredCloudStore.CloudUsage;
 import io.spillway.cluster.api.account.AccountUsage;
+import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.format.FormatLevels;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.Garbage;
 import io.spillway.cluster.api.transition.RemoteObjects.Cause;
@@ -84,7 +84,8 @@ public final class StateMetrics {
             TieringEngine engine, CountedTransitions moves, TierCensus census, BackupRuns backups, Webhooks webhooks,
             TransferJobs transfers, Supplier<Map<String, Job.Progress>> jobs, Map<String, Path> certificates,
             Path directory,
-            Supplier<Map<String, Long>> droppedLines, Supplier<Optional<SitePair.Lag>> site, FormatLevels levels, Clock clock) {}
+            Supplier<Map<String, Long>> droppedLines, Supplier<Optional<SitePair.Lag>> site, FormatLevels levels,
+            Clock clock) {}
 
     StateMetrics(MeterRegistry registry, Sources sources) {
         this.registry = registry;

@@ -137,13 +137,13 @@ final class ApplianceStart {
         NodeIdentity identity = directory.identity()
                 .orElseThrow(() -> new IllegalStateException(data + " was claimed without an identity"));
         NativeLibraries.keepIn(data.resolve(NodeFolders.NATIVE));
-identity = NodeFolders.convertFirstFormat(data, identity, clock);
-AccessKeyGenerator generator = new AccessKeyGenerator(random);
+        identity = NodeFolders.convertFirstFormat(data, identity, clock);
+        AccessKeyGenerator generator = new AccessKeyGenerator(random);
         AccessKey root = RootCredentials.ensure(data, environment, () -> generator.next(RootCredentials.ACCOUNT));
         Secret token = AdminToken.ensure(data, random);
         AdminKeys adminKeys = AdminKeys.open(data, token, random, clock);
 
-VolumeOwner owner = new VolumeOwner(identity.cluster(), identity.node());
+        VolumeOwner owner = new VolumeOwner(identity.cluster(), identity.node());
         AtomicReference<ReadableTargets> readable = new AtomicReference<>(_ -> Optional.empty());
         NodeCluster nodes = parts.add("the way to other nodes", new NodeCluster(data, identity, among, random, clock));
         nodes.copyDirectory(data.resolve(NodeFolders.DIRECTORY));

@@ -1,7 +1,5 @@
 package io.spillway.appliance.node;
 
-import io.spillway.cluster.directory.rebuild.FirstFormatDirectory;
-import io.spillway.cluster.api.format.FormatLevel;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -18,11 +16,13 @@ import io.spillway.appliance.datadirectory.DataDirectory;
 import io.spillway.appliance.datadirectory.DataDirectory.DataDirectoryException;
 import io.spillway.appliance.datadirectory.NodeIdentity;
 import io.spillway.appliance.node.Appliance.StartException;
+import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.name.VolumeId;
 import io.spillway.cluster.chunk.ChunkException;
 import io.spillway.cluster.chunk.DirectoryChunkVolume;
 import io.spillway.cluster.chunk.VolumeOwner.VolumeIdentity;
+import io.spillway.cluster.directory.rebuild.FirstFormatDirectory;
 
 /** Makes the data directory and the volumes of a node, and claims them for this process. */
 public final class NodeFolders {
@@ -148,7 +148,8 @@ public final class NodeFolders {
             }
             directory.discardOld();
         } catch (IOException e) {
-            throw new StartException("the data directory " + data + " cannot be converted from format 1: " + e.getMessage(), e);
+            throw new StartException(
+                    "the data directory " + data + " cannot be converted from format 1: " + e.getMessage(), e);
         }
         return first ? identity.withFormat(FormatLevel.V24.number()) : identity;
     }

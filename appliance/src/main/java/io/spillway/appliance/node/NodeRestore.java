@@ -1,6 +1,5 @@
 package io.spillway.appliance.node;
 
-import io.spillway.cluster.api.format.FormatLevel;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,6 +33,7 @@ import io.spillway.appliance.tier.TierException;
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cluster.account.MasterKey;
 import io.spillway.cluster.account.SealedAccessKeys;
+import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.name.VolumeId;
@@ -241,6 +241,7 @@ public final class NodeRestore {
     private NodeIdentity identity(ClusterId cluster, List<VolumeIdentity> volumes) {
         NodeId node = volumes.isEmpty() ? new NodeId(UUID.randomUUID()) : volumes.getFirst().node();
         // The first start raises the format to the level of what was restored.
-return new NodeIdentity(FormatLevel.BASE.number(), cluster, node, clock.instant().truncatedTo(ChronoUnit.SECONDS));
+        return new NodeIdentity(FormatLevel.BASE.number(), cluster, node,
+                clock.instant().truncatedTo(ChronoUnit.SECONDS));
     }
 }

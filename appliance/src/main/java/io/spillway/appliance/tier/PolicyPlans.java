@@ -212,7 +212,7 @@ public final class PolicyPlans implements AutoCloseable {
         policies.lookAtEmptied(engine.alarmBook());
         policies.lookAtSite(next.policy(), engine.alarmBook());
         Optional<Timing> timing = records.timing(planned.change().policy());
-        if (!sameSchedule && timing.isPresent()) {
+        if (timing.isPresent() && (!sameSchedule || timing.get().counted().equals(PolicyRuns.UNSCHEDULED))) {
             // A run that only the new schedule would have had is not a missed one.
             records.time(planned.change().policy(), new Timing(timing.get().paused(), clock.instant()));
         }

@@ -22,7 +22,9 @@ import io.spillway.cluster.api.registry.PolicyRunRecord.RunReport;
 import io.spillway.cluster.api.registry.PolicyRunRecord.State;
 import io.spillway.cluster.api.registry.PolicyRunRecord.Trigger;
 import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
+import io.spillway.policy.Policy;
 import io.spillway.policy.Policy.PolicyVersion;
+import io.spillway.policy.Rule;
 import io.spillway.policy.Schedule;
 import io.spillway.policy.lifecycle.LifecyclePolicy;
 import io.spillway.tier.engine.TieringEngine;
@@ -40,6 +42,8 @@ import org.slf4j.LoggerFactory;
  * have set for their buckets runs beside these, so that it keeps no policy waiting.
  */
 public final class PolicyRuns implements AutoCloseable {
+    /** The time from which the schedule counts, of a policy that runs only on request. Applying the policy starts its schedule. */
+    static final Instant UNSCHEDULED = Instant.parse("9999-01-01T00:00:00Z");
     /** More at once are a script that has lost its way. */
     private static final int WAITING = 16;
     /** The longest sleep, also after a failure: a clock that was set ahead is noticed after that. */
@@ -169,6 +173,31 @@ public final class PolicyRuns implements AutoCloseable {
         return new Asked(run, false, running);
     }
 
+    /**
+     * Registers a text and runs it. A policy that was not in force gets no schedule by that.
+     *
+     * @throws TierException if the text deletes or replicates: that is applied only after its plan was shown
+     */
+    public synchronized Asked askOnce(Policy policy, String text, Optional<Instant> at) throws TierException {
+        Optional<String> obstacle = policies.obstacle(policy);
+        if (obstacle.isPresent()) {
+            throw new TierException(obstacle.get());
+        }
+        if (Stream.concat(Stream.of(policy), policies.newest(policy.name()).map(PolicyVersion::policy).stream())
+                .anyMatch(each -> each.replicate().isPresent()
+                        || each.rules().stream().anyMatch(rule -> rule.then() instanceof Rule.Action.Expire))) {
+            throw new TierException(
+                    "policy " + policy.name() + " deletes or replicates, so it does not run from a file."
+                            + " Put it in force with \"spillway policy apply FILE\", then run it by its name");
+        }
+        boolean inForce = records.timing(policy.name()).isPresent();
+        policies.register(policy, text);
+        if (!inForce) {
+            records.time(policy.name(), new Timing(Optional.empty(), UNSCHEDULED));
+        }
+        return ask(policy.name(), at);
+    }
+
     static TierException notInForce(String policy) {
         return new TierException("no policy \"" + policy + "\" is in force; spillway policy list shows which are");
     }
@@ -210,7 +239,9 @@ public final class PolicyRuns implements AutoCloseable {
 
     /** When the policy runs next by the clock; empty while it is paused, frozen or not in force. */
     public Optional<Instant> next(String policy) {
-        return timing(policy).filter(timing -> timing.paused().isEmpty() && !policies.isFrozen(policy))
+        return timing(policy)
+                .filter(timing -> timing.paused().isEmpty() && !timing.counted().equals(UNSCHEDULED)
+                        && !policies.isFrozen(policy))
                 .flatMap(timing -> schedule(policy).map(runs -> runs.next(earlier(timing.counted(), now()))));
     }
 
@@ -242,7 +273,8 @@ public final class PolicyRuns implements AutoCloseable {
         Instant now = now();
         for (String policy : names(line).toList()) {
             Optional<Timing> timing = timing(policy);
-            if (timing.isPresent() && timing.get().counted().isAfter(now)) {
+            if (timing.isPresent() && timing.get().counted().isAfter(now)
+                    && !timing.get().counted().equals(UNSCHEDULED)) {
                 // The clock was ahead and was set back: without this, the policy would rest until that time comes again.
                 records.time(policy, new Timing(timing.get().paused(), now));
             }

@@ -26,6 +26,7 @@ import io.spillway.cluster.api.transition.Candidates.Candidate;
 import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
 import io.spillway.cluster.api.transition.Transitions;
 import io.spillway.cluster.directory.ContainerEntries;
+import io.spillway.policy.predicate.Predicate;
 import io.spillway.policy.price.Tariff;
 import io.spillway.policy.price.Tariff.Recall;
 import io.spillway.tier.engine.TieringEngine;
@@ -38,6 +39,8 @@ import io.spillway.tier.recall.RecallRequests.Answer;
 public final class Recalls {
     /** How long rules leave a recalled object here when the request does not say. */
     public static final Duration STAY = Duration.ofDays(30);
+    /** Objects of one request by prefix; each takes two entries of the log. */
+    public static final int PAGE = 200;
     /** Nobody knows the line to a target. This is about a gigabit a second. */
     private static final DataSize ASSUMED_BYTES = new DataSize(100 << 20);
     /** Each object takes several entries of the log, so small ones do not fill the line. */
@@ -88,6 +91,15 @@ public final class Recalls {
             throw new ObjectStoreException.NoSuchKey(bucket, key);
         }
         return answer;
+    }
+
+    /** The next keys that begin with the prefix; fewer than {@link #PAGE} are the last. */
+    public List<ObjectKey> page(ContainerName bucket, String prefix, Optional<ObjectKey> after)
+            throws ObjectStoreException {
+        return candidates.page(bucket(bucket).ref(),
+                new Candidates.CandidateFilter.Matching(new Predicate.KeyStartsWith(prefix), clock.instant()), after,
+                PAGE)
+                .stream().map(candidate -> candidate.generation().key()).toList();
     }
 
     /** Recalls of many objects. */

@@ -194,7 +194,8 @@ public final class TierOnDisk implements AutoCloseable {
                 routes.policies(), routes.engine(), routes.moves(), routes.census(), routes.backups(),
                 routes.webhooks(), routes.transfers().jobs(), Map::of,
                 Map.of("s3", Path.of("../connectors/s3-gateway/src/test/resources/tls/rsa.crt")), directory,
-                () -> Map.of("requests", 0L), () -> Optional.of(new SitePair.Lag(Duration.ZERO, 0, 0)), cluster.directory().levels(),
+                () -> Map.of("requests", 0L), () -> Optional.of(new SitePair.Lag(Duration.ZERO, 0, 0)),
+                cluster.directory().levels(),
                 Clock.systemUTC()));
     }
 

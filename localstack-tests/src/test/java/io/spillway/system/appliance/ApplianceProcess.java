@@ -45,7 +45,8 @@ public final class ApplianceProcess implements AutoCloseable {
         }
 
         public static Launch on(Path data) {
-            return new Launch(data, List.of("-XX:+UseSerialGC", "-Xmx256m"), List.of(), "127.0.0.1:0", "", List.of(), PackagedAppliance.lib());
+            return new Launch(data, List.of("-XX:+UseSerialGC", "-Xmx256m"), List.of(), "127.0.0.1:0", "", List.of(),
+                    PackagedAppliance.lib());
         }
 
         public Launch withJvmOptions(String... options) {

@@ -1,6 +1,5 @@
 package io.spillway.system.cluster;
 
-import io.spillway.system.appliance.PackagedAppliance;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -28,6 +27,7 @@ import io.spillway.system.appliance.ApplianceCredentials;
 import io.spillway.system.appliance.ApplianceProcess;
 import io.spillway.system.appliance.ApplianceProcess.Launch;
 import io.spillway.system.appliance.Bucket;
+import io.spillway.system.appliance.PackagedAppliance;
 import io.spillway.system.appliance.Poll;
 import io.spillway.system.command.CommandProcess;
 import org.apache.hc.client5.http.DnsResolver;

@@ -1,26 +1,28 @@
 package io.spillway.system.cluster;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Random;
+import java.util.stream.Stream;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.spillway.system.appliance.ApplianceCredentials;
 import io.spillway.system.appliance.ApplianceProcess;
-import io.spillway.system.appliance.Bucket;
-import io.spillway.system.command.CommandProcess;
-import java.time.Duration;
-import java.nio.file.Files;
-import java.io.IOException;
 import io.spillway.system.appliance.ApplianceProcess.Launch;
+import io.spillway.system.appliance.Bucket;
 import io.spillway.system.appliance.PackagedAppliance;
-import java.nio.file.Path;
 import io.spillway.system.appliance.Poll;
-import java.util.Random;
+import io.spillway.system.command.CommandProcess;
 import io.spillway.system.release.Release;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import java.io.UncheckedIOException;
+import org.junit.jupiter.api.io.TempDir;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import org.junit.jupiter.api.Tag;
 
 /** This build beside the last release, which is built from the repository's history. */
 @Tag("releases")
@@ -95,11 +97,14 @@ class RollingUpgradeIT {
         Launch older = Launch.on(folder.resolve("older")).of(Release.FORMAT_23.lib());
         byte[] large = new byte[300_000];
         new Random(1).nextBytes(large);
-        try (ApplianceProcess a = ApplianceProcess.start(newer); ApplianceProcess b = ApplianceProcess.start(older);
+        try (ApplianceProcess a = ApplianceProcess.start(newer);
+                ApplianceProcess b = ApplianceProcess.start(older);
                 Bucket atA = new Bucket(a.s3(), ApplianceCredentials.of(newer.data()), "both", 3);
                 Bucket atB = new Bucket(b.s3(), ApplianceCredentials.of(newer.data()), "both", 3)) {
-            String invitation = new ObjectMapper().readTree(ask(older.data(), "site", "invite", "--json").out()).get("token").asText();
-            assertThat(ask(newer.data(), "site", "add", "b", "--endpoint", b.s3(), "--invitation", invitation).code()).isZero();
+            String invitation = new ObjectMapper().readTree(ask(older.data(), "site", "invite", "--json").out())
+                    .get("token").asText();
+            assertThat(ask(newer.data(), "site", "add", "b", "--endpoint", b.s3(), "--invitation", invitation).code())
+                    .isZero();
             assertThat(ask(newer.data(), "site", "replicate", "--buckets", "*").code()).isZero();
             atA.create();
             atA.put("from-newer", large);

@@ -1,26 +1,27 @@
 package io.spillway.system.release;
 
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.stream.Collectors;
-import java.nio.file.Files;
 import java.io.IOException;
 import java.io.InputStream;
-import com.fasterxml.jackson.databind.JsonNode;
-import java.util.List;
-import java.util.Locale;
-import java.nio.file.Path;
-import java.util.regex.Pattern;
-import java.util.Set;
-import java.util.SortedSet;
-import java.util.stream.Stream;
-import java.util.TreeSet;
 import java.net.URL;
 import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
-import com.fasterxml.jackson.databind.ObjectMapper;
 
 /**
  * What programs can name in a build, one line each: commands, flags, settings, metrics with their labels, routes with their
@@ -64,7 +65,8 @@ final class PublicInterface {
         }
         try (URLClassLoader build = new URLClassLoader(jars.toArray(URL[]::new), null);
                 InputStream document = build.getResourceAsStream(OPEN_API)) {
-            return new ObjectMapper().valueToTree(new Load(LoadSettings.builder().build()).loadFromInputStream(document));
+            return new ObjectMapper()
+                    .valueToTree(new Load(LoadSettings.builder().build()).loadFromInputStream(document));
         }
     }
 
@@ -92,7 +94,8 @@ final class PublicInterface {
             String route = method.getKey().toUpperCase(Locale.ROOT) + " " + path.getKey().replaceAll("\\{[^}]*}", "{}");
             JsonNode operation = method.getValue();
             lines.add("route " + route);
-            operation.path("parameters").valueStream().filter(parameter -> parameter.path("in").asText().equals("query"))
+            operation.path("parameters").valueStream()
+                    .filter(parameter -> parameter.path("in").asText().equals("query"))
                     .forEach(parameter -> lines.add("parameter " + route + " " + parameter.path("name").asText()));
             fields("request " + route + " ", operation.path("requestBody").findPath("schema"), Set.of());
             operation.path("responses").forEach(
@@ -111,7 +114,8 @@ final class PublicInterface {
         } else if (schema.has("allOf")) {
             schema.get("allOf").forEach(part -> fields(prefix, part, open));
         } else if (schema.has("properties")) {
-            schema.get("properties").properties().forEach(field -> fields(prefix + "." + field.getKey(), field.getValue(), open));
+            schema.get("properties").properties()
+                    .forEach(field -> fields(prefix + "." + field.getKey(), field.getValue(), open));
         } else if (schema.has("items")) {
             fields(prefix + "[]", schema.get("items"), open);
         } else if (schema.has("type")) {

@@ -1,9 +1,9 @@
 package io.spillway.system.release;
 
 import java.io.IOException;
-import java.util.List;
-import java.nio.file.Path;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
 
 /** Every release. Add one here, then run {@code localstack-tests/releases/record.sh}. */
 public enum Release {

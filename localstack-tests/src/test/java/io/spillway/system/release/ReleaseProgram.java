@@ -1,28 +1,30 @@
 package io.spillway.system.release;
 
-import java.nio.charset.StandardCharsets;
-import io.spillway.system.appliance.ApplianceCredentials;
-import io.spillway.system.appliance.ApplianceProcess;
-import java.util.ArrayList;
-import software.amazon.awssdk.services.s3.model.CompletedPart;
-import java.nio.file.Files;
-import java.util.HashMap;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Instant;
-import com.fasterxml.jackson.databind.JsonNode;
-import io.spillway.system.appliance.ApplianceProcess.Launch;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.spillway.system.appliance.ApplianceCredentials;
+import io.spillway.system.appliance.ApplianceProcess;
+import io.spillway.system.appliance.ApplianceProcess.Launch;
 import io.spillway.system.appliance.PackagedAppliance;
-import java.nio.file.Path;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
-import java.util.SortedSet;
-import java.util.stream.Stream;
-import java.util.TreeSet;
+import software.amazon.awssdk.services.s3.model.CompletedPart;
+
 import static org.assertj.core.api.Assertions.assertThat;
-import com.fasterxml.jackson.databind.ObjectMapper;
 
 /**
  * A program written against a release: it fills an appliance, tiers, recalls, backs up and restores. Run by the release, it leaves the
@@ -110,9 +112,13 @@ final class ReleaseProgram {
         if (release != Release.FORMAT_1) {
             loseUnsynced(flushed);
         }
-        List<String> restore = new ArrayList<>(List.of("--from", PLAIN, "--type", "directory", "--path", HERE + "copy"));
+        List<String> restore = new ArrayList<>(
+                List.of("--from", PLAIN, "--type", "directory", "--path", HERE + "copy"));
         if (release != Release.FORMAT_1) {
             restore.addAll(List.of("--recovery-key", "recovery-key", "--trust-plain-backups", "--yes"));
+        } else if (lib.equals(PackagedAppliance.lib())) {
+            // Format 1 did not ask, and format 23 promises to: see docs/upgrade.md.
+            restore.add("--yes");
         }
         Release.run(folder, "cp", "-a", PLAIN, "copy");
         command("restore", "restored", restore.toArray(String[]::new));
@@ -151,8 +157,10 @@ final class ReleaseProgram {
             }
         }
         if (release != Release.FORMAT_1) {
-            s3.putObject(request -> request.bucket(VERSIONED).key("locked").tagging("matter=42").objectLockMode("COMPLIANCE")
-                    .objectLockRetainUntilDate(Instant.parse("2100-01-01T00:00:00Z")).objectLockLegalHoldStatus("ON"),
+            s3.putObject(
+                    request -> request.bucket(VERSIONED).key("locked").tagging("matter=42").objectLockMode("COMPLIANCE")
+                            .objectLockRetainUntilDate(Instant.parse("2100-01-01T00:00:00Z"))
+                            .objectLockLegalHoldStatus("ON"),
                     RequestBody.fromString("evidence"));
         }
     }
@@ -160,8 +168,9 @@ final class ReleaseProgram {
     private void tenant(ApplianceProcess appliance) throws Exception {
         JsonNode key = command("key create", "data", "--account", TENANT);
         Files.createDirectory(folder.resolve(TENANT));
-        Files.writeString(ApplianceCredentials.file(folder.resolve(TENANT)), "[default]\naws_access_key_id = %s\naws_secret_access_key = %s\n"
-                .formatted(key.get("accessKeyId").asText(), key.get("secretAccessKey").asText()));
+        Files.writeString(ApplianceCredentials.file(folder.resolve(TENANT)),
+                "[default]\naws_access_key_id = %s\naws_secret_access_key = %s\n"
+                        .formatted(key.get("accessKeyId").asText(), key.get("secretAccessKey").asText()));
         try (S3Client s3 = StoredObjects.client(appliance.s3(), ApplianceCredentials.of(folder.resolve(TENANT)))) {
             s3.createBucket(request -> request.bucket(TENANT));
             put(s3, TENANT, "theirs", 10_000);
@@ -179,7 +188,8 @@ final class ReleaseProgram {
                       - { name: all, when: object.size > 0, then: { tier: %1$s } }
                     """.formatted(target));
             if (target.equals(ENCRYPTED)) {
-                JsonNode added = command("target add", "data", target, "--type", "directory", "--path", HERE + target, "--encryption", "on");
+                JsonNode added = command("target add", "data", target, "--type", "directory", "--path", HERE + target,
+                        "--encryption", "on");
                 Files.writeString(folder.resolve("recovery-key"), added.get("recoveryKey").asText());
                 command("recovery check", "data", "--recovery-key", "recovery-key");
             } else {
@@ -198,7 +208,8 @@ final class ReleaseProgram {
                 command("policy run", "data", target, "--wait");
                 command("recall", "data", target + "/recalled", "--wait", "--stay", "forever");
             }
-            assertThat(s3.headObject(request -> request.bucket(target).key("sliced")).storageClassAsString()).isNotNull();
+            assertThat(s3.headObject(request -> request.bucket(target).key("sliced")).storageClassAsString())
+                    .isNotNull();
         }
         buckets(release).forEach(bucket -> s3.deleteObject(request -> request.bucket(bucket).key("deleted")));
         for (String target : targets(release)) {
@@ -207,11 +218,12 @@ final class ReleaseProgram {
     }
 
     private void report() throws Exception {
-        for (String words : List.of("status", "key list", "target list", "target probe plain", "explain plain/sliced", "explain local/sliced")) {
+        for (String words : List.of("status", "key list", "target list", "target probe plain", "explain plain/sliced",
+                "explain local/sliced")) {
             command(words, "data");
         }
         if (release != Release.FORMAT_1) {
-            for (String words : List.of("policy list", "usage", "outlook",  "lost")) {
+            for (String words : List.of("policy list", "usage", "outlook", "lost")) {
                 command(words, "data");
             }
         }
@@ -221,7 +233,8 @@ final class ReleaseProgram {
     private Map<Path, byte[]> databases() throws IOException {
         Map<Path, byte[]> files = new HashMap<>();
         try (Stream<Path> all = Files.walk(folder.resolve("data/directory"))) {
-            for (Path file : all.filter(path -> path.toString().endsWith(".db") || path.endsWith("raft/durable")).toList()) {
+            for (Path file : all.filter(path -> path.toString().endsWith(".db") || path.endsWith("raft/durable"))
+                    .toList()) {
                 files.put(file, Files.readAllBytes(file));
             }
         }
@@ -238,14 +251,17 @@ final class ReleaseProgram {
     }
 
     private JsonNode command(String words, String data, String... arguments) throws Exception {
-        List<String> command = PackagedAppliance.command(lib, PackagedAppliance.Cache.COMMANDS, List.of("-XX:+UseSerialGC"));
+        List<String> command = PackagedAppliance.command(lib, PackagedAppliance.Cache.COMMANDS,
+                List.of("-XX:+UseSerialGC"));
         command.addAll(List.of(words.split(" ", -1)));
         command.addAll(List.of(arguments));
         command.addAll(List.of("--data", data, "--json"));
-        Process process = new ProcessBuilder(command).directory(folder.toFile()).redirectError(folder.resolve("err").toFile()).start();
+        Process process = new ProcessBuilder(command).directory(folder.toFile())
+                .redirectError(folder.resolve("err").toFile()).start();
         byte[] out = process.getInputStream().readAllBytes();
         int code = process.waitFor();
-        assertThat(code).as("spillway %s said: %s", words, Files.readString(folder.resolve("err")) + new String(out, StandardCharsets.UTF_8)).isIn(0, 4);
+        assertThat(code).as("spillway %s said: %s", words,
+                Files.readString(folder.resolve("err")) + new String(out, StandardCharsets.UTF_8)).isIn(0, 4);
         transcript.add(words + " exit " + code);
         JsonNode answer = new ObjectMapper().readTree(out);
         note(words + " ", answer);

@@ -1,13 +1,15 @@
 package io.spillway.system.release;
 
-import org.junit.jupiter.params.provider.EnumSource;
 import java.nio.file.Files;
-import org.junit.jupiter.params.ParameterizedTest;
 import java.nio.file.Path;
-import org.junit.jupiter.api.io.TempDir;
-import static org.assertj.core.api.Assertions.assertThat;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
 
 /** Writes the fixtures; {@code releases/record.sh} runs it. */
 @Tag("releases")
@@ -24,8 +26,10 @@ class ReleaseRecorderIT {
         Files.write(release.fixture("objects.txt"), program.objects());
         Files.write(release.fixture("answers.txt"), program.transcript());
         Files.write(release.fixture("interface.txt"), PublicInterface.of(release.tree()));
-        Release.run(folder, "tar", "--xattrs", "--sparse", "--owner=0", "--group=0", "--numeric-owner", "--exclude=./copy",
-                "--exclude=./restored", "--exclude=./err", "--exclude=./data/native", "--exclude=./data/directory/room-for-deletes", "--exclude=./data/logs",
+        Release.run(folder, "tar", "--xattrs", "--sparse", "--owner=0", "--group=0", "--numeric-owner",
+                "--exclude=./copy",
+                "--exclude=./restored", "--exclude=./err", "--exclude=./data/native",
+                "--exclude=./data/directory/room-for-deletes", "--exclude=./data/logs",
                 "--exclude=*-shm", "-czf", release.fixture("stored.tar.gz").toString(), ".");
     }
 }

@@ -1,25 +1,27 @@
 package io.spillway.system.release;
 
-import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.spillway.system.appliance.ApplianceCredentials;
 import io.spillway.system.appliance.ApplianceProcess;
-import java.util.ArrayList;
 import io.spillway.system.command.CommandProcess;
-import software.amazon.awssdk.services.s3.model.CompletedPart;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
-import java.nio.file.Files;
-import java.io.IOException;
-import com.fasterxml.jackson.databind.JsonNode;
-import java.util.List;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.nio.file.Path;
 import software.amazon.awssdk.services.s3.S3Client;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.io.TempDir;
+import software.amazon.awssdk.services.s3.model.CompletedPart;
+
 import static org.assertj.core.api.Assertions.assertThat;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** What a release stored opens whole in this build. */
 class ReleasedDataIT {
@@ -51,7 +53,8 @@ class ReleasedDataIT {
             for (String bucket : ReleaseProgram.buckets(release)) {
                 assertThat(StoredObjects.of(s3, bucket)).isEqualTo(recorded(release, bucket));
             }
-            assertThat(StoredObjects.of(tenant, ReleaseProgram.TENANT)).isEqualTo(recorded(release, ReleaseProgram.TENANT));
+            assertThat(StoredObjects.of(tenant, ReleaseProgram.TENANT))
+                    .isEqualTo(recorded(release, ReleaseProgram.TENANT));
         }
     }
 
@@ -69,7 +72,8 @@ class ReleasedDataIT {
         try (ApplianceProcess appliance = serve("data")) {
             assertAllObjects(release, appliance);
             // Format 1 is converted at once; from 23 on, the way back stays open.
-            assertThat(folder.resolve("data/identity")).content().contains("format=" + (release == Release.FORMAT_1 ? 24 : release.format));
+            assertThat(folder.resolve("data/identity")).content()
+                    .contains("format=" + (release == Release.FORMAT_1 ? 24 : release.format));
 
             assertThat(ask("data", "upgrade", "finish", "--yes").get("level").asInt()).isEqualTo(24);
             assertThat(folder.resolve("data/identity")).content().contains("format=24");
@@ -90,7 +94,8 @@ class ReleasedDataIT {
             }
             ask("data", "target", "add", "next", "--type", "directory", "--path", folder.resolve("next").toString());
             ask("data", "target", "evacuate", ReleaseProgram.PLAIN, "--to", "next", "--yes", "--wait");
-            assertThat(s3.getObjectAsBytes(request -> request.bucket(ReleaseProgram.PLAIN).key("chunked")).asByteArray())
+            assertThat(
+                    s3.getObjectAsBytes(request -> request.bucket(ReleaseProgram.PLAIN).key("chunked")).asByteArray())
                     .isEqualTo(ReleaseProgram.bytes(21_000, "chunked".hashCode()));
             assertThat(ask("data", "explain", "plain/chunked").findValuesAsText("target")).contains("next");
             assertThat(ask("data", "status").get("alarms").toString()).doesNotContain("damaged", "altered", "missing");
@@ -113,7 +118,8 @@ class ReleasedDataIT {
     void itsBackupsRestoreWhatItsTargetHolds(Release release, String target) throws Exception {
         unpack(release);
         List<Object> restore = new ArrayList<>(List.of("restore", "--from", target, "--type", "directory", "--path",
-                folder.resolve(target), "--data", folder.resolve("restored"), "--master-key", folder.resolve("data/master.key"), "--yes"));
+                folder.resolve(target), "--data", folder.resolve("restored"), "--master-key",
+                folder.resolve("data/master.key"), "--yes"));
         if (release != Release.FORMAT_1) {
             restore.addAll(List.of("--recovery-key", folder.resolve("recovery-key"), "--trust-plain-backups"));
         }

@@ -1,19 +1,20 @@
 package io.spillway.system.release;
 
-import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
-import java.util.stream.Collectors;
-import java.util.HexFormat;
-import java.util.List;
+import java.net.URI;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
+import software.amazon.awssdk.core.ResponseBytes;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
-import java.util.stream.Stream;
-import java.util.TreeMap;
-import java.net.URI;
-import software.amazon.awssdk.services.s3.model.ListObjectVersionsResponse;
 import software.amazon.awssdk.services.s3.model.GetObjectResponse;
-import software.amazon.awssdk.core.ResponseBytes;
+import software.amazon.awssdk.services.s3.model.ListObjectVersionsResponse;
 
 /** All that an S3 client sees of the objects of a fixture, a line for each version, with the SHA-256 of its bytes. */
 final class StoredObjects {
@@ -33,7 +34,8 @@ final class StoredObjects {
         return Stream.concat(
                 all.versions().stream().map(version -> line(s3, bucket, version.key(), version.versionId()) + " "
                         + version.isLatest() + " " + s3.getObjectTagging(
-                                request -> request.bucket(bucket).key(version.key()).versionId(version.versionId())).tagSet()),
+                                request -> request.bucket(bucket).key(version.key()).versionId(version.versionId()))
+                                .tagSet()),
                 all.deleteMarkers().stream().map(marker -> bucket + "/" + marker.key() + " marker " + marker.versionId()
                         + " " + marker.lastModified() + " " + marker.isLatest()))
                 .toList();

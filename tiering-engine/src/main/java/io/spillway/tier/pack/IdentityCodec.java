@@ -1,10 +1,10 @@
 package io.spillway.tier.pack;
 
-import java.util.Optional;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
+import java.util.Optional;
 import java.util.UUID;
 
 import io.spillway.cluster.api.name.AccountName;
@@ -60,7 +60,7 @@ final class IdentityCodec {
     }
 
     /** @param firstDigest of the block checksums, if the pack has format 1, whose identities lack it */
-static PackIdentity decode(byte[] fields, long offset, Optional<String> firstDigest) throws MalformedPackException {
+    static PackIdentity decode(byte[] fields, long offset, Optional<String> firstDigest) throws MalformedPackException {
         try {
             ByteBuffer buffer = ByteBuffer.wrap(fields);
             var cluster = new ClusterId(new UUID(buffer.getLong(), buffer.getLong()));

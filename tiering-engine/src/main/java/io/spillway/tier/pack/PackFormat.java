@@ -16,8 +16,8 @@ final class PackFormat {
     static final int ENTRY_MAGIC = 0x454e_5452;
     static final int INDEX_MAGIC = 0x494e_4458;
     static final short VERSION = 2;
-/** Read only: its identities have a SHA-256 of the bytes and no stored length, and its footer has a SHA-256 too. */
-static final short FIRST_VERSION = 1;
+    /** Read only: its identities have a SHA-256 of the bytes and no stored length, and its footer has a SHA-256 too. */
+    static final short FIRST_VERSION = 1;
 
     static final int HEADER_BYTES = 36;
     static final int FOOTER_BYTES = 32;

@@ -46,7 +46,7 @@ record PackFrame(short version, ClusterId cluster, long indexOffset, List<Place>
         long indexOffset = foot.getLong();
         int indexBytes = foot.getInt();
         long packBytes = foot.getLong();
-foot.position(foot.position() + digestBytes);
+        foot.position(foot.position() + digestBytes);
         if (PackFormat.crc(footer, 0, foot.position()) != foot.getInt()) {
             throw new MalformedPackException("the footer is damaged: its CRC32C is not that of its bytes");
         }
@@ -60,7 +60,8 @@ foot.position(foot.position() + digestBytes);
             throw new MalformedPackException("header and footer do not agree on an index of "
                     + Integer.toUnsignedString(entries) + " entries at offset " + indexOffset);
         }
-        return new PackFrame(version, cluster, indexOffset, index(read(bytes, indexOffset, indexBytes, "the index"), entries));
+        return new PackFrame(version, cluster, indexOffset,
+                index(read(bytes, indexOffset, indexBytes, "the index"), entries));
     }
 
     private static List<Place> index(byte[] index, int entries) throws MalformedPackException {

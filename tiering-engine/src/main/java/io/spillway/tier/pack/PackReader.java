@@ -1,6 +1,5 @@
 package io.spillway.tier.pack;
 
-import java.util.Optional;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -8,6 +7,7 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 import io.spillway.cluster.api.name.ClusterId;
 
@@ -100,7 +100,8 @@ public final class PackReader {
         return crcs;
     }
 
-    private static PackIdentity identity(PackBytes bytes, PackFrame frame, PackFrame.Place place, long expected) throws IOException {
+    private static PackIdentity identity(PackBytes bytes, PackFrame frame, PackFrame.Place place, long expected)
+            throws IOException {
         if (place.offset() != expected) {
             throw new MalformedPackException(
                     "the index puts an entry at offset " + place.offset() + " where " + expected + " was expected");
@@ -117,9 +118,12 @@ public final class PackReader {
         PackFrame.checkSeal(whole, "the identity at offset " + place.offset());
         var own = new byte[fields];
         System.arraycopy(whole, IdentityCodec.PREFIX_BYTES, own, 0, fields);
-        PackIdentity identity = IdentityCodec.decode(own, place.offset(), frame.version() == PackFormat.FIRST_VERSION && place.length() > 0 && place.length() <= PackFormat.MAX_ENTRY_BYTES
-                ? Optional.of(PackFormat.digest(table(bytes, place.dataOffset() + place.length(), place.length(), "the entry at offset " + place.offset())))
-                : Optional.empty());
+        PackIdentity identity = IdentityCodec.decode(own, place.offset(),
+                frame.version() == PackFormat.FIRST_VERSION && place.length() > 0
+                        && place.length() <= PackFormat.MAX_ENTRY_BYTES
+                                ? Optional.of(PackFormat.digest(table(bytes, place.dataOffset() + place.length(),
+                                        place.length(), "the entry at offset " + place.offset())))
+                                : Optional.empty());
         if (identity.stored() != place.length()) {
             throw new MalformedPackException("identity and index tell different lengths for the entry at offset "
                     + place.offset() + ": " + identity.stored() + " and " + place.length());

@@ -12,8 +12,8 @@ public sealed interface RunningChecksum {
         return switch (algorithm) {
             case CRC32C -> new Crc(new CRC32C());
             case SHA1 -> digest("SHA-1");
-case SHA256 -> digest("SHA-256");
-case CRC64NVME -> new Crc64();
+            case SHA256 -> digest("SHA-256");
+            case CRC64NVME -> new Crc64();
         };
     }
 

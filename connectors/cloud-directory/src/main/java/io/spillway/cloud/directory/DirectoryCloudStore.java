@@ -1,13 +1,13 @@
 package io.spillway.cloud.directory;
 
-import java.nio.channels.FileChannel;
-import java.nio.file.LinkOption;
-import java.nio.file.StandardOpenOption;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -163,7 +163,8 @@ public final class DirectoryCloudStore implements CloudStore {
         try (FileChannel file = FileChannel.open(found.file(), StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS)) {
             Optional<Trailer> trailer = Trailer.read(file);
             return Optional.of(new Listing.Stored(
-                    new ExactRef(key.get(), new Generation.Tagged(trailer.map(Trailer::writeId).orElse(ObjectFile.DAMAGED))),
+                    new ExactRef(key.get(),
+                            new Generation.Tagged(trailer.map(Trailer::writeId).orElse(ObjectFile.DAMAGED))),
                     trailer.isPresent() ? trailer.get().length() : Math.max(0, file.size() - Trailer.BYTES),
                     Files.getLastModifiedTime(found.file()).toInstant()));
         } catch (NoSuchFileException _) {

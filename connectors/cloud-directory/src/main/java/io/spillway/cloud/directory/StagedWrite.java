@@ -146,7 +146,8 @@ final class StagedWrite {
 
     private void finish() throws CloudException {
         try {
-            write(new Trailer(source.length(), upload.id(), Checksum.crc32c(source.crc32c())).encode(), source.length());
+            write(new Trailer(source.length(), upload.id(), Checksum.crc32c(source.crc32c())).encode(),
+                    source.length());
             file.truncate(source.length() + Trailer.BYTES);
             file.force(true);
         } catch (IOException e) {

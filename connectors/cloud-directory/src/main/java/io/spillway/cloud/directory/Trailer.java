@@ -1,12 +1,13 @@
 package io.spillway.cloud.directory;
 
-import io.spillway.cloud.api.Checksum;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.util.HexFormat;
 import java.util.Optional;
 import java.util.zip.CRC32C;
+
+import io.spillway.cloud.api.Checksum;
 
 /**
  * The last {@value #BYTES} bytes of an object's file, behind the object's own: how long it is, its checksum, and the id
@@ -26,7 +27,7 @@ record Trailer(long length, String writeId, Checksum checksum) {
     }
 
     /** Of the bytes before the position. */
-private static int crc(ByteBuffer trailer) {
+    private static int crc(ByteBuffer trailer) {
         CRC32C crc = new CRC32C();
         crc.update(trailer.duplicate().flip());
         return (int) crc.getValue();
@@ -52,7 +53,8 @@ private static int crc(ByteBuffer trailer) {
         byte[] digest = new byte[algorithm.length()];
         bytes.get(id).get(digest);
         return crc(bytes) == bytes.getInt()
-                ? Optional.of(new Trailer(length, HexFormat.of().formatHex(id), new Checksum(algorithm, Checksum.Coverage.WHOLE, HexFormat.of().formatHex(digest))))
+                ? Optional.of(new Trailer(length, HexFormat.of().formatHex(id),
+                        new Checksum(algorithm, Checksum.Coverage.WHOLE, HexFormat.of().formatHex(digest))))
                 : Optional.empty();
     }
 }

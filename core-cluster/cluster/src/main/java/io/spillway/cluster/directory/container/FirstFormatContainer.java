@@ -1,42 +1,43 @@
 package io.spillway.cluster.directory.container;
 
-import io.spillway.cluster.api.name.AccountName;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
-import io.spillway.cluster.directory.command.Cbor;
+import java.util.List;
+import java.util.Optional;
+
+import io.spillway.cluster.api.account.Usage;
+import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.name.ContainerName;
-import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.name.StoragePolicyName;
+import io.spillway.cluster.api.object.Checksum;
+import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
+import io.spillway.cluster.api.object.ObjectWriter.WriteCondition;
+import io.spillway.cluster.api.object.Tags;
+import io.spillway.cluster.api.transition.GarbageNote;
+import io.spillway.cluster.api.transition.Intent;
+import io.spillway.cluster.api.transition.Intent.Generation;
+import io.spillway.cluster.api.transition.Intent.IntentId;
+import io.spillway.cluster.api.transition.Intent.Movement;
+import io.spillway.cluster.api.transition.TransitionState;
+import io.spillway.cluster.api.transition.TransitionState.Attempt;
+import io.spillway.cluster.api.transition.TransitionState.Evidence;
+import io.spillway.cluster.api.transition.TransitionState.PackEntry;
+import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 import io.spillway.cluster.directory.ContainerCommand.CreateFile;
+import io.spillway.cluster.directory.ContainerRows.UploadHead;
+import io.spillway.cluster.directory.command.Cbor;
+import io.spillway.cluster.directory.raft.LogPosition;
 import io.spillway.cluster.directory.sqlite.DamagedFileException;
 import io.spillway.cluster.directory.sqlite.Database;
-import java.time.Duration;
 import io.spillway.cluster.directory.sqlite.FirstFormatFile;
-import io.spillway.cluster.api.format.FormatLevel;
-import io.spillway.cluster.api.transition.GarbageNote;
-import java.time.Instant;
-import io.spillway.cluster.api.transition.Intent;
-import io.spillway.cluster.api.transition.Intent.IntentId;
-import java.util.List;
-import io.spillway.cluster.directory.raft.LogPosition;
-import io.spillway.cluster.api.transition.Intent.Movement;
-import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
-import io.spillway.cluster.api.name.ObjectKey;
-import java.util.Optional;
-import io.spillway.cluster.api.transition.TransitionState.PackEntry;
-import java.nio.file.Path;
-import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 import io.spillway.cluster.directory.sqlite.Row;
-import java.sql.SQLException;
-import io.spillway.cluster.api.name.StoragePolicyName;
-import io.spillway.cluster.api.object.Tags;
-import io.spillway.cluster.api.transition.TransitionState;
-import io.spillway.cluster.directory.ContainerRows.UploadHead;
-import io.spillway.cluster.api.account.Usage;
-import io.spillway.cluster.api.object.ObjectWriter.WriteCondition;
-import io.spillway.cluster.api.transition.TransitionState.Evidence;
-import io.spillway.cluster.api.transition.TransitionState.Attempt;
-import io.spillway.cluster.api.transition.Intent.Generation;
-import io.spillway.cluster.api.object.Checksum;
 
 /**
  * Writes a container's file of data format 1 again in today's. Chunk files and remote objects stay where they are. Moves and recalls
@@ -91,13 +92,15 @@ public final class FirstFormatContainer {
             Database.create(to, ContainerSchema.FORMAT, file -> {
                 ContainerSchema.FORMAT.migrate(file, FormatLevel.V24);
                 Header header = header(old, file, site);
-                new FirstFormatContainer(old, new Transaction(file, header, Math.max(header.time, now.toEpochMilli()))).copy();
+                new FirstFormatContainer(old, new Transaction(file, header, Math.max(header.time, now.toEpochMilli())))
+                        .copy();
                 header.counted = header.lastChange;
                 header.store(file);
                 if (backup) {
                     file.execute("DROP INDEX version_created");
                 }
-                converted.add(new Converted(header.ref, header.account, ContainerFile.work(file, header, false), header.usage(), header.time));
+                converted.add(new Converted(header.ref, header.account, ContainerFile.work(file, header, false),
+                        header.usage(), header.time));
             });
         }
         return converted.getFirst();
@@ -118,14 +121,18 @@ public final class FirstFormatContainer {
     private void copy() {
         old.each("SELECT id, state, live, time FROM write", row -> tx.file().updateChecked(
                 "INSERT INTO write VALUES (?,?,?,?,?)", row.bytes(1), row.number(2), row.number(3), row.number(4)));
-        old.each("SELECT owner, idx, position, length, write, local, remote, blocks, inline, inline IS NOT NULL FROM metachunk", this::metachunk);
+        old.each(
+                "SELECT owner, idx, position, length, write, local, remote, blocks, inline, inline IS NOT NULL FROM metachunk",
+                this::metachunk);
         old.each("SELECT due, write, note FROM garbage ORDER BY id", this::garbage);
         old.each("SELECT id, key, begun, head, completed, completed_at FROM upload", this::upload);
         old.each("SELECT upload, number, write, size, etag, modified, metachunks, checksums FROM part", this::part);
-        old.each("""
-                SELECT v.key, v.version, size, etag, created, modified, policy, placement, target, class, metachunks, last_read,
-                  a.value, r.object
-                FROM version v LEFT JOIN attributes a ON a.version=v.version LEFT JOIN remote r ON r.version=v.version""", this::version);
+        old.each(
+                """
+                        SELECT v.key, v.version, size, etag, created, modified, policy, placement, target, class, metachunks, last_read,
+                          a.value, r.object
+                        FROM version v LEFT JOIN attributes a ON a.version=v.version LEFT JOIN remote r ON r.version=v.version""",
+                this::version);
         old.each("SELECT body FROM intent WHERE open=1", this::attempt);
     }
 
@@ -146,15 +153,18 @@ public final class FirstFormatContainer {
             case GarbageNote.RemoteBytes bytes -> GarbageTable.noteAlone(tx, withCrc(bytes.remote()), row.number(1));
             case GarbageNote.RemoteAttempt attempt -> noteAttempt(attempt.target(), attempt.fingerprint(),
                     attempt.bucket(), attempt.remoteKey(), attempt.uploadId());
-            case GarbageNote other -> throw new DamagedFileException(old.file() + " holds a note that format 1 did not have: " + other);
+            case GarbageNote other ->
+                throw new DamagedFileException(old.file() + " holds a note that format 1 did not have: " + other);
         }
         return true;
     }
 
     /** Due now, which is after the backup was made: so a restore forgets the note, since the lost node may have committed the key. */
     private void noteAttempt(String target, String fingerprint, String bucket, String key, Optional<String> uploadId) {
-        GarbageTable.insert(tx, new GarbageNote.RemoteAttempt(GarbageTable.next(tx), tx.instant().plusMillis(1), target, fingerprint,
-                bucket, key, Optional.empty(), uploadId, Optional.empty(), Optional.empty()), null, null);
+        GarbageTable.insert(tx,
+                new GarbageNote.RemoteAttempt(GarbageTable.next(tx), tx.instant().plusMillis(1), target, fingerprint,
+                        bucket, key, Optional.empty(), uploadId, Optional.empty(), Optional.empty()),
+                null, null);
     }
 
     private static RemoteObject withCrc(RemoteObject remote) {
@@ -166,7 +176,8 @@ public final class FirstFormatContainer {
         OldUpload head = Cbor.decode(row.bytes(4), OldUpload.class);
         byte[] completed = row.bytesOrNull(5);
         tx.header().openUploads += completed == null ? 1 : 0;
-        return tx.file().updateChecked("INSERT INTO upload VALUES (?,?,?,?,?,?,?)", row.bytes(1), row.bytes(2), row.number(3),
+        return tx.file().updateChecked("INSERT INTO upload VALUES (?,?,?,?,?,?,?)", row.bytes(1), row.bytes(2),
+                row.number(3),
                 Cbor.encode(new UploadHead(head.key(), head.attributes(), Tags.NONE, head.checksum(), head.kind(),
                         head.storagePolicy(), head.condition())),
                 completed, row.numberOrNull(6));
@@ -184,10 +195,13 @@ public final class FirstFormatContainer {
         if (attributes != null) {
             tx.file().update("INSERT INTO attributes VALUES (?,?)", id, attributes);
         }
-        VersionRow version = new VersionRow(row.bytes(1), id, row.number(3), row.number(5), row.numberOrNull(12), null, tx.now(),
-                new VersionRow.Value(row.text(4), row.text(7), ObjectCommands.digest(MetachunkTable.blocks(tx.file(), id)),
+        VersionRow version = new VersionRow(row.bytes(1), id, row.number(3), row.number(5), row.numberOrNull(12), null,
+                tx.now(),
+                new VersionRow.Value(row.text(4), row.text(7),
+                        ObjectCommands.digest(MetachunkTable.blocks(tx.file(), id)),
                         row.integer(11), ++tx.header().lastChange, false, row.number(6),
-                        attributes == null ? 0 : tx.file().checksumOf(attributes), VersionRow.Placement.valueOf(row.text(8)),
+                        attributes == null ? 0 : tx.file().checksumOf(attributes),
+                        VersionRow.Placement.valueOf(row.text(8)),
                         row.textOrNull(9), row.textOrNull(10), VersionLock.NONE, Tags.NONE),
                 VersionRow.Shelf.CURRENT);
         version.insert(tx);
@@ -202,18 +216,23 @@ public final class FirstFormatContainer {
     private void point(VersionRow version, RemoteObject remote) {
         OldIntent move = old.all("SELECT body FROM intent WHERE version=? ORDER BY planned DESC",
                 row -> Cbor.decode(row.bytes(1), OldIntent.class), version.raw()).stream()
-                .filter(intent -> intent.state().attempt().isEmpty() && intent.state().evidence().isPresent()).findFirst()
-                .orElseThrow(() -> new DamagedFileException(old.file() + " does not say how " + version.key() + " was verified"));
+                .filter(intent -> intent.state().attempt().isEmpty() && intent.state().evidence().isPresent())
+                .findFirst()
+                .orElseThrow(() -> new DamagedFileException(
+                        old.file() + " does not say how " + version.key() + " was verified"));
         Evidence evidence = move.state().evidence().orElseThrow();
         List<PackEntry> places = old.all("SELECT remote, length FROM metachunk WHERE owner=? ORDER BY idx",
                 row -> new PackEntry(Cbor.decode(row.bytes(1), OldCopy.class).offset(), row.number(2)), version.raw());
-        MetachunkTable.setRemote(tx, version.raw(), PackTable.point(tx, remote, evidence, PackTable.Share.of(places)), places);
+        MetachunkTable.setRemote(tx, version.raw(), PackTable.point(tx, remote, evidence, PackTable.Share.of(places)),
+                places);
 
         OldMovement tier = move.movement();
         Intent intent = new Intent(move.id(), tx.header().ref,
                 new Generation(version.key(), version.version(), version.size(), version.digest()), move.cause(),
-                new Movement.Tier(remote.target(), tier.fingerprint(), tier.storageClass(), tier.keepLocal()), move.planned(),
-                move.state().releaseDue().<TransitionState>map(due -> new TransitionState.Committed(remote, evidence, due))
+                new Movement.Tier(remote.target(), tier.fingerprint(), tier.storageClass(), tier.keepLocal()),
+                move.planned(),
+                move.state().releaseDue()
+                        .<TransitionState>map(due -> new TransitionState.Committed(remote, evidence, due))
                         .orElse(new TransitionState.Released(remote, evidence)));
         try (IntentTable.Writer intents = new IntentTable.Writer(tx)) {
             intents.insert(intent);

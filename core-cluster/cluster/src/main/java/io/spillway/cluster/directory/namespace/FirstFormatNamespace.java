@@ -1,15 +1,16 @@
 package io.spillway.cluster.directory.namespace;
 
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Optional;
+
+import io.spillway.cluster.api.account.AccessKeyRegister.KeyEntry;
+import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.object.KeyRights;
+import io.spillway.cluster.directory.SealedSecret;
 import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.cluster.directory.sqlite.FirstFormatFile;
-import io.spillway.cluster.api.format.FormatLevel;
-import java.time.Instant;
-import io.spillway.cluster.api.account.AccessKeyRegister.KeyEntry;
-import io.spillway.cluster.api.object.KeyRights;
-import java.util.Optional;
-import java.nio.file.Path;
-import io.spillway.cluster.directory.SealedSecret;
 
 /**
  * Writes the {@code directory.db} of data format 1 again in today's. Policies keep their versions but are not put in force: they ran
@@ -43,7 +44,8 @@ public final class FirstFormatNamespace {
         old.each("SELECT account, name, last FROM incarnation",
                 row -> file.update("INSERT INTO incarnation VALUES (?,?,?)", row.text(1), row.text(2), row.number(3)));
         old.each("SELECT ref, account, name, incarnation, created, policy, state FROM meta1",
-                row -> file.updateChecked("INSERT INTO meta1 VALUES (?,?,?,?,?,?,?,?)", row.text(1), row.text(2), row.text(3),
+                row -> file.updateChecked("INSERT INTO meta1 VALUES (?,?,?,?,?,?,?,?)", row.text(1), row.text(2),
+                        row.text(3),
                         row.number(4), row.number(5), row.textOrNull(6), row.text(7)));
         old.each("SELECT id, account, secret FROM access_key", row -> {
             NamespaceRows.storeKey(file, new KeyEntry(row.text(1), new AccountName(row.text(2)), KeyRights.ALL, now,
@@ -51,8 +53,10 @@ public final class FirstFormatNamespace {
             return true;
         });
         old.each("SELECT name, secrets, value FROM target",
-                row -> file.updateChecked("INSERT INTO target VALUES (?,?,?,?)", row.text(1), row.number(2), row.bytes(3)));
+                row -> file.updateChecked("INSERT INTO target VALUES (?,?,?,?)", row.text(1), row.number(2),
+                        row.bytes(3)));
         old.each("SELECT name, number, registered, text FROM policy", row -> file
-                .updateChecked("INSERT INTO policy VALUES (?,?,?,?,?)", row.text(1), row.number(2), row.number(3), row.text(4)));
+                .updateChecked("INSERT INTO policy VALUES (?,?,?,?,?)", row.text(1), row.number(2), row.number(3),
+                        row.text(4)));
     }
 }

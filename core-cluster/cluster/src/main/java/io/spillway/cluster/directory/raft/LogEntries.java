@@ -1,14 +1,15 @@
 package io.spillway.cluster.directory.raft;
 
-import org.apache.ratis.server.RaftServerConfigKeys.Log.CorruptionPolicy;
+import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
-import java.io.IOException;
+import java.nio.file.Path;
+import java.util.function.ObjLongConsumer;
+
+import org.apache.ratis.server.RaftServerConfigKeys.Log.CorruptionPolicy;
 import org.apache.ratis.server.raftlog.segmented.LogSegment;
 import org.apache.ratis.server.raftlog.segmented.LogSegmentPath;
-import java.nio.file.Path;
 import org.apache.ratis.util.SizeInBytes;
-import java.util.function.ObjLongConsumer;
 
 /** Reads a log that is not open. */
 public final class LogEntries {

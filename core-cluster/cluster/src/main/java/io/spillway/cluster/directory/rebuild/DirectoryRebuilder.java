@@ -138,7 +138,7 @@ public final class DirectoryRebuilder implements DirectoryRebuild {
     @Override
     public void takeNamespace(Path copy) throws UnusableCopyException, IOException {
         FirstFormatDirectory.convertNamespaceBackup(copy, clock.instant());
-try {
+        try {
             NamespaceRefit.check(copy);
         } catch (FormatTooNewException e) {
             throw tooNew(e);
@@ -150,7 +150,7 @@ try {
     public void takeContainer(ContainerRef container, Path copy, RemoteObject backup, Instant made)
             throws UnusableCopyException, IOException {
         FirstFormatDirectory.convertContainerBackup(copy, backup, clock.instant());
-Facts found;
+        Facts found;
         try {
             found = ContainerRefit.check(copy, container);
         } catch (FormatTooNewException e) {

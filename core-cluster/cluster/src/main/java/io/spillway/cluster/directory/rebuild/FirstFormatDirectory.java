@@ -1,41 +1,42 @@
 package io.spillway.cluster.directory.rebuild;
 
-import java.nio.ByteBuffer;
-import io.spillway.cluster.directory.command.Cbor;
-import io.spillway.cluster.api.name.ClusterId;
-import java.util.function.Consumer;
-import io.spillway.cluster.directory.container.ContainerFiles;
-import io.spillway.cluster.api.change.ContainerRef;
-import io.spillway.cluster.directory.sqlite.DamagedFileException;
-import io.spillway.cluster.directory.sqlite.Database;
-import java.nio.file.Files;
-import io.spillway.cluster.directory.container.FirstFormatContainer;
-import io.spillway.cluster.directory.sqlite.FirstFormatFile;
-import io.spillway.cluster.directory.namespace.FirstFormatNamespace;
-import java.util.HashMap;
-import java.util.HexFormat;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
-import io.spillway.cluster.directory.raft.LogEntries;
-import io.spillway.cluster.directory.raft.LogPosition;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import java.util.Map;
-import io.spillway.cluster.directory.namespace.NamespaceRefit;
 import java.util.Objects;
 import java.util.Optional;
-import java.nio.file.Path;
-import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 import java.util.Set;
-import java.nio.file.StandardCopyOption;
 import java.util.UUID;
+import java.util.function.Consumer;
+
+import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.restore.DirectoryRebuild.UnusableCopyException;
-import io.spillway.cluster.directory.sqlite.VolumeFailedException;
-import io.spillway.cluster.directory.group.WorkIndex;
+import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
 import io.spillway.cluster.directory.NamespaceCommand.Count;
+import io.spillway.cluster.directory.command.Cbor;
+import io.spillway.cluster.directory.container.ContainerFiles;
+import io.spillway.cluster.directory.container.FirstFormatContainer;
+import io.spillway.cluster.directory.group.WorkIndex;
+import io.spillway.cluster.directory.namespace.FirstFormatNamespace;
+import io.spillway.cluster.directory.namespace.NamespaceRefit;
+import io.spillway.cluster.directory.raft.LogEntries;
+import io.spillway.cluster.directory.raft.LogPosition;
+import io.spillway.cluster.directory.sqlite.DamagedFileException;
+import io.spillway.cluster.directory.sqlite.Database;
+import io.spillway.cluster.directory.sqlite.FirstFormatFile;
+import io.spillway.cluster.directory.sqlite.VolumeFailedException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Converts the directory of the first release (data format 1). The new one is made beside the old, which is only read, and the two
@@ -45,7 +46,8 @@ import io.spillway.cluster.directory.NamespaceCommand.Count;
 public final class FirstFormatDirectory {
     private static final Logger LOG = LoggerFactory.getLogger(FirstFormatDirectory.class);
     private static final String NAMESPACE = "directory.db";
-    private static final Set<String> NAMESPACE_COMMANDS = Set.of("reserve-name", "activate", "begin-closing", "free-name",
+    private static final Set<String> NAMESPACE_COMMANDS = Set.of("reserve-name", "activate", "begin-closing",
+            "free-name",
             "forget", "access-key", "target", "policy", "term");
     /** Bookkeeping that the conversion does again, or that loses nothing if it is missing. */
     private static final Set<String> DISPENSABLE = Set.of("usage", "acknowledge", "reads", "settle", "defer");
@@ -156,7 +158,8 @@ public final class FirstFormatDirectory {
     }
 
     /** Converts a backup of a container in place, if it has format 1. */
-    static void convertContainerBackup(Path copy, RemoteObject backup, Instant now) throws IOException, UnusableCopyException {
+    static void convertContainerBackup(Path copy, RemoteObject backup, Instant now)
+            throws IOException, UnusableCopyException {
         convertBackup(copy, to -> {
             // The key is <prefix>/<cluster>/backups/<container>/<name>.
             List<String> segments = List.of(backup.key().split("/", -1)).reversed();

@@ -1,11 +1,11 @@
 package io.spillway.cluster.directory.sqlite;
 
-import java.nio.ByteBuffer;
-import java.nio.file.Files;
 import java.io.IOException;
 import java.io.InputStream;
-import java.util.List;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 
 /** A database of the first release (data format 1), whose rows had no checksums. It is only read, to be converted. */
 public final class FirstFormatFile {
@@ -20,13 +20,15 @@ public final class FirstFormatFile {
     public static boolean is(Path copy) throws IOException {
         try (InputStream in = Files.newInputStream(copy)) {
             byte[] header = in.readNBytes(VERSION_OFFSET + Integer.BYTES);
-            return header.length == VERSION_OFFSET + Integer.BYTES && ByteBuffer.wrap(header).getInt(VERSION_OFFSET) == VERSION;
+            return header.length == VERSION_OFFSET + Integer.BYTES
+                    && ByteBuffer.wrap(header).getInt(VERSION_OFFSET) == VERSION;
         }
     }
 
     /** @param today the format that files of its kind have now */
     public static Database open(Path path, FileFormat today) {
-        Database file = Database.openToRead(path, new FileFormat(today.kind(), today.applicationId(), VERSION, List.of(), List.of()));
+        Database file = Database.openToRead(path,
+                new FileFormat(today.kind(), today.applicationId(), VERSION, List.of(), List.of()));
         try {
             file.requireIntegrity();
             return file;

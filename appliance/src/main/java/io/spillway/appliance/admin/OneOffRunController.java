@@ -1,0 +1,95 @@
+package io.spillway.appliance.admin;
+
+import java.time.Instant;
+import java.util.Objects;
+import java.util.Optional;
+
+import io.micronaut.http.annotation.Body;
+import io.micronaut.http.annotation.Controller;
+import io.micronaut.http.annotation.Get;
+import io.micronaut.http.annotation.PathVariable;
+import io.micronaut.http.annotation.Post;
+import io.micronaut.scheduling.TaskExecutors;
+import io.micronaut.scheduling.annotation.ExecuteOn;
+import io.micronaut.serde.annotation.Serdeable;
+import io.spillway.admin.OneOffRunAnswer;
+import io.spillway.appliance.admin.AccessFilter.Needs;
+import io.spillway.appliance.credentials.AdminKeys.Role;
+import io.spillway.appliance.tier.PolicyPlans;
+import io.spillway.appliance.tier.PolicyRuns;
+import io.spillway.appliance.tier.RegisteredPolicies;
+import io.spillway.appliance.tier.TierException;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.policy.Policy;
+import org.jspecify.annotations.Nullable;
+
+/** Runs of a policy's text that is not scheduled. The first release had no others; these routes adapt them to plans and runs. */
+@Controller("/v1/policies/runs")
+@ExecuteOn(TaskExecutors.BLOCKING)
+class OneOffRunController {
+    /** The dot tells an id from the words behind a policy that is called "runs". */
+    private static final String ID = "/{id:[^/]+[.][^/]+}";
+    private static final String DRY = "dry";
+
+    private final RegisteredPolicies policies;
+    private final PolicyPlans plans;
+    private final PolicyRuns runs;
+    private final PolicyController runRoutes;
+    private final PolicyPlanController planRoutes;
+
+    OneOffRunController(RegisteredPolicies policies, PolicyPlans plans, PolicyRuns runs, PolicyController runRoutes,
+            PolicyPlanController planRoutes) {
+        this.policies = policies;
+        this.plans = plans;
+        this.runs = runs;
+        this.runRoutes = runRoutes;
+        this.planRoutes = planRoutes;
+    }
+
+    /** Registers the text and runs it once; a dry run registers nothing and moves nothing. */
+    @Post
+    @Needs(Role.AUTHOR)
+    OneOffRunAnswer beginOneOffRun(@Body OneOffRun request) throws TierException, ObjectStoreException {
+        if (request.dryRun() == null) {
+            throw new TierException("say whether the run is dry: \"dryRun\": true or false");
+        }
+        String text = Objects.requireNonNullElse(request.text(), "");
+        Policy policy = PolicyPlanController.accepted(policies.check(text));
+        Optional<Instant> at = Parameter.instant(request.at());
+        return request.dryRun()
+                ? dry(plans.plan(policy, text, at).id())
+                : OneOffRunAnswer.of(runRoutes.look(policy.name(), runs.askOnce(policy, text, at).run().number()));
+    }
+
+    @Get(ID)
+    @Needs(Role.VIEWER)
+    OneOffRunAnswer findOneOffRun(@PathVariable String id) throws ObjectStoreException {
+        return id.endsWith("." + DRY) ? dry(subject(id)) : OneOffRunAnswer.of(runRoutes.look(subject(id), number(id)));
+    }
+
+    /** Waits a while for the end of what is open and due at the run's instant. */
+    @Post(ID + "/settle")
+    @Needs(Role.AUTHOR)
+    OneOffRunAnswer settleOneOffRun(@PathVariable String id, @Body PolicyController.Patience timeout)
+            throws ObjectStoreException, InterruptedException {
+        return id.endsWith("." + DRY)
+                ? dry(subject(id))
+                : OneOffRunAnswer.of(runRoutes.settle(subject(id), number(id), timeout));
+    }
+
+    private OneOffRunAnswer dry(String plan) {
+        return OneOffRunAnswer.of(planRoutes.look(plan), planRoutes.find(plan).change().plan().instant());
+    }
+
+    private static String subject(String id) {
+        return id.substring(0, id.lastIndexOf('.'));
+    }
+
+    private static long number(String id) {
+        return Parameter.read(Long::valueOf, id.substring(id.lastIndexOf('.') + 1));
+    }
+
+    /** Which policy to run; {@code at} is the instant that decides, now if it is left out. */
+    @Serdeable
+    record OneOffRun(@Nullable String text, @Nullable Boolean dryRun, @Nullable String at) {}
+}

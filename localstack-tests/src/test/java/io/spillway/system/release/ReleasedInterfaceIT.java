@@ -1,0 +1,42 @@
+package io.spillway.system.release;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+
+import io.spillway.system.appliance.PackagedAppliance;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** A program written against a release keeps working. */
+class ReleasedInterfaceIT {
+    /** The field is there, and null: see docs/upgrade.md. */
+    private static final String NO_LONGER_COMPUTED = "explain plain/sliced .metachunks[].remote.sha256 string";
+
+    @ParameterizedTest
+    @EnumSource(Release.class)
+    void noCommandFlagSettingMetricRouteOrFieldIsGone(Release release) throws Exception {
+        assertThat(missing(release, "interface.txt", PublicInterface.of(Path.of("..").toAbsolutePath().normalize())))
+                .as("gone since %s; keep an alias", release).isEmpty();
+    }
+
+    @ParameterizedTest
+    @EnumSource(Release.class)
+    void itsProgramGetsTheSameExitCodesAndFields(Release release, @TempDir Path folder) throws Exception {
+        ReleaseProgram program = new ReleaseProgram(release, PackagedAppliance.lib(), folder);
+        program.run();
+        assertThat(missing(release, "answers.txt", program.transcript())).as("changed since %s", release)
+                .isEqualTo(release == Release.FORMAT_1 ? List.of(NO_LONGER_COMPUTED) : List.of());
+    }
+
+    private static List<String> missing(Release release, String file, Set<String> today) throws IOException {
+        List<String> released = Files.readAllLines(release.fixture(file));
+        assertThat(released).hasSizeGreaterThan(100);
+        return released.stream().filter(line -> !today.contains(line)).toList();
+    }
+}
