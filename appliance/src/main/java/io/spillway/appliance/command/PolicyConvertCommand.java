@@ -47,7 +47,9 @@ final class PolicyConvertCommand implements Callable<Integer> {
             String answered = client.post("/v1/policies/from-lifecycle",
                     Map.of("xml", xml, "policy", name, "buckets", buckets));
             String policy = AdminClient.read(answered, PolicyAnswer.Written.class).text();
-            answer.print(out, answered, () -> policy);
+            // Not fitted to the terminal: a broken comment is no YAML, and a broken prefix is another one.
+            out.print(answer.json() ? answered + "\n" : policy);
+            out.flush();
             return ExitCode.DONE;
         }
     }

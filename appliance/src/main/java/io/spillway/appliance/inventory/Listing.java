@@ -49,15 +49,19 @@ record Listing(Pattern line, Keys keys) {
             of("\\[(?<time>[^]]{19,30})] +" + ROUNDED
                     + " (?:(?:STANDARD|GLACIER|DEEP_ARCHIVE|REDUCED|ONEZONE|INTELLIGENT)[A-Z_]* )?"
                     + KEY, Keys.S3),
+            // find -exec ls -l
+            of("-\\S{9,10} +\\d+ \\S+ +\\S+ +" + SIZE + " (?<time>(?>" + DATE + ")|\\w{3} +\\d\\d? +(?:\\d{4}|" + CLOCK + ")) "
+                    + KEY, Keys.PATHS),
             // find -ls
             of("\\s*\\d+ +\\d+ -\\S{9,10} +\\d+ \\S+ +\\S+ +" + SIZE + " (?<time>\\w{3} +\\d\\d? +(?:\\d{4}|" + CLOCK
                     + ")) "
                     + KEY, Keys.ESCAPED_PATHS));
 
     /** Folders, links, totals and the other lines that these commands print beside files. */
-    private static final Pattern NO_OBJECT = Pattern.compile("\\s*|#.*|\\s*Total (Objects|Size): .*|TOTAL: .*|None"
-            + "|(CHECKSUMALGORITHM|OWNER|RESTORESTATUS)\t.*|\\s*\\d+ +\\d+ [dlbcps]\\S{9,10} .*|d[\\s,;|].*");
+    private static final Pattern NO_OBJECT = Pattern.compile("\\s*|#.*|\\s*Total (Objects|Size): .*|TOTAL: .*|None(\t.*)?|total \\d+"
+            + "|(CHECKSUMALGORITHM|OWNER|RESTORESTATUS)\t.*|\\s*\\d+ +\\d+ [dlbcps]\\S{9,10} .*");
     private static final Pattern NOT_RECURSIVE = Pattern.compile("\\s+(PRE|DIR) .*/|COMMONPREFIXES\t.*|\\[.*] +0B .*/");
+    private static final Pattern MORE_VALUES = Pattern.compile("\t|^[\\d.]+[,;|]|[,;|][\\d.]+$|^\\d{9,}\\S* | \\d{9,}[.\\d]*$|^\\d+ \\.?/");
     private static final Pattern ESCAPE = Pattern.compile("(?:\\\\[0-3][0-7]{2})+|\\\\(.)");
 
     /** Four times the longest path. */
@@ -68,13 +72,14 @@ record Listing(Pattern line, Keys keys) {
         return new Listing(Pattern.compile(line, Pattern.DOTALL), keys);
     }
 
-    /** What {@code find -printf}, {@code stat} and {@code rclone lsl} print: the three values in some order. */
+    /** What {@code find -printf}, {@code stat} and {@code rclone lsl} print: the three values in some order, perhaps behind {@code %y}. */
     private static Stream<Listing> printed() {
         return Stream.of("\t", ",", ";", "\\|", " +").flatMap(gap -> Stream
                 .of(List.of(KEY, SIZE, TIME), List.of(KEY, TIME, SIZE), List.of(SIZE, TIME, KEY),
                         List.of(TIME, SIZE, KEY),
                         List.of(SIZE, KEY, TIME), List.of(TIME, KEY, SIZE))
-                .map(order -> of(" *+(?:f" + gap + ")?" + String.join(gap, order), Keys.PATHS)));
+                .flatMap(order -> Stream.of("(?<type>[fdl])" + gap, " *+")
+                        .map(first -> of(first + String.join(gap, order), Keys.PATHS))));
     }
 
     /** The form that most of the first lines have; empty if no form fits half of them. */
@@ -90,17 +95,27 @@ record Listing(Pattern line, Keys keys) {
             }
             return Optional.empty();
         }
-        if (!KNOWN.contains(best) && printed().filter(form -> form.fits(sample) == fitting)
+        if (!KNOWN.contains(best) && !best.hasMoreValues(sample) && printed().filter(form -> form.fits(sample) == fitting)
                 .anyMatch(form -> best.isSwappedIn(form, sample))) {
             throw new InventoryException(
                     "the inventory " + file + " has two numbers in each line, and either could be the"
                             + " size or the time; name the columns in a first line, as in key,size,modified");
+        }
+        if (!KNOWN.contains(best) && best.hasMoreValues(sample)) {
+            throw new InventoryException("the inventory " + file + " has more values in each line than a key, a size and a"
+                    + " time; name the columns in a first line, as in key,size,modified");
         }
         return Optional.of(best);
     }
 
     private long fits(List<String> sample) {
         return sample.stream().filter(text -> line.matcher(text).matches()).count();
+    }
+
+    /** Whether what was taken for the key begins or ends with another column in every line. */
+    private boolean hasMoreValues(List<String> sample) {
+        return sample.stream().map(line::matcher).filter(Matcher::matches)
+                .allMatch(found -> MORE_VALUES.matcher(found.group("key")).find());
     }
 
     private boolean isSwappedIn(Listing other, List<String> sample) {
@@ -139,7 +154,9 @@ record Listing(Pattern line, Keys keys) {
         } else if (text.endsWith("/") && NOT_RECURSIVE.matcher(text).matches()) {
             rows.leave(source.file(), number, "it is a folder whose objects are not listed; list with --recursive");
         } else if (found.matches()) {
-            rows.add(new Row(source, number, key(found.group("key")), found.group("size"), found.group("time")));
+            if (!line.namedGroups().containsKey("type") || found.group("type").equals("f")) {
+                rows.add(new Row(source, number, key(found.group("key")), found.group("size"), found.group("time")));
+            }
         } else if (!NO_OBJECT.matcher(text).matches() && !(number == 1 && text.chars().noneMatch(Character::isDigit))) {
             rows.leave(source.file(), number, "it has no key, size and time as the other lines do");
         }

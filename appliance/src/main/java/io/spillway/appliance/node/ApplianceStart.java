@@ -198,7 +198,7 @@ final class ApplianceStart {
         ClientLatency latency = new ClientLatency(routes.engine().clients());
         S3Gateway gateway = parts.add("the S3 gateway",
                 startGateway(cluster.store(), keys,
-                        new TargetClasses(routes.policies(), routes.engine(), routes.recalls()),
+                        new TargetClasses(routes.policies(), routes.engine(), routes.recalls(), engine.levels()),
                         door(pair), request -> {
                             metrics.ended(request);
                             requestLog.ended(request);

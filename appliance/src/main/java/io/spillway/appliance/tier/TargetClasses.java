@@ -2,6 +2,7 @@ package io.spillway.appliance.tier;
 
 import java.util.Optional;
 
+import io.spillway.cluster.api.format.FormatLevels;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.object.ArchivedObjects.Speed;
@@ -15,7 +16,7 @@ import io.spillway.tier.engine.TieringEngine;
 
 /** Gives the S3 gateway the targets that stand for storage classes. */
 public record TargetClasses(RegisteredPolicies policies, TieringEngine engine,
-        Recalls recalls) implements StorageClasses {
+        Recalls recalls, FormatLevels levels) implements StorageClasses {
 
     @Override
     public Destination destination(AccountName account, String storageClass) {

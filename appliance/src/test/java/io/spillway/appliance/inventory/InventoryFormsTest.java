@@ -46,6 +46,8 @@ class InventoryFormsTest {
                     + " \"Size\": 1234567, \"Owner\": {\"ID\": \"x\"}}], \"RequestCharged\": null, \"Prefix\": \"\"}",
             "[[\"Verträge/a, b.pdf\", 1234567, \"2019-03-24T10:20:30.000Z\"]]",
             "{\"status\":\"success\",\"type\":\"file\",\"lastModified\":\"2019-03-24T10:20:30Z\",\"size\":1234567,\"key\":\"Verträge/a, b.pdf\"}\n",
+            "-rw-r--r-- 1 anna staff 1234567 2019-03-24 10:20:30.000000000 +0000 ./Verträge/a, b.pdf\n",
+            "d\t./Verträge\t4096\t1553422830.1\nf\t./Verträge/a, b.pdf\t1234567\t1553422830.1\n",
             "[2019-03-24 10:20:30 UTC] 1234567B STANDARD Verträge/a, b.pdf\n",
             "  1234567 2019-03-24 10:20:30.000000000 Verträge/a, b.pdf\n",
             "./Verträge/a, b.pdf,1234567,2019-03-24+10:20:30.5\n", "1553422830.1 1234567 Verträge/a, b.pdf\0",
@@ -136,6 +138,7 @@ class InventoryFormsTest {
             key,size,modified                                  | lists no objects
             ./a\\n./b                                          | find . -type f -printf
             1553422830 1553422831 a                            | either could be the size or the time
+            a,5,1553422830,1553422831                          | more values in each line
             {"Contents": [{"Key": "a", "Size": 5}]}            | no field for modified
             [{"Path": "a", "Size": 5,                          | is cut off
             """)

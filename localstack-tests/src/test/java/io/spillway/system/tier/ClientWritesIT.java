@@ -12,8 +12,10 @@ import io.spillway.system.appliance.Poll;
 import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
+import software.amazon.awssdk.services.s3.model.LifecycleRule;
 import software.amazon.awssdk.services.s3.model.MultipartUpload;
 import software.amazon.awssdk.services.s3.model.ObjectVersion;
+import software.amazon.awssdk.services.s3.model.Transition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -57,6 +59,19 @@ class ClientWritesIT extends TierScenario {
         for (String key : List.of("put", "changed", "parts", "copy")) {
             assertThat(get(key)).isEqualTo(body);
         }
+    }
+
+    @Test
+    void aLifecycleRuleMayNameTheClassThatListingsShow() throws Exception {
+        addTarget();
+        put("old", random(200_000, 1));
+        Transition transition = Transition.builder().days(1).storageClass("COLD").build();
+        LifecycleRule rule = LifecycleRule.builder().status("Enabled").filter(all -> all.prefix("")).transitions(transition).build();
+
+        client.putBucketLifecycleConfiguration(request -> request.bucket(BUCKET).lifecycleConfiguration(to -> to.rules(rule)));
+        done(spillway("policy", "run", "s3-lifecycle", "--at", inAMonth(), "--wait"));
+
+        awaitClass("cold", "old");
     }
 
     @Test

@@ -48,11 +48,14 @@ public final class LifecyclePolicy {
     private final UnaryOperator<String> targets;
     private final SmallObjects small;
     private final Instant now;
+    /** Whether the configuration names classes that S3 does not have, of which the cheapest is not known. */
+    private final boolean byTime;
     private final Set<String> names = new HashSet<>();
     private final List<Rule> expirations = new ArrayList<>();
     private final Map<Integer, List<Rule>> moves = new TreeMap<>(Comparator.reverseOrder());
 
-    private LifecyclePolicy(UnaryOperator<String> targets, SmallObjects small, Instant now) {
+    private LifecyclePolicy(UnaryOperator<String> targets, SmallObjects small, Instant now, boolean byTime) {
+        this.byTime = byTime;
         this.targets = targets;
         this.small = small;
         this.now = now;
@@ -79,7 +82,7 @@ public final class LifecyclePolicy {
      */
     public static Optional<Policy> of(Lifecycle lifecycle, SmallObjects small, String name, Scope bucket,
             Optional<Policy> beside, UnaryOperator<String> targets, Instant now) {
-        LifecyclePolicy made = new LifecyclePolicy(targets, small, now);
+        LifecyclePolicy made = new LifecyclePolicy(targets, small, now, !Lifecycle.STORAGE_CLASSES.containsAll(lifecycle.storageClasses()));
         List<Rule> first = beside.stream().flatMap(policy -> policy.rules().stream()
                 .map(rule -> made.besides(policy, rule)).flatMap(Optional::stream)).toList();
         lifecycle.rules().stream().filter(LifecycleRule::enabled).forEach(made::add);
@@ -119,10 +122,14 @@ public final class LifecyclePolicy {
         rule.formerExpiration().ifPresent(expiration -> expire(rule, "expire old versions",
                 Predicate.and(List.of(objects, former(expiration.days(), expiration.newer())))));
         for (Transition transition : rule.transitions()) {
-            move(rule, "", transition.storageClass(), Predicate.and(List.of(objects, when(transition.when()))));
+            int days = switch (transition.when()) {
+                case When.Days(int after) -> after;
+                case When.Date(Instant date) -> Math.clamp(ChronoUnit.DAYS.between(Instant.EPOCH, date), 0, Integer.MAX_VALUE);
+            };
+            move(rule, "", transition.storageClass(), days, Predicate.and(List.of(objects, when(transition.when()))));
         }
         for (FormerTransition transition : rule.formerTransitions()) {
-            move(rule, "old versions ", transition.storageClass(),
+            move(rule, "old versions ", transition.storageClass(), transition.days(),
                     Predicate.and(List.of(objects, former(transition.days(), transition.newer()))));
         }
     }
@@ -133,13 +140,13 @@ public final class LifecyclePolicy {
         }
     }
 
-    /** Where several classes are due, S3 chooses the cheapest, which stands last among them. */
-    private void move(LifecycleRule rule, String what, String storageClass, Predicate due) {
+    /** Where several classes are due, S3 chooses the cheapest, which stands last among them; else the latest step counts. */
+    private void move(LifecycleRule rule, String what, String storageClass, int days, Predicate due) {
         Predicate when = rule.filter().hasSize() || small.mayGo(storageClass)
                 ? due
                 : Predicate.and(List.of(due, SMALLEST));
         if (!when.equals(Predicate.never())) {
-            moves.computeIfAbsent(Lifecycle.STORAGE_CLASSES.indexOf(storageClass), _ -> new ArrayList<>())
+            moves.computeIfAbsent(byTime ? days : Lifecycle.STORAGE_CLASSES.indexOf(storageClass), _ -> new ArrayList<>())
                     .add(new Rule(unique(rule.id() + ": " + what + "to " + storageClass), when,
                             new Action.Tier(targets.apply(storageClass), Duration.ZERO)));
         }

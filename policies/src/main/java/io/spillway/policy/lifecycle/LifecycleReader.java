@@ -60,6 +60,11 @@ public final class LifecycleReader {
         return new LifecycleReader(names, false).read(Element.root(document));
     }
 
+    /** As {@link #read(String, Supplier)}, where a transition may also name a class that S3 does not have. */
+    public static Lifecycle withAnyClass(String document, Supplier<String> names) throws LifecycleException {
+        return withAnyClass(Element.root(document), names);
+    }
+
     /** For rules of another system, which may name its own tiers where S3 has storage classes. */
     static Lifecycle withAnyClass(Element root, Supplier<String> names) throws LifecycleException {
         return new LifecycleReader(names, true).read(root);
@@ -265,7 +270,7 @@ public final class LifecycleReader {
 
     private String storageClass(Element transition, String id) throws LifecycleException {
         String name = transition.textOf("StorageClass").map(String::strip).orElse("");
-        if (anyClass ? !name.matches("[A-Za-z0-9][A-Za-z0-9_-]*") : !Lifecycle.STORAGE_CLASSES.contains(name)) {
+        if (anyClass ? !name.matches("[A-Za-z0-9][A-Za-z0-9_+-]{0,127}") : !Lifecycle.STORAGE_CLASSES.contains(name)) {
             throw Element.malformed("the StorageClass of a " + transition.name() + " is one of "
                     + String.join(", ", Lifecycle.STORAGE_CLASSES) + "; in rule \"" + id + "\" it is \"" + name
                     + "\"");

@@ -7,6 +7,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 import io.spillway.policy.Policy;
 import io.spillway.policy.Policy.PolicyVersion;
@@ -227,5 +228,17 @@ class LifecyclePolicyTest {
         assertThat(deadlines.abort("b", WRITTEN).orElseThrow().at()).isEqualTo("2026-03-09T00:00:00Z");
         assertThat(deadlines.abort("b", Instant.parse("2026-03-01T00:00:00Z")).orElseThrow().at())
                 .isEqualTo(Instant.parse("2026-03-01T00:00:00Z").plus(Duration.ofDays(7)));
+    }
+
+    @Test
+    void amongTargetsOfOwnNamesTheLatestStepCounts() throws Exception {
+        Lifecycle lifecycle = LifecycleReader.withAnyClass("<LifecycleConfiguration>" + rule(ALL + transition(1, "WARM")
+                + transition(5, "GLACIER") + transition(9, "TAPE")) + "</LifecycleConfiguration>", () -> "r");
+        Policy policy = LifecyclePolicy.of(lifecycle, SmallObjects.STAY, "p", Scope.EVERYTHING, Optional.empty(),
+                name -> name.toLowerCase(Locale.ROOT), WRITTEN).orElseThrow();
+
+        assertThat(Stream.of(2, 6, 10).map(days -> Evaluator.evaluate(new PolicyVersion(policy, 1), OBJECT,
+                WRITTEN.plus(Duration.ofDays(days))).action().orElseThrow().toString()))
+                .containsExactly("tier to warm", "tier to glacier", "tier to tape");
     }
 }

@@ -6,8 +6,10 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -273,4 +275,13 @@ class ClientDefaultsTest {
         assertThat(send(new RawRequest("GET", "/bucket/k")).status()).isEqualTo(404);
     }
 
+    @Test
+    void aLifecycleRuleNamesATargetOnlyAfterTheUpgradeIsFinished() throws Exception {
+        String rules = "<LifecycleConfiguration><Rule><Status>Enabled</Status><Filter/><Transition><Days>1</Days>"
+                + "<StorageClass>shelf</StorageClass></Transition></Rule></LifecycleConfiguration>";
+        byte[] md5 = MessageDigest.getInstance("MD5").digest(rules.getBytes(StandardCharsets.UTF_8));
+
+        assertThat(send(new RawRequest("PUT", "/bucket?lifecycle=").header("content-md5", Base64.getEncoder().encodeToString(md5))
+                .body(rules)).body()).contains("upgrade finish");
+    }
 }

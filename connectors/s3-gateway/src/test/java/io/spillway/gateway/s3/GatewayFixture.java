@@ -11,6 +11,8 @@ import java.util.function.UnaryOperator;
 
 import io.spillway.cluster.api.account.AccessKeys.AccessKey;
 import io.spillway.cluster.api.account.Secret;
+import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.format.FormatLevels;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.StoragePolicyName;
@@ -87,10 +89,15 @@ public final class GatewayFixture implements AutoCloseable {
         @Override
         public Destination destination(AccountName account, String storageClass) {
             return switch (storageClass) {
-                case "GLACIER_IR", "GLACIER", "STANDARD_IA" -> new Destination.Open();
+                case "GLACIER_IR", "GLACIER", "STANDARD_IA", "shelf" -> new Destination.Open();
                 case "ONEZONE_IA" -> new Destination.Closed("near");
                 default -> new Destination.Missing();
             };
+        }
+
+        @Override
+        public FormatLevels levels() {
+            return () -> FormatLevel.V23;
         }
 
         @Override

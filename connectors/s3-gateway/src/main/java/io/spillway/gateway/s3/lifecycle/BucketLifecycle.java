@@ -3,14 +3,17 @@ package io.spillway.gateway.s3.lifecycle;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
 
+import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.object.Containers;
 import io.spillway.cluster.api.object.Containers.StoredLifecycle;
+import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.gateway.s3.date.HttpDates;
 import io.spillway.gateway.s3.error.S3ErrorCode;
@@ -19,6 +22,7 @@ import io.spillway.gateway.s3.operation.S3Call;
 import io.spillway.gateway.s3.operation.S3Response;
 import io.spillway.gateway.s3.storageclass.StorageClasses;
 import io.spillway.gateway.s3.storageclass.StorageClasses.Destination;
+import io.spillway.gateway.s3.xml.XmlInput;
 import io.spillway.gateway.s3.xml.XmlOutput;
 import io.spillway.policy.lifecycle.Lifecycle;
 import io.spillway.policy.lifecycle.Lifecycle.Expiration;
@@ -61,11 +65,25 @@ public final class BucketLifecycle {
         String text = new String(call.checkedBody().readSmall(MAX_BODY, call.heap()), StandardCharsets.UTF_8);
         Lifecycle lifecycle = read(text);
         for (String storageClass : lifecycle.storageClasses()) {
+            if (!Lifecycle.STORAGE_CLASSES.contains(storageClass)) {
+                requireShown(call.account(), storageClass);
+            }
             requireDestination(call.account(), storageClass);
         }
         String written = new String(document(lifecycle).bytes(), StandardCharsets.UTF_8);
         containers.setLifecycle(call.context(), call.bucket(), Optional.of(new StoredLifecycle(written, small)));
         return S3Response.of(200).with(SMALL, small.header());
+    }
+
+    /** A class that S3 does not have must be one that listings show here. Format 23 could not read such a rule. */
+    private void requireShown(AccountName account, String storageClass) throws S3Exception, ObjectStoreException {
+        if (storageClass.equalsIgnoreCase(ObjectStat.STANDARD)
+                || Lifecycle.STORAGE_CLASSES.contains(storageClass.toUpperCase(Locale.ROOT))
+                || classes.destination(account, storageClass) instanceof Destination.Missing) {
+            throw XmlInput.malformed("the StorageClass of a transition is the name of a target or one of "
+                    + String.join(", ", Lifecycle.STORAGE_CLASSES) + "; it is \"" + storageClass + "\"");
+        }
+        classes.levels().require(FormatLevel.V24, "a lifecycle rule that names a target");
     }
 
     private void requireDestination(AccountName account, String storageClass) throws S3Exception {
@@ -91,7 +109,7 @@ public final class BucketLifecycle {
 
     private static Lifecycle read(String text) throws S3Exception {
         try {
-            return LifecycleReader.read(text, BucketLifecycle::newId);
+            return LifecycleReader.withAnyClass(text, BucketLifecycle::newId);
         } catch (LifecycleException e) {
             throw new S3Exception(switch (e.kind()) {
                 case MALFORMED_XML -> S3ErrorCode.MALFORMED_XML;

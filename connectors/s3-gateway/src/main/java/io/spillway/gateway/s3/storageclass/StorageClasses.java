@@ -1,5 +1,6 @@
 package io.spillway.gateway.s3.storageclass;
 
+import io.spillway.cluster.api.format.FormatLevels;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.object.ObjectRef;
@@ -21,6 +22,9 @@ public interface StorageClasses {
     }
 
     Destination destination(AccountName account, String storageClass);
+
+    /** Lifecycle rules may name classes other than S3's from format level 24 on. */
+    FormatLevels levels();
 
     /** Whether the operator's policy of the bucket moves objects to this target. */
     boolean isUsedByPolicy(AccountName account, ContainerName bucket, String target);

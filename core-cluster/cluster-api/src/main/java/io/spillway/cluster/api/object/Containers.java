@@ -101,7 +101,7 @@ public interface Containers {
         /** The rules, which have been checked before they were stored. */
         public Lifecycle read() {
             try {
-                return LifecycleReader.read(document, () -> "");
+                return LifecycleReader.withAnyClass(document, () -> "");
             } catch (LifecycleException e) {
                 throw new IllegalStateException("a lifecycle configuration was stored that cannot be read: "
                         + e.getMessage(), e);
