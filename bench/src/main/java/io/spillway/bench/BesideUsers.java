@@ -12,6 +12,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import java.util.function.DoublePredicate;
 
 import io.spillway.bench.Measurement.Figure;
 import io.spillway.bench.cloud.S3Fake;
@@ -47,7 +48,7 @@ record BesideUsers(Bed bed, long objects, Duration quiet) implements Scenario {
         for (Size size : List.of(SMALL, LARGE)) {
             try (S3Fake s3 = S3Fake.start()) {
                 round("S3", (data, folder) -> Tier.toS3(bed.launcher(), data, folder, s3), size,
-                        size.equals(SMALL) ? objects : Math.max(4, objects / SMALL_TO_A_LARGE), report);
+                        size.equals(SMALL) ? objects : Math.max(16, objects / SMALL_TO_A_LARGE), report);
             }
         }
         round("the same disk", (data, folder) -> Tier.of(bed.launcher(), data, folder), SMALL, objects, report);
@@ -68,17 +69,17 @@ record BesideUsers(Bed bed, long objects, Duration quiet) implements Scenario {
         Users users = new Users(batches.appliance());
         // The first turn is the compiler's.
         for (int turn = 0; turn <= TURNS; turn++) {
-            long bytes = batches.hold(WAITING + "-" + turn);
+            double goal = batches.hold(WAITING + "-" + turn);
             // The local files of the last batch go meanwhile.
             users.ask("", quiet);
             long end = System.nanoTime() + quiet.toNanos();
             Asked before = users.askUntil("before " + meanwhile, () -> System.nanoTime() - end > 0);
-            FutureTask<Double> moving = new FutureTask<>(() -> batches.move(bytes));
+            FutureTask<Double> moving = new FutureTask<>(() -> batches.move(goal));
             Thread.ofPlatform().daemon().start(moving);
             users.askUntil("", () -> batches.hasBegun().get() || moving.isDone());
             Asked beside = users.askUntil("while " + meanwhile, moving::isDone);
             double besideRate = rate(moving);
-            long more = batches.hold(WAITING + "-alone-" + turn);
+            double more = batches.hold(WAITING + "-alone-" + turn);
             Thread.sleep(quiet);
             double fullRate = batches.move(more);
             if (turn > 0) {
@@ -113,8 +114,8 @@ record BesideUsers(Bed bed, long objects, Duration quiet) implements Scenario {
             this(appliance, tier, size, count, new AtomicBoolean());
         }
 
-        /** Stores a batch and plans its move. Returns its bytes. */
-        long hold(String bucket) throws IOException, InterruptedException {
+        /** Stores a batch and plans its move. Returns what the count of moved bytes will be when all of it has moved. */
+        double hold(String bucket) throws IOException, InterruptedException {
             hasBegun.set(false);
             tier.hold();
             S3Load waiting = appliance.load(bucket);
@@ -122,23 +123,35 @@ record BesideUsers(Bed bed, long objects, Duration quiet) implements Scenario {
             Body body = new Body(size.bytes());
             long bytes = new Load("to be moved", 4, count, LONGEST, OptionalLong.empty()).run(() -> waiting.puts(body))
                     .bytes();
+            double goal = appliance.metric(MOVED) + bytes;
             tier.beginToMoveEverything(bucket);
-            return bytes;
+            return goal;
         }
 
-        /** Lets the batch go, and returns the MiB a second from then until all of it is in the target. */
-        double move(long bytes) throws IOException, InterruptedException {
-            double before = appliance.metric(MOVED);
+        /** Lets the batch go, and returns the MiB a second from the arrival of its first bytes to that of its last. */
+        double move(double goal) throws IOException, InterruptedException {
+            double held = appliance.metric(MOVED);
             tier.goOn();
+            double first = await(moved -> moved > held || moved >= goal);
             long begin = System.nanoTime();
             hasBegun.set(true);
-            while (appliance.metric(MOVED) < before + bytes) {
+            if (first >= goal) {
+                throw new IOException("a batch moved too quickly to be measured; take more objects by --moved");
+            }
+            return (await(moved -> moved >= goal) - first) * 1e9 / (1 << 20) / (System.nanoTime() - begin);
+        }
+
+        private double await(DoublePredicate reached) throws IOException, InterruptedException {
+            long begin = System.nanoTime();
+            double moved = appliance.metric(MOVED);
+            while (!reached.test(moved)) {
                 if (System.nanoTime() - begin > LONGEST.toNanos()) {
                     throw new IOException("a batch has not moved in " + LONGEST + "; take fewer objects by --moved");
                 }
                 Thread.sleep(LOOK);
+                moved = appliance.metric(MOVED);
             }
-            return bytes * 1e9 / (1 << 20) / (System.nanoTime() - begin);
+            return moved;
         }
     }
 
