@@ -50,7 +50,8 @@ record Listing(Pattern line, Keys keys) {
                     + " (?:(?:STANDARD|GLACIER|DEEP_ARCHIVE|REDUCED|ONEZONE|INTELLIGENT)[A-Z_]* )?"
                     + KEY, Keys.S3),
             // find -exec ls -l
-            of("-\\S{9,10} +\\d+ \\S+ +\\S+ +" + SIZE + " (?<time>(?>" + DATE + ")|\\w{3} +\\d\\d? +(?:\\d{4}|" + CLOCK + ")) "
+            of("-\\S{9,10} +\\d+ \\S+ +\\S+ +" + SIZE + " (?<time>(?>" + DATE + ")|\\w{3} +\\d\\d? +(?:\\d{4}|" + CLOCK
+                    + ")) "
                     + KEY, Keys.PATHS),
             // find -ls
             of("\\s*\\d+ +\\d+ -\\S{9,10} +\\d+ \\S+ +\\S+ +" + SIZE + " (?<time>\\w{3} +\\d\\d? +(?:\\d{4}|" + CLOCK
@@ -58,10 +59,12 @@ record Listing(Pattern line, Keys keys) {
                     + KEY, Keys.ESCAPED_PATHS));
 
     /** Folders, links, totals and the other lines that these commands print beside files. */
-    private static final Pattern NO_OBJECT = Pattern.compile("\\s*|#.*|\\s*Total (Objects|Size): .*|TOTAL: .*|None(\t.*)?|total \\d+"
-            + "|(CHECKSUMALGORITHM|OWNER|RESTORESTATUS)\t.*|\\s*\\d+ +\\d+ [dlbcps]\\S{9,10} .*");
+    private static final Pattern NO_OBJECT = Pattern
+            .compile("\\s*|#.*|\\s*Total (Objects|Size): .*|TOTAL: .*|None(\t.*)?|total \\d+"
+                    + "|(CHECKSUMALGORITHM|OWNER|RESTORESTATUS)\t.*|\\s*\\d+ +\\d+ [dlbcps]\\S{9,10} .*");
     private static final Pattern NOT_RECURSIVE = Pattern.compile("\\s+(PRE|DIR) .*/|COMMONPREFIXES\t.*|\\[.*] +0B .*/");
-    private static final Pattern MORE_VALUES = Pattern.compile("\t|^[\\d.]+[,;|]|[,;|][\\d.]+$|^\\d{9,}\\S* | \\d{9,}[.\\d]*$|^\\d+ \\.?/");
+    private static final Pattern MORE_VALUES = Pattern
+            .compile("\t|^[\\d.]+[,;|]|[,;|][\\d.]+$|^\\d{9,}\\S* | \\d{9,}[.\\d]*$|^\\d+ \\.?/");
     private static final Pattern ESCAPE = Pattern.compile("(?:\\\\[0-3][0-7]{2})+|\\\\(.)");
 
     /** Four times the longest path. */
@@ -95,15 +98,17 @@ record Listing(Pattern line, Keys keys) {
             }
             return Optional.empty();
         }
-        if (!KNOWN.contains(best) && !best.hasMoreValues(sample) && printed().filter(form -> form.fits(sample) == fitting)
-                .anyMatch(form -> best.isSwappedIn(form, sample))) {
+        if (!KNOWN.contains(best) && !best.hasMoreValues(sample)
+                && printed().filter(form -> form.fits(sample) == fitting)
+                        .anyMatch(form -> best.isSwappedIn(form, sample))) {
             throw new InventoryException(
                     "the inventory " + file + " has two numbers in each line, and either could be the"
                             + " size or the time; name the columns in a first line, as in key,size,modified");
         }
         if (!KNOWN.contains(best) && best.hasMoreValues(sample)) {
-            throw new InventoryException("the inventory " + file + " has more values in each line than a key, a size and a"
-                    + " time; name the columns in a first line, as in key,size,modified");
+            throw new InventoryException(
+                    "the inventory " + file + " has more values in each line than a key, a size and a"
+                            + " time; name the columns in a first line, as in key,size,modified");
         }
         return Optional.of(best);
     }

@@ -66,9 +66,11 @@ class ClientWritesIT extends TierScenario {
         addTarget();
         put("old", random(200_000, 1));
         Transition transition = Transition.builder().days(1).storageClass("COLD").build();
-        LifecycleRule rule = LifecycleRule.builder().status("Enabled").filter(all -> all.prefix("")).transitions(transition).build();
+        LifecycleRule rule = LifecycleRule.builder().status("Enabled").filter(all -> all.prefix(""))
+                .transitions(transition).build();
 
-        client.putBucketLifecycleConfiguration(request -> request.bucket(BUCKET).lifecycleConfiguration(to -> to.rules(rule)));
+        client.putBucketLifecycleConfiguration(
+                request -> request.bucket(BUCKET).lifecycleConfiguration(to -> to.rules(rule)));
         done(spillway("policy", "run", "s3-lifecycle", "--at", inAMonth(), "--wait"));
 
         awaitClass("cold", "old");

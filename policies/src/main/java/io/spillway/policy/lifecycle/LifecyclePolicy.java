@@ -82,7 +82,8 @@ public final class LifecyclePolicy {
      */
     public static Optional<Policy> of(Lifecycle lifecycle, SmallObjects small, String name, Scope bucket,
             Optional<Policy> beside, UnaryOperator<String> targets, Instant now) {
-        LifecyclePolicy made = new LifecyclePolicy(targets, small, now, !Lifecycle.STORAGE_CLASSES.containsAll(lifecycle.storageClasses()));
+        LifecyclePolicy made = new LifecyclePolicy(targets, small, now,
+                !Lifecycle.STORAGE_CLASSES.containsAll(lifecycle.storageClasses()));
         List<Rule> first = beside.stream().flatMap(policy -> policy.rules().stream()
                 .map(rule -> made.besides(policy, rule)).flatMap(Optional::stream)).toList();
         lifecycle.rules().stream().filter(LifecycleRule::enabled).forEach(made::add);
@@ -124,7 +125,8 @@ public final class LifecyclePolicy {
         for (Transition transition : rule.transitions()) {
             int days = switch (transition.when()) {
                 case When.Days(int after) -> after;
-                case When.Date(Instant date) -> Math.clamp(ChronoUnit.DAYS.between(Instant.EPOCH, date), 0, Integer.MAX_VALUE);
+                case When.Date(Instant date) ->
+                    Math.clamp(ChronoUnit.DAYS.between(Instant.EPOCH, date), 0, Integer.MAX_VALUE);
             };
             move(rule, "", transition.storageClass(), days, Predicate.and(List.of(objects, when(transition.when()))));
         }
@@ -146,7 +148,8 @@ public final class LifecyclePolicy {
                 ? due
                 : Predicate.and(List.of(due, SMALLEST));
         if (!when.equals(Predicate.never())) {
-            moves.computeIfAbsent(byTime ? days : Lifecycle.STORAGE_CLASSES.indexOf(storageClass), _ -> new ArrayList<>())
+            moves.computeIfAbsent(byTime ? days : Lifecycle.STORAGE_CLASSES.indexOf(storageClass),
+                    _ -> new ArrayList<>())
                     .add(new Rule(unique(rule.id() + ": " + what + "to " + storageClass), when,
                             new Action.Tier(targets.apply(storageClass), Duration.ZERO)));
         }

@@ -281,7 +281,8 @@ class ClientDefaultsTest {
                 + "<StorageClass>shelf</StorageClass></Transition></Rule></LifecycleConfiguration>";
         byte[] md5 = MessageDigest.getInstance("MD5").digest(rules.getBytes(StandardCharsets.UTF_8));
 
-        assertThat(send(new RawRequest("PUT", "/bucket?lifecycle=").header("content-md5", Base64.getEncoder().encodeToString(md5))
+        assertThat(send(new RawRequest("PUT", "/bucket?lifecycle=")
+                .header("content-md5", Base64.getEncoder().encodeToString(md5))
                 .body(rules)).body()).contains("upgrade finish");
     }
 }
