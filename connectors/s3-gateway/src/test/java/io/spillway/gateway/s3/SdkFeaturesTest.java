@@ -291,7 +291,7 @@ class SdkFeaturesTest {
         assertError(() -> s3.getObject(b -> b.bucket(bucket).key("k").versionId("v")), 400, "InvalidArgument");
         assertError(() -> s3.putObject(b -> b.bucket(bucket).key("k").acl("public-read"),
                 RequestBody.fromString("x")), 501, "NotImplemented");
-        assertError(() -> s3.putObject(b -> b.bucket(bucket).key("k").storageClass("GLACIER"),
+        assertError(() -> s3.putObject(b -> b.bucket(bucket).key("k").storageClass("DEEP_ARCHIVE"),
                 RequestBody.fromString("x")), 400, "InvalidStorageClass");
         assertError(() -> s3.deleteBucketPolicy(b -> b.bucket(bucket)), 501, "NotImplemented");
         assertThat(get("k")).isEqualTo("x");
