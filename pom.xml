@@ -86,6 +86,8 @@
     <faults>false</faults>
     <!-- They take a third of the time to compile: the profile "faults" looks at them. -->
     <error-prone.warnings>-XepDisableAllWarnings</error-prone.warnings>
+    <!-- The test classes that Error Prone reads, as A|B; .ci/run names the new ones. All would take two minutes of each build. -->
+    <error-prone.tests>none</error-prone.tests>
   </properties>
 
   <dependencyManagement>
@@ -238,7 +240,14 @@
                 </compilerArgs>
               </configuration>
             </execution>
-            <!-- Tests go without Error Prone, which would take two minutes of each build. -->
+            <execution>
+              <id>default-testCompile</id>
+              <configuration>
+                <compilerArgs combine.children="append">
+                  <arg>-Xplugin:ErrorProne -XepDisableAllWarnings -Xep:NullAway:OFF -XepOpt:NullAway:OnlyNullMarked=true -XepExcludedPaths:(?!.*/(${error-prone.tests})[.]java).*</arg>
+                </compilerArgs>
+              </configuration>
+            </execution>
           </executions>
         </plugin>
         <plugin>

@@ -111,6 +111,11 @@ public final class StateMetrics {
         gauge("tier.rate.limit.bytes",
                 "Bytes of small objects that may move in a second while clients use this node; +Inf at full speed.",
                 Map.of(Tags.empty(), sources.engine().clients().rate()));
+        gauge("format.level", "The format level that the appliance writes.",
+                Map.of(Tags.empty(), sources.levels().current().number()));
+        gauge("format.level.supported",
+                "The highest format level of this node's release. While it is above the level in force, an upgrade is unfinished.",
+                Map.of(Tags.empty(), FormatLevel.NEWEST.number()));
         gauge("policies", "Policies in force.", Map.of(Tags.empty(), sources.policies().count()));
         gauge("policies.paused", "Policies that are paused; S3 lifecycles that were paused together count as one.",
                 Map.of(Tags.empty(), sources.policies().paused().size()));

@@ -223,7 +223,7 @@ final class ReleaseProgram {
             command(words, "data");
         }
         if (release != Release.FORMAT_1) {
-            for (String words : List.of("policy list", "usage", "outlook", "lost")) {
+            for (String words : List.of("policy list", "usage", "lost")) {
                 command(words, "data");
             }
         }

@@ -16,7 +16,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** A program written against a release keeps working. */
 class ReleasedInterfaceIT {
     /** The field is there, and null: see docs/upgrade.md. */
-    private static final String NO_LONGER_COMPUTED = "explain plain/sliced .metachunks[].remote.sha256 string";
+    private static final String NO_LONGER_COMPUTED = "explain plain/sliced .placement.metachunks[].remote.sha256 string";
 
     @ParameterizedTest
     @EnumSource(Release.class)
