@@ -2,6 +2,7 @@ package io.spillway.admin;
 
 import java.util.List;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.micronaut.serde.annotation.Serdeable;
 import org.jspecify.annotations.Nullable;
 
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * From an S3 source, each version and delete marker counts as an object.
  */
 @Serdeable
+@JsonInclude(JsonInclude.Include.ALWAYS)
 public record TransferAnswer(String transfer, String kind, String source, @Nullable String endpoint, String destination,
         String account, String state, String phase, String created, @Nullable String ended, long rate,
         @Nullable String problem, Plan plan, Progress progress, @Nullable Report report, List<FindingCount> findings,
@@ -32,12 +34,14 @@ public record TransferAnswer(String transfer, String kind, String source, @Nulla
      * about {@code seconds}, under the {@code assumption}. The command line asks before it starts a job with {@code warnings}.
      */
     @Serdeable
+    @JsonInclude(JsonInclude.Include.ALWAYS)
     public record Plan(long objects, long bytes, long deleteMarkers, Volume added, Volume changed, Volume unchanged,
             long seconds, double hours, String assumption, Volume moves, Volume expires, List<RuleEffect> rules,
             long freeBytes, List<String> notes, List<String> warnings) {}
 
     /** What one rule would do on arrival: {@code move} objects to {@code target}, or {@code expire} them. */
     @Serdeable
+    @JsonInclude(JsonInclude.Include.ALWAYS)
     public record RuleEffect(String policy, String rule, String action, @Nullable String target, long objects,
             long bytes) {}
 

@@ -37,10 +37,9 @@ class ImportInTroubleIT {
         for (int i = 0; i < 100; i++) {
             oldFile(share, "f" + i, i % 2 == 0 ? 12 << 20 : 100_000);
         }
-        try (LoopDisk disk = LoopDisk.make(LoopDisk.Kind.EXT4, folder, 550L << 20)) {
-            Launch launch = Launch.on(folder.resolve("data")).with("volumes=" + disk.mountPoint().resolve("volume"));
+        try (LoopDisk disk = LoopDisk.make(LoopDisk.Kind.EXT4, folder, 600L << 20)) {
+            Launch launch = Launch.on(disk.mountPoint().resolve("data"));
             Operator operator = new Operator(launch.data());
-            Files.createDirectory(disk.mountPoint().resolve("volume"));
             try (ApplianceProcess appliance = ApplianceProcess.start(launch);
                     S3Client s3 = Operator.s3(appliance.s3(), ApplianceCredentials.of(launch.data()))) {
                 assertThat(operator.refusal("import", share, "large")).contains("the local disks can take");
