@@ -131,18 +131,29 @@ record ArchiveTour(Narration narration, CommandText commands, DemoFolder folder,
 
     private void show(Object... words) throws DemoException {
         narration.command(commands.spillway(withData(words).toArray()));
-        narration.line(run(words));
+        execute(new StringWriter() {
+            /** A command flushes its plan before it starts to copy. */
+            @Override
+            public void flush() {
+                narration.line(toString());
+                getBuffer().setLength(0);
+            }
+        }, words);
     }
 
     private String run(Object... words) throws DemoException {
         StringWriter out = new StringWriter();
-        int code = SpillwayCommand.run(new PrintWriter(out, true), narration.err(),
+        execute(out, words);
+        return out.toString();
+    }
+
+    private void execute(StringWriter out, Object... words) throws DemoException {
+        int code = SpillwayCommand.run(new PrintWriter(out), narration.err(),
                 withData(words).stream().map(Object::toString).toArray(String[]::new));
+        out.flush();
         if (code != 0 && code != PARTLY) {
-            narration.line(out.toString());
             throw new DemoException("the command " + words[0] + " ended with exit code " + code);
         }
-        return out.toString();
     }
 
     private List<Object> withData(Object... words) {
