@@ -4,12 +4,14 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 import io.spillway.system.appliance.Poll;
 import org.junit.jupiter.api.BeforeEach;
@@ -72,6 +74,32 @@ class DemoIT {
                 lostNothing(demo);
                 assertThat(demo.appliance().filter(ProcessHandle::isAlive)).isEmpty();
             }
+        }
+    }
+
+    @Test
+    void oldFilesComeInWithTheirAgeAndWhatTheBillPromisesMoves() throws Exception {
+        tourOfAnArchive();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"localstack", "b2"})
+    @Tag("faults") // a minute each
+    void theTourOfAnArchiveIsTheSameOnACloud(String cloud) throws Exception {
+        tourOfAnArchive("--cloud", cloud);
+    }
+
+    /** An empty file has nothing to move. */
+    private void tourOfAnArchive(String... options) throws Exception {
+        for (String name : List.of("README.md", "empty", "small/one.txt", "large/three hundred.jpg")) {
+            Files.setLastModifiedTime(folder.resolve("files").resolve(name), FileTime.fromMillis(1_400_000_000_000L));
+        }
+        try (Demo demo = Demo.start(folder,
+                Stream.concat(Stream.of("--exit"), Stream.of(options)).toArray(String[]::new))) {
+            assertThat(demo.end(INSTALL.plus(TOUR))).as(demo.output()).isZero();
+            assertThat(demo.output()).containsPattern("promised by simulate +3 objects")
+                    .containsPattern("moved, by S3 listing +3 objects").contains("16 objects, 0 lost, 0 changed")
+                    .contains("16 exported files have the contents, times and modes").doesNotContain("--at");
         }
     }
 

@@ -2,6 +2,12 @@ package io.spillway.system.transfer;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.CookieManager;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -16,6 +22,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.spillway.system.appliance.ApplianceCredentials;
 import io.spillway.system.appliance.ApplianceProcess;
 import io.spillway.system.appliance.ApplianceProcess.Launch;
+import io.spillway.system.appliance.Poll;
 import io.spillway.system.command.CommandProcess;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -270,6 +277,56 @@ class FolderImportIT {
                 "own-folder cold/");
         assertThat(s3.listObjectsV2(request -> request.bucket("home")).contents()).extracting(S3Object::key)
                 .contains("allowed/share/file").noneMatch(key -> key.contains("master.key"));
+    }
+
+    @Test
+    void theDashboardPlansStartsAndReportsAnImport() throws Exception {
+        Path allowed = oldFile(home, "allowed/pages/file", 10).getParent();
+        Files.createSymbolicLink(allowed.resolve("<img src=x>"), Path.of("file"));
+        try (HttpClient browser = HttpClient.newBuilder().cookieHandler(new CookieManager()).build()) {
+            Poll.awaitThat("the link to the dashboard", Operator.SOON, () -> !loginLink().isEmpty());
+            page(browser, loginLink());
+            String proof = page(browser, "/transfers").replaceAll("(?s).*\"X-Spillway-Proof\":\"([^\"]+)\".*", "$1");
+
+            String job = post(browser, proof, "/transfers/import", "bucket=pages&prefix=&rate=1MB&source=" + allowed)
+                    .headers()
+                    .firstValue("HX-Redirect").orElseThrow();
+            Poll.awaitThat("the plan", Operator.SOON, () -> page(browser, job).contains(">Start<"));
+            assertThat(post(browser, proof, job + "/resume", "").statusCode()).isEqualTo(204);
+            Poll.awaitThat("the report", Operator.SOON,
+                    () -> page(browser, job).contains("The copy matches the source."));
+
+            assertThat(page(browser, job)).contains("&lt;img src=x&gt;").doesNotContain("<img src=x");
+            assertThat(page(browser, "/transfers")).contains(job);
+            assertThat(post(browser, proof, "/transfers/export", "bucket=pages&folder=" + out).body())
+                    .contains("export.folders");
+            assertThat(page(browser, "/metrics"))
+                    .containsPattern("spillway_transfer_copied_objects_total\\{kind=\"import\"} [1-9]");
+        }
+    }
+
+    private static String loginLink() {
+        try {
+            return appliance.output().lines().filter(line -> line.startsWith("pages "))
+                    .map(line -> line.split(" ", -1)[1])
+                    .findFirst().orElse("");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static String page(HttpClient browser, String path) {
+        return browser
+                .sendAsync(HttpRequest.newBuilder(appliance.admin().resolve(path)).build(), BodyHandlers.ofString())
+                .join().body();
+    }
+
+    private static HttpResponse<String> post(HttpClient browser, String proof, String path, String form)
+            throws Exception {
+        return browser.send(HttpRequest.newBuilder(appliance.admin().resolve(path)).header("X-Spillway-Proof", proof)
+                .header("Content-Type", "application/x-www-form-urlencoded").POST(BodyPublishers.ofString(form))
+                .build(),
+                BodyHandlers.ofString());
     }
 
     private static CommandProcess remote(String token, Object... words) {

@@ -124,7 +124,7 @@ final class VersionPages {
         while (v < versions.size() && m < markers.size()) {
             boolean markerFirst = interleaved
                     ? order.charAt(v + m) == 'D'
-                    : precedes(markers.get(m), versions.get(v), order.startsWith("D"));
+                    : precedes(markers.get(m), versions.get(v));
             merged.add(markerFirst ? markers.get(m++) : versions.get(v++));
         }
         merged.addAll(versions.subList(v, versions.size()));
@@ -132,7 +132,7 @@ final class VersionPages {
         return merged;
     }
 
-    private static boolean precedes(SourceVersion marker, SourceVersion version, boolean atEqualTimes) {
+    private static boolean precedes(SourceVersion marker, SourceVersion version) {
         if (!marker.key().equals(version.key())) {
             return Arrays.compareUnsigned(marker.key().getBytes(StandardCharsets.UTF_8),
                     version.key().getBytes(StandardCharsets.UTF_8)) < 0;
@@ -140,9 +140,8 @@ final class VersionPages {
         if (marker.latest() != version.latest()) {
             return marker.latest();
         }
-        return marker.modified().equals(version.modified())
-                ? atEqualTimes
-                : marker.modified().isAfter(version.modified());
+        // Within one second, a marker more likely deletes the version than precedes it.
+        return !marker.modified().isBefore(version.modified());
     }
 
     /** Notes the order of the entries of a listing before the SDK parses it. */
