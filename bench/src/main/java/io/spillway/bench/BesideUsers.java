@@ -13,6 +13,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.DoublePredicate;
+import java.util.stream.Stream;
 
 import io.spillway.bench.Measurement.Figure;
 import io.spillway.bench.cloud.S3Fake;
@@ -57,7 +58,9 @@ record BesideUsers(Bed bed, long objects, Duration quiet) implements Scenario {
     private void round(String where, Targets targets, Size size, long count, Report report)
             throws IOException, InterruptedException {
         bed.withFolder("data", data -> {
-            try (Appliance appliance = bed.start(data, Tier.AT_ONCE.toArray(String[]::new))) {
+            // A batch that is let go waits for the engine's next round, which is no part of what is measured.
+            try (Appliance appliance = bed.start(data,
+                    Stream.concat(Tier.AT_ONCE.stream(), Stream.of("tier.interval=5s")).toArray(String[]::new))) {
                 bed.warmUp(appliance);
                 bed.withFolder("tier", folder -> measure("objects of %s move to %s".formatted(size, where),
                         new Batches(appliance, targets.add(data, folder), size, count), report));
