@@ -82,7 +82,7 @@
     <!-- True where tests mostly wait: Ratis takes a second to close a log. Then four test classes run at once. -->
     <tests.wait>false</tests.wait>
     <!-- The long fault matrices: named by the profile "faults", left out of a plain run. -->
-    <excluded.test.groups>faults,packages,releases</excluded.test.groups>
+    <excluded.test.groups>faults,packages,releases,s3-services</excluded.test.groups>
     <faults>false</faults>
     <!-- They take a third of the time to compile: the profile "faults" looks at them. -->
     <error-prone.warnings>-XepDisableAllWarnings</error-prone.warnings>
@@ -379,7 +379,7 @@
       <!-- The long fault matrices: many rounds of kills and power cuts, crash points on LocalStack. -->
       <id>faults</id>
       <properties>
-        <excluded.test.groups>packages,releases</excluded.test.groups>
+        <excluded.test.groups>packages,releases,s3-services</excluded.test.groups>
         <faults>true</faults>
         <!-- All but those that are a matter of taste. -->
         <error-prone.warnings>-Xep:MissingSummary:OFF -Xep:OperatorPrecedence:OFF -Xep:EnumOrdinal:OFF -Xep:LongDoubleConversion:OFF -Xep:StringSplitter:OFF</error-prone.warnings>
@@ -389,14 +389,21 @@
       <!-- The archive and the .deb, and the tests that install them. -->
       <id>packages</id>
       <properties>
-        <excluded.test.groups>faults,releases</excluded.test.groups>
+        <excluded.test.groups>faults,releases,s3-services</excluded.test.groups>
       </properties>
     </profile>
     <profile>
       <!-- This build beside released ones, which are built from the repository's history. -->
       <id>releases</id>
       <properties>
-        <excluded.test.groups>faults,packages</excluded.test.groups>
+        <excluded.test.groups>faults,packages,s3-services</excluded.test.groups>
+      </properties>
+    </profile>
+    <profile>
+      <!-- The target contract on real MinIO, SeaweedFS and Garage servers, which micromamba installs from conda-forge. -->
+      <id>s3-services</id>
+      <properties>
+        <excluded.test.groups>faults,packages,releases</excluded.test.groups>
       </properties>
     </profile>
   </profiles>

@@ -9,6 +9,7 @@
 <p>A target is a bucket of AWS S3 or Backblaze B2, or a folder. Policies move cold objects there, and all metadata is backed up there once a day.</p>
 @else
 <h1>Targets</h1>
+<div hx-get="/targets/retention-gaps" hx-trigger="load" aria-live="polite"></div>
 @for(var row : targets.rows())
 <section class="thing">
 <h2>@template.part.swatch(places = targets.places(), target = row.target().name()) ${row.target().name()}</h2>
@@ -21,6 +22,7 @@
 @if(row.holds().deadBytes() > 0)<p>It also holds ${Words.size(row.holds().deadBytes())} that nothing needs any more. You pay for that until it goes.</p>@endif
 <dl class="facts">
 <div><dt>Place</dt><dd>${row.target().where()}</dd></div>
+@if(!row.target().details().isEmpty())<div><dt>Connection</dt><dd>${String.join("; ", row.target().details())}</dd></div>@endif
 <div><dt>Class</dt><dd>${row.target().storageClass()}</dd></div>
 @if(row.target().layout().equals("native"))<div><dt>Objects</dt><dd>each under its own name</dd></div>@elseif(row.target().packObjects() > 1)<div><dt>Packs</dt><dd>up to ${Words.size(row.target().packBytes())} and ${Words.count(row.target().packObjects(), "object")}</dd></div>@endif
 <div><dt>Owner</dt><dd>${row.target().owner()}</dd></div>
@@ -34,6 +36,7 @@
 </dl>
 <div class="deeds">
 <form hx-post="/targets/${row.target().name()}/probe" hx-target="next .answer" hx-disabled-elt="find button">@template.part.deed(visit = visit, needs = "operator", label = "Try it")</form>
+<form hx-post="/targets/${row.target().name()}/full-probe" hx-target="next .answer" hx-disabled-elt="find button">@template.part.deed(visit = visit, needs = "operator", label = "Run the full probe")</form>
 <form hx-post="/targets/${row.target().name()}/backup" hx-target="next .answer" hx-disabled-elt="find button">@template.part.deed(visit = visit, needs = "operator", label = "Back up all metadata now")</form>
 <form hx-post="/targets/${row.target().name()}/audit" hx-target="next .answer" hx-disabled-elt="find button">@template.part.deed(visit = visit, needs = "operator", label = "Look whether all is there")</form>
 </div>

@@ -8,6 +8,7 @@ import java.util.concurrent.TimeUnit;
 import gg.jte.generated.precompiled.JtetargetsGenerated;
 import gg.jte.generated.precompiled.part.JtenoteGenerated;
 import gg.jte.generated.precompiled.part.JteprobeGenerated;
+import gg.jte.generated.precompiled.part.JteretentionGapsGenerated;
 import io.micronaut.http.HttpRequest;
 import io.micronaut.http.HttpResponse;
 import io.micronaut.http.MediaType;
@@ -23,6 +24,7 @@ import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.admin.AdminClient.UnreachableException;
 import io.spillway.admin.BackupAnswer;
 import io.spillway.admin.ProbeAnswer;
+import io.spillway.admin.RetentionGapAnswer;
 import io.spillway.admin.StatusAnswer;
 import io.spillway.admin.TargetAnswer;
 import io.spillway.admin.TargetAuditAnswer;
@@ -52,14 +54,32 @@ public class TargetPages {
     @Post("/{name}/probe")
     HttpResponse<String> probe(HttpRequest<?> request, @PathVariable String name)
             throws UnreachableException, RefusedException, InterruptedException {
-        Visit visit = PageAccess.visit(request);
-        ProbeAnswer probe = visit.post("/v1/target-probes", Map.of("name", name), ProbeAnswer.class);
+        return probe(PageAccess.visit(request), Map.of("name", name));
+    }
+
+    @Post("/{name}/full-probe")
+    HttpResponse<String> probeInFull(HttpRequest<?> request, @PathVariable String name)
+            throws UnreachableException, RefusedException, InterruptedException {
+        return probe(PageAccess.visit(request), Map.of("name", name, "full", true));
+    }
+
+    private static HttpResponse<String> probe(Visit visit, Map<String, Object> asked)
+            throws UnreachableException, RefusedException, InterruptedException {
+        ProbeAnswer probe = visit.post("/v1/target-probes", asked, ProbeAnswer.class);
         while (!probe.over()) {
             TimeUnit.MILLISECONDS.sleep(PROBE_POLL_MILLIS);
             probe = visit.get("/v1/target-probes/" + probe.id(), ProbeAnswer.class);
         }
         ProbeAnswer ended = probe;
         return Visit.show(out -> JteprobeGenerated.render(out, null, ended));
+    }
+
+    /** A part of the page of its own, since it may have to wait for targets. */
+    @Get("/retention-gaps")
+    HttpResponse<String> retentionGaps(HttpRequest<?> request) throws UnreachableException, RefusedException {
+        List<RetentionGapAnswer> gaps = List
+                .of(PageAccess.visit(request).get("/v1/targets/retention-gaps", RetentionGapAnswer[].class));
+        return Visit.show(out -> JteretentionGapsGenerated.render(out, null, gaps));
     }
 
     @Post("/{name}/backup")

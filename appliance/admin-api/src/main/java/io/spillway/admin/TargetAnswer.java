@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param calls since the appliance started, like the failed ones and all bytes
  * @param originalBytes of the objects that were moved there
  * @param compressedBytes that these take there
+ * @param details how it is reached, and how uploads are verified, a line each
  */
 @Serdeable
 public record TargetAnswer(String name, String type, String where, String storageClass, String fingerprint,
@@ -29,4 +30,10 @@ public record TargetAnswer(String name, String type, String where, String storag
         int packObjects, String encryption, String compression, List<String> accounts,
         @Nullable String recoveryKey,
         @Nullable String pace, List<String> budget, @Nullable Instant restsUntil, long calls, long failedCalls,
-        long bytesStored, long bytesRead, long originalBytes, long compressedBytes) {}
+        long bytesStored, long bytesRead, long originalBytes, long compressedBytes, @Nullable List<String> details) {
+    /** An appliance of an earlier release answers none. */
+    @Override
+    public List<String> details() {
+        return details == null ? List.of() : details;
+    }
+}

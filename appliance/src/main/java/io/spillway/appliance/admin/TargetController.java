@@ -19,6 +19,7 @@ import io.micronaut.http.exceptions.HttpStatusException;
 import io.micronaut.scheduling.TaskExecutors;
 import io.micronaut.scheduling.annotation.ExecuteOn;
 import io.micronaut.serde.annotation.Serdeable;
+import io.spillway.admin.RetentionGapAnswer;
 import io.spillway.admin.TargetAnswer;
 import io.spillway.admin.TargetGarbage;
 import io.spillway.appliance.admin.AccessFilter.Needs;
@@ -130,6 +131,14 @@ public class TargetController {
         policies.lookAtEmptied(engine.alarmBook());
     }
 
+    /** Buckets that have objects under compliance retention in a target which does not lock them. */
+    @Get("/retention-gaps")
+    @Needs(Role.VIEWER)
+    List<RetentionGapAnswer> retentionGaps() throws ObjectStoreException {
+        return engine.retentionGaps().standing().stream()
+                .map(gap -> new RetentionGapAnswer(gap.bucket(), gap.target(), gap.what(), gap.remedy())).toList();
+    }
+
     /** What waits in a target for its removal, and would stay there if that were lost. */
     @Get("/{name}/garbage")
     @Needs(Role.VIEWER)
@@ -161,7 +170,7 @@ public class TargetController {
                 usage.calls().values().stream().mapToLong(CloudUsage.Calls::made).sum(),
                 usage.calls().values().stream().mapToLong(CloudUsage.Calls::failed).sum(),
                 usage.of(CloudOperation.PUT).bytes(), usage.of(CloudOperation.OPEN).bytes(), sent.before(),
-                sent.after());
+                sent.after(), target.details());
     }
 
     /**

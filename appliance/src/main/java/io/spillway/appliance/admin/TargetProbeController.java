@@ -1,7 +1,9 @@
 package io.spillway.appliance.admin;
 
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletionException;
+import java.util.function.UnaryOperator;
 
 import io.micronaut.http.HttpStatus;
 import io.micronaut.http.annotation.Body;
@@ -12,12 +14,12 @@ import io.micronaut.http.annotation.Post;
 import io.micronaut.http.exceptions.HttpStatusException;
 import io.micronaut.scheduling.TaskExecutors;
 import io.micronaut.scheduling.annotation.ExecuteOn;
+import io.micronaut.serde.annotation.Serdeable;
 import io.spillway.admin.ProbeAnswer;
 import io.spillway.admin.ProbeAnswer.Ability;
 import io.spillway.admin.ProbeAnswer.Finding;
 import io.spillway.admin.ProbeAnswer.Step;
 import io.spillway.appliance.admin.AccessFilter.Needs;
-import io.spillway.appliance.admin.TargetController.TargetName;
 import io.spillway.appliance.credentials.AdminKeys.Role;
 import io.spillway.appliance.tier.TargetAdministration;
 import io.spillway.appliance.tier.TargetAdministration.Described;
@@ -26,7 +28,10 @@ import io.spillway.appliance.tier.TargetProbes.Probe;
 import io.spillway.appliance.tier.TierException;
 import io.spillway.cloud.api.probe.ProbeReport;
 import io.spillway.cloud.api.probe.ProbeStep;
+import io.spillway.cloud.api.probe.TargetProbe;
+import io.spillway.cluster.api.registry.TargetRecords.TargetRecord;
 import io.spillway.tier.engine.TieringEngine;
+import org.jspecify.annotations.Nullable;
 
 /** Whether targets can be used. */
 @Controller("/v1")
@@ -40,12 +45,17 @@ public class TargetProbeController {
         this.probes = new TargetProbes(targets, engine);
     }
 
-    /** Begins to put, read, list and delete an object of the probe's own in a target, and to ask what it can do. */
+    /** Begins to put, read, list and delete an object of the probe's own in a target, and to ask what it can do. A full probe makes every call that the appliance ever makes. */
     @Post("/target-probes")
     @Needs(Role.OPERATOR)
-    ProbeAnswer begin(@Body TargetName target) throws TierException {
-        return answer(probes.begin(target.given()));
+    ProbeAnswer begin(@Body NewProbe probe) throws TierException {
+        return answer(probes.begin(probe.name() == null ? "" : probe.name(),
+                Boolean.TRUE.equals(probe.full()) ? TargetProbe.Depth.FULL : TargetProbe.Depth.BASIC));
     }
+
+    /** Which target is to be probed, and whether in {@code full}. */
+    @Serdeable
+    record NewProbe(@Nullable String name, @Nullable Boolean full) {}
 
     /** The steps of a probe that have ended, and the rest when it is over; the last few are known. */
     @Get("/target-probes/{id}")
@@ -59,24 +69,26 @@ public class TargetProbeController {
     @Post("/targets/probes")
     @Needs(Role.OPERATOR)
     ProbeAnswer probeAndWait(@Body TargetController.TargetName target) throws TierException {
-        Probe probe = probes.begin(target.given());
+        Probe probe = probes.begin(target.given(), TargetProbe.Depth.BASIC);
         ProbeReport _ = reportOf(probe);
         return answer(probe);
     }
 
     private ProbeAnswer answer(Probe probe) throws TierException {
-        List<Step> steps = probe.steps().stream().map(TargetProbeController::answer).toList();
+        UnaryOperator<String> safe = targets.find(probe.target()).map(target -> Redaction.of(target.record()))
+                .orElse(UnaryOperator.identity());
+        List<Step> steps = probe.steps().stream().map(step -> answer(step, safe)).toList();
         if (!probe.report().isDone()) {
             return new ProbeAnswer(probe.id(), probe.target(), false, "", false, steps, List.of(), List.of(), null);
         }
         ProbeReport report = reportOf(probe);
         return new ProbeAnswer(probe.id(), probe.target(), true,
                 targets.find(probe.target()).map(Described::owner).orElse(""), report.usable(),
-                report.steps().stream().map(TargetProbeController::answer).toList(),
+                report.steps().stream().map(step -> answer(step, safe)).toList(),
                 report.abilities().stream().map(ability -> new Ability(ability.name(), ability.value())).toList(),
-                report.findings().stream().map(finding -> new Finding(finding.severity().name(), finding.what(),
+                report.findings().stream().map(finding -> new Finding(finding.severity().name(), safe.apply(finding.what()),
                         finding.remedy())).toList(),
-                report.left().orElse(null));
+                report.left().map(safe).orElse(null));
     }
 
     private static ProbeReport reportOf(Probe probe) throws TierException {
@@ -90,13 +102,32 @@ public class TargetProbeController {
         }
     }
 
-    private static Step answer(ProbeStep step) {
+    private static Step answer(ProbeStep step, UnaryOperator<String> safe) {
         String words = step.action().words();
         long took = step.took().toMillis();
         return switch (step.outcome()) {
             case ProbeStep.Done(String shown) -> new Step(words, "done", shown, null, took);
-            case ProbeStep.Failed(String problem, String remedy) -> new Step(words, "failed", problem, remedy, took);
-            case ProbeStep.Skipped(String reason) -> new Step(words, "skipped", reason, null, took);
+            case ProbeStep.Failed(String problem, String remedy) -> new Step(words, "failed", safe.apply(problem), remedy, took);
+            case ProbeStep.Skipped(String reason) -> new Step(words, "skipped", safe.apply(reason), null, took);
         };
+    }
+
+    /** Services repeat key ids, and sometimes more, in their errors, and a report is meant to be passed on. */
+    private static final class Redaction {
+        /** A shorter value would be found inside ordinary words. */
+        private static final int SHORTEST = 6;
+        /** Of credentials that the SDK found by itself. */
+        private static final String AWS_KEY_ID = "A[KS]IA[A-Z0-9]{16}";
+        private static final String MARK = "[redacted]";
+
+        private Redaction() {}
+
+        static UnaryOperator<String> of(TargetRecord target) {
+            List<String> secrets = target.credentials().entrySet().stream().filter(one -> !one.getKey().equals("region"))
+                    .map(one -> one.getValue().reveal()).filter(secret -> secret.length() >= SHORTEST)
+                    .sorted(Comparator.comparingInt(String::length).reversed()).toList();
+            return text -> secrets.stream().reduce(text, (rest, secret) -> rest.replace(secret, MARK))
+                    .replaceAll(AWS_KEY_ID, MARK);
+        }
     }
 }

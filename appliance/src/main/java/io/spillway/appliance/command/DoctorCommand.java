@@ -8,11 +8,13 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 
 import io.micronaut.serde.annotation.Serdeable;
 import io.spillway.admin.AdminClient;
 import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.admin.AdminClient.UnreachableException;
+import io.spillway.admin.RetentionGapAnswer;
 import io.spillway.admin.StatusAnswer;
 import io.spillway.appliance.command.ServeCommand.ConfigurationOptions;
 import io.spillway.appliance.configuration.Configuration;
@@ -76,15 +78,27 @@ final class DoctorCommand implements Callable<Integer> {
         Secret token = AdminToken.read(configuration.node().data());
         try (AdminClient client = AdminClient.at(running.admin(), token, running.certificate())) {
             StatusAnswer status = AdminClient.read(client.get("/v1/status", Map.of()), StatusAnswer.class);
+            List<Finding> findings = new ArrayList<>(retentionGaps(client));
             if (status.alarms().isEmpty()) {
-                return List.of(new Finding(Grade.OK, "the appliance runs and has no alarms", ""));
+                findings.add(new Finding(Grade.OK, "the appliance runs and has no alarms", ""));
             }
-            return status.alarms().stream().map(alarm -> new Finding(Grade.FAILURE,
+            status.alarms().forEach(alarm -> findings.add(new Finding(Grade.FAILURE,
                     "alarm since " + alarm.since() + ": " + alarm.subject() + ": " + alarm.message(),
-                    "docs/operations.md tells what to do about each alarm")).toList();
+                    "docs/operations.md tells what to do about each alarm")));
+            return findings;
         } catch (UnreachableException | RefusedException e) {
             return List.of(new Finding(Grade.FAILURE, "the appliance runs and does not answer: " + e.getMessage(),
                     "look at its log; if it stays so, restart it"));
+        }
+    }
+
+    private static List<Finding> retentionGaps(AdminClient client) throws UnreachableException {
+        try {
+            return Stream.of(AdminClient.read(client.get("/v1/targets/retention-gaps", Map.of()), RetentionGapAnswer[].class))
+                    .map(gap -> new Finding(Grade.WARNING, gap.what(), gap.remedy())).toList();
+        } catch (RefusedException e) {
+            return List.of(new Finding(Grade.WARNING, "the object lock of targets was not checked: " + e.getMessage(),
+                    "run this again; if the appliance runs an older release, restart it first"));
         }
     }
 

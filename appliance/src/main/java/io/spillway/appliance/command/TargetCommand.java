@@ -1,13 +1,15 @@
 package io.spillway.appliance.command;
 
+import java.io.IOException;
+import java.io.InputStream;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -15,7 +17,6 @@ import io.spillway.admin.AdminClient;
 import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.admin.DataSize;
 import io.spillway.admin.EvacuationAnswer;
-import io.spillway.admin.ProbeAnswer;
 import io.spillway.admin.TargetAnswer;
 import io.spillway.admin.TargetGarbage;
 import io.spillway.appliance.credentials.CredentialsException;
@@ -24,6 +25,7 @@ import io.spillway.appliance.text.Paragraph;
 import io.spillway.appliance.text.Plural;
 import io.spillway.appliance.text.TextTable;
 import io.spillway.appliance.tier.TargetRequest;
+import io.spillway.cloud.api.network.Network;
 import io.spillway.cluster.api.account.Secret;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -37,8 +39,8 @@ import picocli.CommandLine.Parameters;
                 "  spillway target list"})
 final class TargetCommand {
     private static final String NAME = "The target.";
-    /** Most steps are over sooner. */
-    private static final long PROBE_POLL_MILLIS = 100;
+    /** More certificates than a target keeps. */
+    private static final int MOST_CA_BYTES = 64 << 10;
 
     private final PrintWriter out;
 
@@ -51,6 +53,9 @@ final class TargetCommand {
                     "%nExamples:", "  spillway target add archive --type directory --path /mnt/archive",
                     "  spillway target add cold --type s3 --bucket my-archive --region eu-west-3 \\",
                     "      --credentials ~/.aws/archive-credentials --class STANDARD_IA",
+                    "  spillway target add role --type s3 --bucket my-archive --aws-chain",
+                    "  spillway target add minio --type s3 --bucket archive --credentials minio-key \\",
+                    "      --endpoint https://minio.example.org:9000 --ca company-ca.pem",
                     "  spillway target add cheap --type b2 --bucket my-archive --prefix spillway \\",
                     "      --credentials b2-key",
                     "  spillway target add open --type b2 --bucket my-files --layout native \\",
@@ -60,8 +65,12 @@ final class TargetCommand {
             @Mixin TargetOptions target, @Mixin PaceOptions pace,
             @Option(names = "--accounts", paramLabel = "NAMES", description = "Whose S3 lifecycle rules may move objects there, with commas between (default: default). '*' is all accounts.") Optional<String> accounts,
             @Option(names = "--read-only", description = "It is the target of another site, which this one follows. Objects that are there need no room here.") boolean readOnly,
+            @Option(names = "--detect", description = "Find out again what the S3-compatible service of a known target can do, such as after its upgrade.") boolean detect,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         Map<String, String> more = pace.given();
+        if (detect) {
+            more.put("detect", "on");
+        }
         if (readOnly) {
             more.put("read-only", "on");
         }
@@ -79,7 +88,7 @@ final class TargetCommand {
                                     added.encryption().equals("on") || added.type().equals("directory")
                                             ? added.encryption()
                                             : "off: names and bytes come there in plain from now on")
-                                    + (added.recoveryKey() == null ? "" : RecoveryCommand.shown(added.recoveryKey())));
+                                    + details(added) + (added.recoveryKey() == null ? "" : RecoveryCommand.shown(added.recoveryKey())));
         }
         return ExitCode.DONE;
     }
@@ -113,6 +122,7 @@ final class TargetCommand {
                                     : "%s; encryption %s; compression %s%s".formatted(packs(target),
                                             target.encryption(), target.compression(), saved(target)),
                             target.state(), target.pace() == null ? "" : "; at most " + target.pace())));
+            text.append(details(target));
             if (!target.budget().isEmpty()) {
                 text.append(
                         Paragraph.of("%s: used are %s%s".formatted(target.name(), String.join(", ", target.budget()),
@@ -120,6 +130,10 @@ final class TargetCommand {
             }
         }
         return text.toString();
+    }
+
+    private static String details(TargetAnswer target) {
+        return target.details().isEmpty() ? "" : Paragraph.of(target.name() + ": " + String.join("; ", target.details()));
     }
 
     private static String packs(TargetAnswer target) {
@@ -189,60 +203,6 @@ final class TargetCommand {
                 : target.accounts().contains("*")
                         ? "all accounts"
                         : "account " + String.join(", ", target.accounts());
-    }
-
-    @Command(description = {
-            "Puts, asks for, reads, lists and removes an object of its own in a target, and tells what the target can do.",
-            "Nothing else in the target is touched. A target that does not answer for 30 seconds ends the probe."}, footer = {
-                    "%nExamples:", "  spillway target probe archive",
-                    "  spillway target probe archive --json"})
-    int probe(@Parameters(paramLabel = "NAME", description = NAME) String name, @Mixin ApplianceOptions appliance,
-            @Mixin AnswerOptions answer) throws Exception {
-        try (AdminClient client = appliance.connect()) {
-            String answered = client.post("/v1/target-probes", Map.of("name", name));
-            ProbeAnswer probe = AdminClient.read(answered, ProbeAnswer.class);
-            int shown = 0;
-            while (true) {
-                if (!answer.json()) {
-                    probe.steps().stream().skip(shown).forEach(this::print);
-                    shown = probe.steps().size();
-                }
-                if (probe.over()) {
-                    break;
-                }
-                TimeUnit.MILLISECONDS.sleep(PROBE_POLL_MILLIS);
-                answered = client.get("/v1/target-probes/" + probe.id(), Map.of());
-                probe = AdminClient.read(answered, ProbeAnswer.class);
-            }
-            ProbeAnswer ended = probe;
-            answer.print(out, answered, () -> text(ended));
-            return ended.usable() ? ExitCode.DONE : ExitCode.FAILED;
-        }
-    }
-
-    /** Each step as it ends. */
-    private void print(ProbeAnswer.Step step) {
-        out.print(Paragraph.of("%s: %s%s, %s".formatted(step.step(), step.outcome(),
-                step.outcome().equals("skipped") ? "" : " in " + step.milliseconds() + " ms", step.shown())));
-        out.flush();
-    }
-
-    private static String text(ProbeAnswer probe) {
-        TextTable abilities = new TextTable("ABILITY", "OF THIS TARGET");
-        probe.abilities().forEach(ability -> abilities.add(ability.ability(), ability.value()));
-        StringBuilder text = new StringBuilder("\n").append(abilities).append('\n');
-        for (ProbeAnswer.Step step : probe.steps()) {
-            if (step.remedy() != null) {
-                text.append(Paragraph.of("could not " + step.step() + ": " + step.remedy()));
-            }
-        }
-        probe.findings().forEach(finding -> text.append(Paragraph.of("%s: %s; %s".formatted(
-                finding.severity().equals("DANGER") ? "DANGER to data" : "note", finding.what(), finding.remedy()))));
-        if (probe.left() != null) {
-            text.append("left behind: ").append(probe.left()).append('\n');
-        }
-        return text.append("it belongs to ").append(probe.owner()).append('\n').append("target ").append(probe.target())
-                .append(probe.usable() ? " can be used\n" : " should not be used as it is\n").toString();
     }
 
     @Command(description = {
@@ -420,11 +380,23 @@ final class TargetCommand {
         @Option(names = "--endpoint", paramLabel = "URL", description = "A service other than AWS or Backblaze, such as http://127.0.0.1:4566.")
         private Optional<String> endpoint = Optional.empty();
 
-        @Option(names = "--region", paramLabel = "REGION", description = "The region of an s3 bucket (default: us-east-1).")
+        @Option(names = "--region", paramLabel = "REGION", description = "The region of an s3 bucket (default: the one that the service names, else us-east-1).")
         private Optional<String> region = Optional.empty();
 
         @Option(names = "--credentials", paramLabel = "FILE", description = "A file with lines NAME = VALUE under [default]: aws_access_key_id and aws_secret_access_key for s3, applicationKeyId and applicationKey for b2. It is read once, and kept sealed.")
         private Optional<Path> credentials = Optional.empty();
+
+        @Option(names = "--aws-profile", paramLabel = "NAME", description = "Take credentials from this profile in the AWS files of the appliance's user, and renew them: a role, SSO, aws login or a credential process.")
+        private Optional<String> awsProfile = Optional.empty();
+
+        @Option(names = "--aws-chain", description = "Take credentials where the AWS SDK finds them in the appliance's process, and renew them: environment, web identity, default profile, container, instance profile.")
+        private boolean awsChain;
+
+        @Option(names = "--proxy", paramLabel = "URL|none|environment", description = "The HTTP proxy for an s3 or b2 target (default: environment, which is HTTPS_PROXY and NO_PROXY of the appliance).")
+        private Optional<String> proxy = Optional.empty();
+
+        @Option(names = "--ca", paramLabel = "FILE|none", description = "PEM certificates of a private CA to trust for an s3 or b2 target. They are read once and kept.")
+        private Optional<String> ca = Optional.empty();
 
         @Option(names = "--class", paramLabel = "NAME", description = "What readers see as the storage class of objects that are there only (default: the target's name). A class of S3's own is also what objects are stored in.")
         private Optional<String> shownClass = Optional.empty();
@@ -462,8 +434,27 @@ final class TargetCommand {
             return credentials.isPresent() ? CredentialsFile.read(credentials.get()) : Map.of();
         }
 
-        private Map<String, String> settings() {
+        /** Only the certificates leave this process, whatever else the file holds. */
+        private static String certificates(String file) throws CredentialsException {
+            try (InputStream in = Files.newInputStream(Path.of(file))) {
+                return Network.pem(Network.certificates(new String(in.readNBytes(MOST_CA_BYTES), StandardCharsets.UTF_8)));
+            } catch (IOException e) {
+                throw new CredentialsException("--ca " + file + " cannot be read: " + e, e);
+            } catch (IllegalArgumentException e) {
+                throw new CredentialsException("--ca " + file + ": " + e.getMessage(), e);
+            }
+        }
+
+        private Map<String, String> settings() throws CredentialsException {
             Map<String, String> settings = new HashMap<>();
+            if (ca.isPresent()) {
+                settings.put("ca", ca.get().equals("none") ? "none" : certificates(ca.get()));
+            }
+            if (awsChain) {
+                settings.put("aws-chain", "on");
+            }
+            awsProfile.ifPresent(value -> settings.put("aws-profile", value));
+            proxy.ifPresent(value -> settings.put("proxy", value));
             path.ifPresent(value -> settings.put("path", value.toAbsolutePath().normalize().toString()));
             bucket.ifPresent(value -> settings.put("bucket", value));
             prefix.ifPresent(value -> settings.put("prefix", value));

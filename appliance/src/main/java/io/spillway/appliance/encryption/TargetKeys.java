@@ -103,6 +103,23 @@ public final class TargetKeys implements EncryptionKeys {
         bringOnce(keys.of(account.value()));
     }
 
+    @Override
+    public List<ExactRef> copiesFor(AccountName account) throws CloudException {
+        List<AccountKeys.Kept> all;
+        try {
+            all = keys.recovery().isPresent() ? keys.all() : List.of();
+        } catch (IOException e) {
+            throw new CloudException.Refused("looking for the encryption keys of " + account, String.valueOf(e.getMessage()), e);
+        }
+        List<ExactRef> needed = new ArrayList<>();
+        for (AccountKeys.Kept kept : all) {
+            if (kept.owner().equals(account.value()) || kept.owner().equals(AccountKeys.NAMESPACE)) {
+                needed.addAll(copies(KeyCopy.folder(cluster, kept.key().id())));
+            }
+        }
+        return needed;
+    }
+
     private void bringOnce(AccountKeys.Kept kept) throws CloudException, IOException {
         if (!brought.contains(kept)) {
             ownership.prove();

@@ -174,7 +174,7 @@ final class TierStart {
         TargetAdministration administration = new TargetAdministration(registry.targets(), connectors, targets,
                 new TargetUse(policies, directory.candidates(), directory.remoteObjects(), directory.transitions(),
                         directory.garbage()),
-                identity.cluster(), registry.keys(), directory::accounts);
+                identity.cluster(), registry.keys(), directory::accounts, directory.levels());
         Webhooks webhooks = parts.add("the webhooks", new Webhooks(registry.webhooks(), directory, alarms,
                 configuration.s3().region(), clock));
         return new Tier(readable, engine, new AdminServer.Tier(administration,

@@ -1,5 +1,6 @@
 package io.spillway.appliance.tier;
 
+import java.net.URI;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -7,11 +8,13 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 import io.spillway.cloud.api.CloudStore;
+import io.spillway.cloud.api.network.Network;
 import io.spillway.cloud.b2.B2CloudStore;
 import io.spillway.cloud.b2.B2CloudStore.B2Credentials;
 import io.spillway.cloud.b2.B2Settings;
 import io.spillway.cloud.b2.B2Target;
 import io.spillway.cluster.api.account.Secret;
+import io.spillway.cluster.api.registry.TargetRecords.TargetRecord;
 import io.spillway.policy.price.Place;
 
 /** Buckets of Backblaze B2. */
@@ -28,10 +31,11 @@ final class B2Connector implements TargetConnector {
 
     @Override
     public Map<String, String> settings(TargetRequest request) throws TierException {
-        request.allowOnly(TargetRequest.BUCKET, TargetRequest.PREFIX, TargetRequest.ENDPOINT, TargetRequest.CLASS);
+        request.allowOnly(TargetRequest.BUCKET, TargetRequest.PREFIX, TargetRequest.ENDPOINT, TargetRequest.CLASS, TargetRequest.PROXY, TargetRequest.CA);
         requireKey(request.credentials());
         Map<String, String> settings = new HashMap<>(Map.of(TargetRequest.BUCKET,
                 request.required(TargetRequest.BUCKET, "my-archive"), TargetRequest.PREFIX, request.prefix()));
+        settings.putAll(NetworkSettings.of(request));
         Optional<String> endpoint = request.setting(TargetRequest.ENDPOINT);
         if (endpoint.isPresent()) {
             String url = KeptSettings.endpoint(endpoint.get());
@@ -63,7 +67,21 @@ final class B2Connector implements TargetConnector {
 
     @Override
     public CloudStore open(Map<String, String> settings, Supplier<Map<String, Secret>> credentials) {
-        return new B2CloudStore(target(settings), B2Settings.DEFAULT, () -> credentials(credentials.get()));
+        return new B2CloudStore(target(settings), B2Settings.DEFAULT, network(settings, credentials.get()), () -> credentials(credentials.get()));
+    }
+
+    private static Network network(Map<String, String> settings, Map<String, Secret> secrets) {
+        return NetworkSettings.network(settings, secrets, new KeptSettings(settings).endpoint().orElse(URI.create(BACKBLAZE)));
+    }
+
+    @Override
+    public Optional<String> newerThanFormat23(Map<String, String> settings) {
+        return NetworkSettings.newerThanFormat23(settings);
+    }
+
+    @Override
+    public List<String> details(TargetRecord target) {
+        return NetworkSettings.details(network(target.settings(), target.credentials()));
     }
 
     @Override

@@ -46,7 +46,13 @@ public final class LostTarget implements AutoCloseable {
      */
     public static LostTarget open(TargetRequest request, TargetConnectors connectors) throws TierException {
         TargetConnector connector = connectors.of(request.type());
-        Map<String, String> settings = new HashMap<>(connector.settingsOfExisting(request));
+        Map<String, String> settings = new HashMap<>();
+        try {
+            settings.putAll(connector.discoverExisting(request,
+                    TargetDiscovery.withDefaultProxy(connector.settingsOfExisting(request))));
+        } catch (CloudException | IllegalArgumentException e) {
+            throw new TierException("target " + request.name() + ": " + e.getMessage(), e);
+        }
         request.setting(TargetRequest.CLASS).ifPresent(shown -> settings.put(TargetRequest.CLASS, shown));
         settings.put(TargetRequest.COMPRESSION, request.compression());
         settings.putAll(request.packs());
@@ -117,7 +123,7 @@ public final class LostTarget implements AutoCloseable {
         Map<String, String> all = new HashMap<>(settings);
         all.putAll(TargetPace.among(former));
         Stream.of(TargetRequest.CLASS, TargetRequest.COMPRESSION, TargetRequest.PACK_SIZE, TargetRequest.PACK_OBJECTS,
-                TargetRequest.ACCOUNTS).filter(key -> former.containsKey(key) && request.setting(key).isEmpty())
+                TargetRequest.ACCOUNTS, S3Connector.DIALECT).filter(key -> former.containsKey(key) && request.setting(key).isEmpty())
                 .forEach(key -> all.put(key, former.get(key)));
         return new TargetRecord(request.name(), request.type(), store.identity().fingerprint(), owner.epoch(), all,
                 request.credentials());

@@ -7,7 +7,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.locks.Lock;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import io.spillway.admin.DataSize;
 import io.spillway.appliance.tier.BackgroundScans.State;
@@ -19,6 +23,8 @@ import io.spillway.cluster.api.transition.Candidates;
 import io.spillway.cluster.api.transition.Transitions;
 import io.spillway.policy.Policy;
 import io.spillway.policy.Policy.PolicyVersion;
+import io.spillway.policy.Rule;
+import io.spillway.policy.Rule.Action;
 import io.spillway.policy.price.Tariff;
 import io.spillway.tier.engine.TieringEngine;
 import io.spillway.tier.plan.PolicyPlan;
@@ -132,6 +138,7 @@ public final class PolicyPlans implements AutoCloseable {
                         .formatted(site, after.equals(before)
                                 ? "the buckets that the policy loses"
                                 : "the policy's buckets")));
+        planned.change().plan().to().ifPresent(version -> warnings.addAll(unlocked(version.policy(), buckets)));
         found.braked().stream().limit(BUCKETS).forEach(bucket -> warnings.add(
                 ("%,d of the %,d objects and old versions in bucket %s are due to be deleted now. %,d go, and %,d wait%s: the"
                         + " brake lets no more go within 24 hours, until somebody says: spillway expired allow %s")
@@ -158,6 +165,19 @@ public final class PolicyPlans implements AutoCloseable {
             }
         });
         return warnings;
+    }
+
+    private List<String> unlocked(Policy policy, Buckets buckets) {
+        Set<String> targets = policy.rules().stream().map(Rule::then).filter(Action.Tier.class::isInstance)
+                .map(action -> String.join("+", new TreeSet<>(((Action.Tier) action).targets())))
+                .collect(Collectors.toSet());
+        try {
+            return engine.retentionGaps().planned(Stream.concat(buckets.gained().stream(), buckets.kept().stream())
+                    .collect(Collectors.toSet()), targets).stream().limit(BUCKETS)
+                    .map(gap -> gap.what() + "; " + gap.remedy()).toList();
+        } catch (ObjectStoreException e) {
+            return List.of("whether the buckets have object lock could not be read: " + e.getMessage());
+        }
     }
 
     private String restores(String target, Amount amount) {

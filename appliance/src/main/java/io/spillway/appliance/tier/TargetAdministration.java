@@ -25,6 +25,7 @@ import io.spillway.cloud.api.owner.TargetOwnership;
 import io.spillway.cloud.api.probe.ProbeReport;
 import io.spillway.cloud.api.probe.ProbeStep;
 import io.spillway.cloud.api.probe.TargetProbe;
+import io.spillway.cluster.api.format.FormatLevels;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.object.ObjectStat;
@@ -51,10 +52,12 @@ public final class TargetAdministration {
     private final TargetUse use;
     private final ClusterId cluster;
     private final AccountKeys keys;
+    private final FormatLevels levels;
     private final Supplier<List<AccountName>> accounts;
 
     public TargetAdministration(TargetRecords records, TargetConnectors connectors, OpenTargets open,
-            TargetUse use, ClusterId cluster, AccountKeys keys, Supplier<List<AccountName>> accounts) {
+            TargetUse use, ClusterId cluster, AccountKeys keys, Supplier<List<AccountName>> accounts, FormatLevels levels) {
+        this.levels = levels;
         this.accounts = accounts;
         this.records = records;
         this.connectors = connectors;
@@ -72,9 +75,10 @@ public final class TargetAdministration {
      * @param budget how the limits of its day and month stand
      * @param rest why no move there begins now; empty if they may
      * @param use empty if it was not used since the start
+     * @param details how it is reached and verified
      */
     public record Described(TargetRecord record, String shownClass, String where, String owner, Optional<String> pace,
-            List<TargetBudget.Standing> budget, Optional<Targets.Rest> rest, Optional<OpenTargets.Use> use) {
+            List<TargetBudget.Standing> budget, Optional<Targets.Rest> rest, Optional<OpenTargets.Use> use, List<String> details) {
         /** Of what comes there from now on. */
         public Encryption encryption() {
             return TargetRequest.encryption(record.settings());
@@ -145,7 +149,8 @@ public final class TargetAdministration {
                 .with(TargetPace.among(wanted.settings()));
         Layout layout = request.layout();
         Encryption encryption = request.encryption(connector.usualEncryption());
-        Map<String, String> settings = new HashMap<>(settings(connector, request));
+        Map<String, String> settings = new HashMap<>(new TargetDiscovery(connector, levels).complete(request,
+                settings(connector, request), records.find(given.name())));
         request.setting(TargetRequest.CLASS).ifPresent(shown -> settings.put(TargetRequest.CLASS, shown));
         settings.put(TargetRequest.ENCRYPTION, encryption.toString());
         settings.put(TargetRequest.COMPRESSION, request.compression());
@@ -443,7 +448,7 @@ public final class TargetAdministration {
      * @param told of each step as it ends
      * @throws TierException if there is no such target
      */
-    ProbeReport probe(String name, Consumer<ProbeStep> told) throws TierException, InterruptedException {
+    ProbeReport probe(String name, TargetProbe.Depth depth, Consumer<ProbeStep> told) throws TierException, InterruptedException {
         Target target = target(name);
         Thread owner = Thread.ofPlatform().daemon().name("target-owner").start(() -> {
             try {
@@ -454,7 +459,7 @@ public final class TargetAdministration {
         });
         // What waits for the target's pace would look like a target that hangs.
         TargetProbe probe = new TargetProbe(open.withoutPace(name).orElseGet(target::store));
-        ProbeReport report = open.findReadOnly(name).isPresent() ? probe.runReading(told) : probe.run(told);
+        ProbeReport report = open.findReadOnly(name).isPresent() ? probe.runReading(told) : probe.run(depth, told);
         boolean _ = owner.join(OWNER);
         return target.layout() == Layout.NATIVE
                 && report.capabilities().filter(can -> can.versions() == Versions.NONE).isPresent()
@@ -541,6 +546,6 @@ public final class TargetAdministration {
         return new Described(record, OpenTargets.shownClass(record), connectors.of(record).where(record.settings()),
                 open.owner(record), TargetPace.of(record.settings()).text(), open.budget(record),
                 open.rest(record.name()),
-                open.use(record.name()));
+                open.use(record.name()), connectors.of(record).details(record));
     }
 }

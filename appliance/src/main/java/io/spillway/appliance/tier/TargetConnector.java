@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 import io.spillway.appliance.encryption.TargetKeys.Encryption;
+import io.spillway.cloud.api.CloudException;
 import io.spillway.cloud.api.CloudStore;
 import io.spillway.cluster.api.account.Secret;
 import io.spillway.cluster.api.registry.TargetRecords.TargetRecord;
@@ -33,6 +34,32 @@ interface TargetConnector {
     /** The same for a place that has been made a target before; it is left as it is. */
     default Map<String, String> settingsOfExisting(TargetRequest request) throws TierException {
         return settings(request);
+    }
+
+    /**
+     * Completes the settings by what only the service can tell.
+     *
+     * @param known the settings that the target has, if it was added before
+     */
+    default Map<String, String> discover(TargetRequest request, Map<String, String> settings,
+            Optional<Map<String, String>> known) throws TierException, CloudException {
+        return settings;
+    }
+
+    /** The same for a place that is a target already, without writing to it. */
+    default Map<String, String> discoverExisting(TargetRequest request, Map<String, String> settings)
+            throws TierException, CloudException {
+        return settings;
+    }
+
+    /** What in these settings a release of format 23 would ignore, and then fail at the target or misread it. */
+    default Optional<String> newerThanFormat23(Map<String, String> settings) {
+        return Optional.empty();
+    }
+
+    /** How the target is reached and verified, for people; a line each, without secrets. */
+    default List<String> details(TargetRecord target) {
+        return List.of();
     }
 
     /** Opens without a call. The credentials are asked for at each request, so that they can change under way. */

@@ -10,6 +10,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 
 import io.spillway.cloud.api.probe.ProbeReport;
 import io.spillway.cloud.api.probe.ProbeStep;
+import io.spillway.cloud.api.probe.TargetProbe;
 import io.spillway.tier.engine.TieringEngine;
 
 /** Probes of targets, in the background: whoever asked sees each step as it ends, also where a target hangs. */
@@ -39,7 +40,7 @@ public final class TargetProbes {
     public record Probe(String id, String target, List<ProbeStep> steps, CompletableFuture<ProbeReport> report) {}
 
     /** Begins to probe a target. */
-    public Probe begin(String target) throws TierException {
+    public Probe begin(String target, TargetProbe.Depth depth) throws TierException {
         targets.require(target);
         Probe begun = new Probe(UUID.randomUUID().toString(), target, new CopyOnWriteArrayList<>(),
                 new CompletableFuture<>());
@@ -49,13 +50,13 @@ public final class TargetProbes {
             }
             probes.put(begun.id(), begun);
         }
-        Thread.ofVirtual().name("target-probe").start(() -> run(begun));
+        Thread.ofVirtual().name("target-probe").start(() -> run(begun, depth));
         return begun;
     }
 
-    private void run(Probe probe) {
+    private void run(Probe probe, TargetProbe.Depth depth) {
         try {
-            ProbeReport report = targets.probe(probe.target(), probe.steps()::add);
+            ProbeReport report = targets.probe(probe.target(), depth, probe.steps()::add);
             if (report.usable()) {
                 // Moves that were paused need not wait for the next look.
                 engine.lookAtTargets();

@@ -26,7 +26,8 @@ import io.spillway.tier.target.Target.PackSize;
  *
  * @param type which connector opens it
  * @param settings under the names of the options of {@code target add}: path, bucket, prefix, endpoint, region,
- *        class, encryption, compression, layout, pack-size, pack-objects, accounts, read-only
+ *        class, encryption, compression, layout, pack-size, pack-objects, accounts, read-only, proxy, ca (PEM text),
+ *        aws-profile, aws-chain, detect
  * @param credentials under their names in the file that {@code --credentials} gave
  */
 public record TargetRequest(String name, String type, Map<String, String> settings, Map<String, Secret> credentials) {
@@ -43,12 +44,19 @@ public record TargetRequest(String name, String type, Map<String, String> settin
     static final String PACK_OBJECTS = "pack-objects";
     static final String ACCOUNTS = "accounts";
     static final String READ_ONLY = "read-only";
+    static final String PROXY = "proxy";
+    static final String CA = "ca";
+    static final String AWS_PROFILE = "aws-profile";
+    static final String AWS_CHAIN = "aws-chain";
+    /** Asks for something, and is not kept. */
+    static final String DETECT = "detect";
     private static final String ALL_ACCOUNTS = "*";
     /** Those that every type of target has. */
     private static final Set<String> COMMON = Set.of(ENCRYPTION, COMPRESSION, LAYOUT, PACK_SIZE, PACK_OBJECTS,
             ACCOUNTS, READ_ONLY);
     private static final Set<String> NAMES = Set.of(PATH, BUCKET, PREFIX, ENDPOINT, REGION, CLASS, ENCRYPTION,
-            COMPRESSION, LAYOUT, PACK_SIZE, PACK_OBJECTS, ACCOUNTS, READ_ONLY);
+            COMPRESSION, LAYOUT, PACK_SIZE, PACK_OBJECTS, ACCOUNTS, READ_ONLY, PROXY, CA, AWS_PROFILE, AWS_CHAIN);
+
     /** A request of S3 for so much costs less than to keep it there for a month, but in the deepest archive. */
     static final PackSize USUAL_PACKS = new PackSize(16 << 20, SharedPack.MOST);
     static final PackSize ALONE = new PackSize(0, 1);
@@ -65,12 +73,20 @@ public record TargetRequest(String name, String type, Map<String, String> settin
     TargetRequest over(TargetRecord known) {
         Map<String, String> all = new HashMap<>(known.settings());
         all.keySet().retainAll(NAMES);
+        Map<String, Secret> secrets = new HashMap<>(known.credentials());
+        // One source of credentials replaces the other. The proxy's login is none, and stays until another is given.
+        if (setting(AWS_PROFILE).isPresent() || setting(AWS_CHAIN).isPresent()
+                || !NetworkSettings.LOGIN.containsAll(credentials.keySet())) {
+            all.keySet().removeAll(Set.of(AWS_PROFILE, AWS_CHAIN));
+            secrets.keySet().retainAll(NetworkSettings.LOGIN);
+        }
+        secrets.putAll(credentials);
         settings.forEach((key, value) -> {
             if (!value.isBlank()) {
                 all.put(key, value);
             }
         });
-        return new TargetRequest(name, type, all, credentials.isEmpty() ? known.credentials() : credentials);
+        return new TargetRequest(name, type, all, secrets);
     }
 
     /** Without how fast it may be used, which is no matter of its connector. */

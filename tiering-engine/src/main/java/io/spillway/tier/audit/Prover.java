@@ -18,6 +18,7 @@ import io.spillway.cloud.api.TargetCapabilities.StatEvidence;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.transition.RemoteObjects;
 import io.spillway.cluster.api.transition.RemoteObjects.Cause;
 import io.spillway.cluster.api.transition.RemoteObjects.Doubt;
 import io.spillway.cluster.api.transition.RemoteObjects.Grade;
@@ -41,15 +42,17 @@ final class Prover {
     static final int REQUESTS = 3;
 
     private final Target target;
+    private final RemoteObjects objects;
     private final Budget budget;
     private final RandomGenerator random;
     private final BlockSample blocks;
     private final boolean readsAgain;
     private final Consumer<StoredObject> seen;
 
-    /** @param seen hears what the target says of each object */
+    /** @param seen hears what the target says of each object that Spillway has not locked itself */
     Prover(Target target, Budget budget, AuditPorts ports, Consumer<StoredObject> seen) throws CloudException {
         this.seen = seen;
+        this.objects = ports.objects();
         this.target = target;
         this.budget = budget;
         this.random = ports.random();
@@ -81,7 +84,9 @@ final class Prover {
             budget.request();
             Evidence _ = Proofs.again(target, exact -> {
                 StoredObject stored = readsThere ? target.store().stat(exact) : target.store().recorded(exact);
-                seen.accept(stored);
+                if (!isOwnLock(container, stored)) {
+                    seen.accept(stored);
+                }
                 return stored;
             }, object,
                     held.first(), now);
@@ -102,6 +107,17 @@ final class Prover {
             return doubt(held, Cause.ARCHIVED, now);
         } catch (CloudException.NotFound | CloudException.PreconditionFailed | CloudException.Corrupt e) {
             return failed(held, e, now);
+        }
+    }
+
+    /** The packs of a bucket with object lock are locked on purpose, though never by a legal hold. */
+    private boolean isOwnLock(ContainerRef container, StoredObject stored) {
+        try {
+            return stored.lockedUntil().filter(until -> !until.equals(Instant.MAX)).isPresent()
+                    && objects.lastChangeIfLocking(container).isPresent();
+        } catch (ObjectStoreException _) {
+            // The bucket is gone or cannot be read, so the lock is reported like any other.
+            return false;
         }
     }
 

@@ -33,7 +33,7 @@ import io.spillway.tier.proof.Proofs;
 import io.spillway.tier.target.Target;
 
 /** The backups of one file in one target. */
-record BackupFolder(Target target, String folder, Failpoints failpoints) {
+record BackupFolder(Target target, String folder, Failpoints failpoints, LockedBackups locked) {
     /** As long as objects in a target outlive their last reference, unless that is configured. */
     private static final int DAYS = 7;
 
@@ -104,7 +104,7 @@ record BackupFolder(Target target, String folder, Failpoints failpoints) {
      * last {@value #DAYS} days with one stays, for the case that newer ones are damaged. Copies that are newer than this
      * one are somebody else's.
      *
-     * @return {@link Pruned.Kept} where the target does not let them go: a lock, or a key that may not remove
+     * @return {@link Pruned.Kept} where the target does not let them go: a legal hold, or a key that may not remove
      */
     Pruned prune(RemoteObject kept, Step step) throws CloudException {
         BackupName name = nameOf(kept);
@@ -116,7 +116,8 @@ record BackupFolder(Target target, String folder, Failpoints failpoints) {
                 .orElseThrow(() -> new IllegalArgumentException(copy.key() + " is not the key of a backup"));
     }
 
-    private Pruned prune(List<ExactRef> old, List<UploadId> left, Step step) throws CloudException {
+    private Pruned prune(List<ExactRef> replaced, List<UploadId> left, Step step) throws CloudException {
+        List<ExactRef> old = locked.removable(replaced);
         if (!old.isEmpty() || !left.isEmpty()) {
             target.ownership().prove();
             failpoints.before(step);
@@ -176,8 +177,8 @@ record BackupFolder(Target target, String folder, Failpoints failpoints) {
         for (int from = 0; from < copies.size(); from += CloudRemover.MAX_DELETES) {
             List<ExactRef> some = copies.subList(from, Math.min(copies.size(), from + CloudRemover.MAX_DELETES));
             for (Removal removal : target.store().delete(some)) {
-                if (removal instanceof Removal.Failed(ExactRef _, CloudException reason)) {
-                    throw reason;
+                if (removal instanceof Removal.Failed failed && !locked.explains(target, failed)) {
+                    throw failed.reason();
                 }
             }
         }

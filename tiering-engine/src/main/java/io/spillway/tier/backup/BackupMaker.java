@@ -45,6 +45,7 @@ public final class BackupMaker {
     private final Candidates candidates;
     private final Place place;
     private final Tools tools;
+    private final LockedBackups locked;
     private final DueReleases due = new DueReleases();
     /** By name; as many as there are targets. */
     private final Map<String, ReentrantLock> oneAtATime = new ConcurrentHashMap<>();
@@ -68,6 +69,7 @@ public final class BackupMaker {
         this.candidates = candidates;
         this.place = place;
         this.tools = tools;
+        this.locked = new LockedBackups(tools.time());
     }
 
     /** What is done with a copy in the scratch directory. */
@@ -177,7 +179,7 @@ public final class BackupMaker {
     }
 
     private BackupFolder folder(ContainerRef container, Target target) {
-        return new BackupFolder(target, BackupKeys.folder(place.cluster(), container), tools.failpoints());
+        return new BackupFolder(target, BackupKeys.folder(place.cluster(), container), tools.failpoints(), locked);
     }
 
     private RemoteObject send(ContainerRef container, BackupFolder folder, Path scratch)
@@ -260,7 +262,7 @@ public final class BackupMaker {
     }
 
     private Backup namespace(Target target) throws ObjectStoreException, CloudException, IOException {
-        var folder = new BackupFolder(target, BackupKeys.namespaceFolder(place.cluster()), tools.failpoints());
+        var folder = new BackupFolder(target, BackupKeys.namespaceFolder(place.cluster()), tools.failpoints(), locked);
         return new Backup.Sent(inScratch(target, scratch -> {
             long made = tools.time().millis();
             tools.failpoints().before(Step.NAMESPACE_COPY);

@@ -1,9 +1,11 @@
 package io.spillway.tier.encryption;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 
 import io.spillway.cloud.api.CloudException;
+import io.spillway.cloud.api.CloudRef.ExactRef;
 import io.spillway.cluster.api.name.AccountName;
 
 /** The keys for one target; the appliance keeps them. Without more than {@link #find}, new bytes are plain. */
@@ -28,6 +30,11 @@ public interface EncryptionKeys {
     /** Makes sure that the target holds a wrapped copy of the account's key, if any is made, though its own bytes may be plain. */
     default void hold(AccountName account) throws CloudException, IOException {
         // Whoever makes no keys has none to bring.
+    }
+
+    /** The wrapped copies in the target that a restore needs for the account's objects: of its key, and of the namespace's. */
+    default List<ExactRef> copiesFor(AccountName account) throws CloudException {
+        return List.of();
     }
 
     /** Of two targets that hold the same bytes: encrypted, if either wants it. Each then holds what a restore from there needs. */

@@ -28,6 +28,7 @@ import io.spillway.tier.recall.RecallWalk;
 import io.spillway.tier.recall.Recaller;
 import io.spillway.tier.recall.RequestedRecalls;
 import io.spillway.tier.release.Releaser;
+import io.spillway.tier.retention.RetentionKeeper;
 import io.spillway.tier.run.ExpiryBrakeAlarms;
 import io.spillway.tier.run.PolicyGate;
 import io.spillway.tier.run.PressureRelief;
@@ -44,7 +45,7 @@ record EngineParts(AlarmBook alarms, TargetCircuitBreaker breaker, IntentJournal
         PairedCopies copies,
         ArchiveRestores restores,
         Auditor auditor,
-        RecallRequests requests, RecallJobs jobs, RestingRecalls resting, ClientsFirst clients) {
+        RecallRequests requests, RecallJobs jobs, RestingRecalls resting, ClientsFirst clients, RetentionKeeper retention) {
     /** @param planned told when something has been planned */
     static EngineParts of(TieringPorts ports, EngineSettings settings, TieringTools tools, Runnable planned) {
         Clock clock = tools.clock();
@@ -78,8 +79,11 @@ record EngineParts(AlarmBook alarms, TargetCircuitBreaker breaker, IntentJournal
         var backups = new BackupMaker(directory.backups(), directory.namespace(), directory.candidates(),
                 new BackupMaker.Place(node.cluster(), node.turn()::epoch, node.scratch()),
                 new BackupMaker.Tools(alarms, directory.time(), failpoints));
+        var retention = new RetentionKeeper(
+                new RetentionKeeper.Directory(directory.candidates(), directory.objects(), directory.backups()),
+                ports.targets(), node.cluster(), breaker, alarms, clock);
         var releaser = new Releaser(journal, ports.targets(), breaker,
-                new Releaser.Safety(gate, backups, ports.store().chunks(), former),
+                new Releaser.Safety(gate, backups, ports.store().chunks(), former, retention),
                 new Releaser.Tools(alarms, clock, failpoints));
         var relief = new PressureRelief(directory.candidates(), directory.transitions(), ports.store().pool(),
                 directory.texts(), directory.time());
@@ -109,7 +113,7 @@ record EngineParts(AlarmBook alarms, TargetCircuitBreaker breaker, IntentJournal
                 spending, new ExpiryBrakeAlarms(directory.expiry(), directory.candidates(), ports.policies(), alarms),
                 watch,
                 evacuator, ahead, copies, restores, auditor, requests, jobs,
-                new RestingRecalls(restores, name -> isArchive(ports.targets(), name), clock), clients);
+                new RestingRecalls(restores, name -> isArchive(ports.targets(), name), clock), clients, retention);
     }
 
     private static boolean isArchive(Targets targets, String name) {

@@ -36,6 +36,7 @@ import io.spillway.tier.collect.RemoteCollector;
 import io.spillway.tier.pace.ClientsFirst;
 import io.spillway.tier.recall.RecallJobs;
 import io.spillway.tier.recall.RecallRequests;
+import io.spillway.tier.retention.RetentionGaps;
 import io.spillway.tier.run.Expirer;
 import io.spillway.tier.run.IntentCounts;
 import io.spillway.tier.run.PolicyRun;
@@ -71,6 +72,7 @@ public final class TieringEngine implements AutoCloseable {
     private @Nullable Thread restorer;
     private @Nullable Thread auditor;
     private @Nullable Thread copier;
+    private @Nullable Thread locker;
 
     public TieringEngine(TieringPorts ports, EngineSettings settings, TieringTools tools) {
         this.ports = ports;
@@ -102,6 +104,8 @@ public final class TieringEngine implements AutoCloseable {
                 .start(() -> repeat("an audit of the targets", parts.auditor()::look, parts.auditor()::rest));
         copier = Thread.ofVirtual().name("tiering-copies").start(() -> repeat("a look at copies that are to move",
                 parts.copies()::lookAgain, () -> TimeUnit.MILLISECONDS.sleep(settings.interval().toMillis())));
+        locker = Thread.ofVirtual().name("tiering-retention").start(() -> repeat("a look at retentions",
+                parts.retention()::look, () -> TimeUnit.MILLISECONDS.sleep(settings.interval().toMillis())));
         parts.jobs().start();
     }
 
@@ -204,6 +208,11 @@ public final class TieringEngine implements AutoCloseable {
         boolean _ = parts.ahead().ask();
         boolean moved = parts.copies().move();
         return parts.evacuator().plan() || moved;
+    }
+
+    /** Where compliance retention is not carried into a target. */
+    public RetentionGaps retentionGaps() {
+        return parts.retention().gaps();
     }
 
     /** Whether the engine works on this node, and not on another one. */
@@ -346,6 +355,7 @@ public final class TieringEngine implements AutoCloseable {
             end(restorer);
             end(auditor);
             end(copier);
+            end(locker);
             parts.jobs().close();
             if (!rounds.awaitQuiet(CLOSING)) {
                 LOG.info("moves are still running; they go on after the next start");

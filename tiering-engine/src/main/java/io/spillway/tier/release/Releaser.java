@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.time.Clock;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +31,7 @@ import io.spillway.tier.fault.Step;
 import io.spillway.tier.journal.IntentJournal;
 import io.spillway.tier.proof.FormerCopies;
 import io.spillway.tier.proof.Proofs;
+import io.spillway.tier.retention.RetentionKeeper;
 import io.spillway.tier.run.PolicyGate;
 import io.spillway.tier.target.Target;
 import io.spillway.tier.target.TargetCircuitBreaker;
@@ -52,10 +52,11 @@ public final class Releaser {
     private final BackupMaker backups;
     private final LocalChunks chunks;
     private final FormerCopies formerCopies;
+    private final RetentionKeeper retention;
     private final Tools tools;
 
-    /** What must be in order before one of two copies goes: the policy, the pointers' backup, and the copy that stays. */
-    public record Safety(PolicyGate gate, BackupMaker backups, LocalChunks chunks, FormerCopies former) {}
+    /** What must be in order before one of two copies goes: the policy, the pointers' backup, the copy that stays, and its lock. */
+    public record Safety(PolicyGate gate, BackupMaker backups, LocalChunks chunks, FormerCopies former, RetentionKeeper retention) {}
 
     /** What is injected so that tests own it, and where trouble is told. */
     public record Tools(AlarmBook alarms, Clock clock, Failpoints failpoints) {}
@@ -68,6 +69,7 @@ public final class Releaser {
         this.backups = safety.backups();
         this.chunks = safety.chunks();
         this.formerCopies = safety.former();
+        this.retention = safety.retention();
         this.tools = tools;
     }
 
@@ -87,6 +89,9 @@ public final class Releaser {
             // A target that was taken over from us is not left with our only copy.
             target.get().ownership().prove();
             Optional<Backup> backup = backups.backUp(container, target.get(), due);
+            if (backup.isPresent()) {
+                retention.protect(container, target.get(), packs(due));
+            }
             // What waits for the next backup is no work of now.
             return backup.isEmpty()
                     ? ReleaseCount.NONE
@@ -107,7 +112,7 @@ public final class Releaser {
         ReleaseCount count = ReleaseCount.NONE;
         try (var threads = Executors.newFixedThreadPool(AT_ONCE,
                 Thread.ofPlatform().daemon().name("release-", 0).factory())) {
-            List<Future<ReleaseCount>> outcomes = packs(due).stream()
+            List<Future<ReleaseCount>> outcomes = packs(due).values().stream()
                     .map(pack -> threads.submit(() -> {
                         ReleaseCount released = pack.size() == 1
                                 ? one(target, pack.getFirst())
@@ -135,14 +140,14 @@ public final class Releaser {
         return count;
     }
 
-    private static Collection<List<Intent>> packs(List<Intent> due) {
+    private static Map<RemoteObject, List<Intent>> packs(List<Intent> due) {
         Map<RemoteObject, List<Intent>> packs = new LinkedHashMap<>();
         for (Intent intent : due) {
             if (intent.state() instanceof Committed committed) {
                 packs.computeIfAbsent(committed.remote(), _ -> new ArrayList<>()).add(intent);
             }
         }
-        return packs.values();
+        return packs;
     }
 
     /** Objects of one pack, which is proven once for all. */

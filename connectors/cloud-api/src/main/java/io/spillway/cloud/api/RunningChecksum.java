@@ -17,6 +17,11 @@ public sealed interface RunningChecksum {
         };
     }
 
+    /** For Content-MD5. It is never evidence, and so no {@link Checksum.Algorithm}. */
+    static RunningChecksum md5() {
+        return digest("MD5");
+    }
+
     void update(byte[] bytes, int from, int length);
 
     /** The value, big end first. */

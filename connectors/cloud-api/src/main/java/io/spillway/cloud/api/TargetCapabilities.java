@@ -29,7 +29,9 @@ public record TargetCapabilities(Versions versions, Set<PutCondition.Kind> condi
         /** The digest that the target stored when it took the bytes in, and checks them against by itself. */
         STORED,
         /** The bytes were read again now, and a difference is {@link CloudException.Corrupt}; costs a full read. */
-        READ_AGAIN
+        READ_AGAIN,
+        /** The target keeps no digest of some objects. A stat reads those back, unless the open store has done so lately. */
+        READ_BACK
     }
 
     /**

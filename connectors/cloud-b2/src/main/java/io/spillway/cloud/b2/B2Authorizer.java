@@ -89,10 +89,10 @@ final class B2Authorizer implements B2AccountAuthorizer {
         @B2Json.sensitive
         private final String authorizationToken;
         @B2Json.required
-        private final ApiInfo apiInfo;
+        private final Apis apiInfo;
 
         @B2Json.constructor(params = "accountId,authorizationToken,apiInfo")
-        Answer(String accountId, String authorizationToken, ApiInfo apiInfo) {
+        Answer(String accountId, String authorizationToken, Apis apiInfo) {
             this.accountId = accountId;
             this.authorizationToken = authorizationToken;
             this.apiInfo = apiInfo;
@@ -106,12 +106,12 @@ final class B2Authorizer implements B2AccountAuthorizer {
         }
     }
 
-    private static final class ApiInfo {
+    private static final class Apis {
         @B2Json.required
         private final StorageApi storageApi;
 
         @B2Json.constructor(params = "storageApi")
-        ApiInfo(StorageApi storageApi) {
+        Apis(StorageApi storageApi) {
             this.storageApi = storageApi;
         }
     }

@@ -1,22 +1,28 @@
 package io.spillway.cloud.s3;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
 import java.util.Base64;
-import java.util.HexFormat;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cloud.api.CloudKey;
 import io.spillway.cloud.api.CloudSource;
 import io.spillway.cloud.api.CloudStore.PutCondition;
 import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.awscore.AwsRequestOverrideConfiguration;
 import software.amazon.awssdk.http.SdkHttpResponse;
 import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.S3Exception;
 
 /** The client, the bucket, and how the port's words are written in S3's. */
 record S3Bucket(S3Client client, S3Target target, S3Settings settings) {
+    /** The SDK cannot lift a timeout for one request. 32 MiB take a day at 400 bytes a second. */
+    private static final Duration LONGEST_UPLOAD = Duration.ofDays(1);
+
     String name() {
         return target.bucket();
     }
@@ -38,10 +44,30 @@ record S3Bucket(S3Client client, S3Target target, S3Settings settings) {
      * Whether the bytes of a put need no signature. Over plain http somebody may listen, and send the signed headers again with other
      * bytes of the same CRC-32C: then an object that may be replaced would be.
      */
-    boolean needsNoSignature(CloudSource source, PutCondition condition) {
+    private boolean needsNoSignature(CloudSource source, PutCondition condition) {
         boolean listened = target.endpoint().filter(endpoint -> "http".equalsIgnoreCase(endpoint.getScheme()))
                 .isPresent();
         return source.isAuthentic() && (!listened || condition instanceof PutCondition.IfAbsent);
+    }
+
+    S3Dialect dialect() {
+        return settings.dialect();
+    }
+
+    /** The version id of an answer, if it is one. */
+    Optional<String> version(@Nullable String answered) {
+        return Optional.ofNullable(answered)
+                .filter(id -> !id.isEmpty() && !dialect().has(S3Dialect.Deviation.STRAY_VERSION_IDS));
+    }
+
+    /** Lets a request that carries an object's bytes take as long as it makes progress. */
+    Consumer<AwsRequestOverrideConfiguration.Builder> upload(CloudSource source, PutCondition condition) {
+        return request -> {
+            request.apiCallAttemptTimeout(LONGEST_UPLOAD).apiCallTimeout(LONGEST_UPLOAD);
+            if (needsNoSignature(source, condition)) {
+                UnsignedBodies.ask(request);
+            }
+        };
     }
 
     String doing(String verb, CloudKey key) {
@@ -56,6 +82,14 @@ record S3Bucket(S3Client client, S3Target target, S3Settings settings) {
         } catch (CloudException.NotFound e) {
             throw new CloudException.Refused("using bucket " + name(),
                     "it does not exist; make it, or correct the target", e);
+        } catch (CloudException.Refused e) {
+            if (e.getCause() instanceof S3Exception said && said.statusCode() == 404) {
+                throw e;
+            }
+            // An answer to HEAD has no body. That to a GET names the expired token, or the right region.
+            S3Exceptions.call("looking for bucket " + name(), S3Exceptions.Effect.NONE,
+                    () -> client.listObjectsV2(list -> list.bucket(name()).prefix(target.prefix()).maxKeys(1)));
+            throw e;
         }
     }
 
@@ -69,12 +103,6 @@ record S3Bucket(S3Client client, S3Target target, S3Settings settings) {
 
     static String base64(byte[] value) {
         return Base64.getEncoder().encodeToString(value);
-    }
-
-    /** S3 writes checksums in base64; one made of parts ends in their count, and is none of ours. */
-    static Optional<String> hex(@Nullable String base64) {
-        return Optional.ofNullable(base64).filter(value -> !value.contains("-"))
-                .map(value -> HexFormat.of().formatHex(Base64.getDecoder().decode(value)));
     }
 
     /** The service's own time of an answer; the epoch if it gives none, so that it never looks new. */

@@ -1,6 +1,7 @@
 package io.spillway.cloud.s3;
 
 import java.io.IOException;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
@@ -51,10 +52,15 @@ public final class S3CloudStore implements CloudStore {
      * Opens without a call. The credentials are asked for at each request, so they can change under way.
      */
     public S3CloudStore(S3Target target, S3Settings settings, Supplier<S3Credentials> credentials) {
-        this(new S3Bucket(S3Clients.open(target, settings.limits(), credentials), target, settings));
+        this(target, settings, S3Access.withKeys(credentials));
     }
 
-    private S3CloudStore(S3Bucket bucket) {
+    /** Opens without a call, and without looking for credentials. */
+    public S3CloudStore(S3Target target, S3Settings settings, S3Access access) {
+        this(new S3Bucket(S3Clients.open(target, settings, access), target, settings));
+    }
+
+    S3CloudStore(S3Bucket bucket) {
         this.bucket = bucket;
         this.reads = new S3Reads(bucket);
         this.puts = new S3Puts(bucket, reads);
@@ -74,7 +80,9 @@ public final class S3CloudStore implements CloudStore {
         S3Settings settings = bucket.settings();
         return new TargetCapabilities(versions(), settings.conditionalWrites().conditions(),
                 new TargetCapabilities.Evidence(Checksum.Algorithm.CRC32C, Checksum.Algorithm.CRC32C,
-                        TargetCapabilities.StatEvidence.STORED),
+                        settings.dialect().multipart() == S3Dialect.Verification.READ_BACK
+                                ? TargetCapabilities.StatEvidence.READ_BACK
+                                : TargetCapabilities.StatEvidence.STORED),
                 new TargetCapabilities.Parts(settings.parts().resumableFrom(), settings.parts().partBytes(),
                         S3Settings.Parts.LEAST, S3LargePuts.MAX_PARTS),
                 MAX_OBJECT_BYTES, TargetCapabilities.Archives.RESTORED_FIRST,
@@ -104,6 +112,11 @@ public final class S3CloudStore implements CloudStore {
     @Override
     public StoredObject stat(CloudRef ref) throws CloudException {
         return reads.stat(ref);
+    }
+
+    @Override
+    public StoredObject recorded(CloudRef ref) throws CloudException {
+        return reads.recorded(ref);
     }
 
     @Override
@@ -147,6 +160,16 @@ public final class S3CloudStore implements CloudStore {
     @Override
     public void restore(ExactRef ref, int days, Speed speed) throws CloudException {
         restores.restore(ref, days, speed);
+    }
+
+    @Override
+    public ObjectLockSupport objectLock() throws CloudException {
+        return new S3Retention(bucket, reads).support();
+    }
+
+    @Override
+    public void retain(ExactRef ref, Instant until) throws CloudException {
+        new S3Retention(bucket, reads).retain(ref, until);
     }
 
     @Override

@@ -1,12 +1,18 @@
 package io.spillway.cloud.s3;
 
+import java.io.UncheckedIOException;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
 import java.net.UnknownHostException;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 import io.spillway.cloud.api.CloudException;
+import io.spillway.cloud.api.network.Network;
+import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.http.SdkHttpResponse;
 import software.amazon.awssdk.services.s3.model.S3Exception;
@@ -30,10 +36,14 @@ final class S3Exceptions {
     private static final Duration RETRY_AFTER_AT_MOST = Duration.ofHours(1);
     private static final Duration CONFLICT_RETRY_AFTER = Duration.ofSeconds(1);
     private static final Set<String> CREDENTIALS = Set.of("ExpiredToken", "InvalidAccessKeyId", "InvalidToken",
-            "TokenRefreshRequired", "SignatureDoesNotMatch", "AuthorizationHeaderMalformed",
-            "RequestTimeTooSkewed");
+            "TokenRefreshRequired", "SignatureDoesNotMatch", "RequestTimeTooSkewed");
     private static final Set<String> WRONG_BYTES = Set.of("BadDigest", "InvalidDigest", "IncompleteBody",
             "XAmzContentSHA256Mismatch", "XAmzContentChecksumMismatch");
+    private static final int NOT_IMPLEMENTED = 501;
+    private static final Set<String> WRONG_REGION = Set.of("AuthorizationHeaderMalformed",
+            "IllegalLocationConstraintException", "InvalidRegion");
+    /** As AWS and MinIO word it. */
+    private static final Pattern EXPECTED_REGION = Pattern.compile("expecting '([^']+)'");
     private static final Set<String> UNREAD = Set.of("RequestTimeout", "SlowDown");
 
     private S3Exceptions() {}
@@ -44,23 +54,52 @@ final class S3Exceptions {
             return call.make();
         } catch (S3Exception e) {
             throw answered(doing, effect, e);
-        } catch (SdkException e) {
+        } catch (SdkException | UncheckedIOException e) {
+            // The second comes from a source that failed while it was signed; the put passes the source's own error on.
             throw unanswered(doing, effect, e);
         }
     }
 
     static CloudException answered(String doing, Effect effect, S3Exception e) {
         return switch (e.statusCode()) {
+            case 301, 307 -> elsewhere(doing, e);
             case 404, 405 -> missing(doing, effect, e);
             case 412 -> preconditionFailed(doing, effect, e);
             case 409 -> new CloudException.Unavailable(doing + ": another call is changing the same key",
                     CONFLICT_RETRY_AFTER, e);
             case 416 -> new CloudException.Corrupt(doing + ": the object ends before the range does", e);
             case 401, 403 -> denied(doing, e);
-            case 400 -> badRequest(doing, e);
+            case 400 -> badRequest(doing, effect, e);
             case 429, 503 -> overloaded(doing, effect, e);
+            case NOT_IMPLEMENTED -> new CloudException.Refused(doing,
+                    describe(e) + "; the service lacks this feature", e);
             default -> e.statusCode() >= 500 ? failed(doing, effect, e) : refused(doing, e);
         };
+    }
+
+    private static CloudException elsewhere(String doing, S3Exception e) {
+        return new CloudException.Refused(doing, region(e)
+                .map(region -> "the bucket is in region " + region + "; add --region " + region)
+                .orElse(describe(e) + "; the service expects another region: give its name with --region"), e);
+    }
+
+    /** The region that a failure names as the bucket's, if the request was for another one. */
+    static Optional<String> rightRegion(CloudException e) {
+        return e.getCause() instanceof S3Exception said && (said.statusCode() == 301 || said.statusCode() == 307
+                || WRONG_REGION.contains(code(said))) ? region(said) : Optional.empty();
+    }
+
+    private static Optional<String> region(S3Exception e) {
+        Matcher named = EXPECTED_REGION.matcher(describe(e));
+        return Optional.ofNullable(e.awsErrorDetails()).map(AwsErrorDetails::sdkHttpResponse)
+                .flatMap(answer -> answer.firstMatchingHeader("x-amz-bucket-region"))
+                .or(() -> named.find() ? Optional.of(named.group(1)) : Optional.empty())
+                // It becomes part of a host name.
+                .filter(region -> region.matches("[A-Za-z0-9-]{1,63}"));
+    }
+
+    static boolean isNotImplemented(CloudException e) {
+        return e.getCause() instanceof S3Exception said && said.statusCode() == NOT_IMPLEMENTED;
     }
 
     private static CloudException missing(String doing, Effect effect, S3Exception e) {
@@ -85,12 +124,19 @@ final class S3Exceptions {
         if (code(e).equals("InvalidObjectState")) {
             return new CloudException.Archived(doing, e);
         }
+        if (code(e).equals("ExpiredToken")) {
+            return new CloudException.AccessDenied(doing + ": " + describe(e) + "; the session token has expired: give"
+                    + " the target new credentials, or --aws-profile or --aws-chain, which renew themselves", e);
+        }
         return new CloudException.AccessDenied(doing + ": " + describe(e)
                 + "; check the target's credentials, what they allow, and this machine's clock", e);
     }
 
-    private static CloudException badRequest(String doing, S3Exception e) {
+    private static CloudException badRequest(String doing, Effect effect, S3Exception e) {
         String code = code(e);
+        if (WRONG_REGION.contains(code)) {
+            return elsewhere(doing, e);
+        }
         if (CREDENTIALS.contains(code)) {
             return denied(doing, e);
         }
@@ -99,6 +145,9 @@ final class S3Exceptions {
         }
         if (UNREAD.contains(code)) {
             return new CloudException.Unavailable(doing + ": " + describe(e), RETRY_AFTER, e);
+        }
+        if (code.equals("XMinioInvalidResourceName") && effect == Effect.NONE) {
+            return new CloudException.NotFound(doing + ": nothing can have this name or id", e);
         }
         if (code.equals("NoSuchVersion") || (code.equals("InvalidArgument") && aboutVersion(e))) {
             return new CloudException.NotFound(doing + ": there is no such version", e);
@@ -130,6 +179,16 @@ final class S3Exceptions {
     }
 
     static CloudException unanswered(String doing, Effect effect, Exception e) {
+        for (Throwable cause = e; cause != null; cause = cause.getCause()) {
+            if (cause instanceof SourcedCredentials.UnavailableException) {
+                return new CloudException.AccessDenied(doing + ": no credentials: " + cause.getMessage()
+                        + "; they are looked for by the appliance's process, with its user and its environment", e);
+            }
+        }
+        if (Network.isUntrusted(e)) {
+            return new CloudException.Unavailable(doing + ": " + Network.untrustedRemedy() + " (" + e.getMessage() + ")",
+                    RETRY_AFTER, e);
+        }
         boolean sent = !neverConnected(e) || (e instanceof SdkException sdk && sdk.numAttempts() > 1);
         if (effect == Effect.VISIBLE && sent) {
             return new CloudException.OutcomeUnknown(doing + ": no answer: " + e.getMessage(), e);

@@ -2,13 +2,17 @@ package io.spillway.cloud.s3;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cloud.api.CloudStore.TargetFinding;
 import io.spillway.cloud.api.CloudStore.TargetFinding.Severity;
 import io.spillway.cloud.api.TargetCapabilities.Versions;
+import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.s3.model.BucketVersioningStatus;
 import software.amazon.awssdk.services.s3.model.ExpirationStatus;
+import software.amazon.awssdk.services.s3.model.IntelligentTieringFilter;
+import software.amazon.awssdk.services.s3.model.IntelligentTieringStatus;
 import software.amazon.awssdk.services.s3.model.LifecycleRule;
 import software.amazon.awssdk.services.s3.model.LifecycleRuleFilter;
 
@@ -29,16 +33,32 @@ final class S3Inspection {
     }
 
     private BucketVersioningStatus versioning() throws CloudException {
-        BucketVersioningStatus status = S3Exceptions.call("asking for the versioning of bucket " + bucket.name(),
-                S3Exceptions.Effect.NONE,
-                () -> bucket.client().getBucketVersioning(get -> get.bucket(bucket.name()))).status();
-        return status == null ? BucketVersioningStatus.UNKNOWN_TO_SDK_VERSION : status;
+        try {
+            BucketVersioningStatus status = S3Exceptions.call("asking for the versioning of bucket " + bucket.name(),
+                    S3Exceptions.Effect.NONE,
+                    () -> bucket.client().getBucketVersioning(get -> get.bucket(bucket.name()))).status();
+            return status == null ? BucketVersioningStatus.UNKNOWN_TO_SDK_VERSION : status;
+        } catch (CloudException.Refused e) {
+            if (S3Exceptions.isNotImplemented(e)) {
+                return BucketVersioningStatus.UNKNOWN_TO_SDK_VERSION;
+            }
+            throw e;
+        }
     }
 
     List<TargetFinding> findings() throws CloudException {
         bucket.prove();
         List<TargetFinding> findings = new ArrayList<>();
-        if (versioning() == BucketVersioningStatus.SUSPENDED) {
+        BucketVersioningStatus versioning = versioning();
+        if (versioning == BucketVersioningStatus.ENABLED && bucket.dialect().has(S3Dialect.Deviation.STRAY_VERSION_IDS)) {
+            findings.add(new TargetFinding(Severity.DANGER,
+                    "bucket " + bucket.name() + " keeps versions since it was added, so that a removal only hides an object",
+                    S3Puts.DETECT));
+        }
+        if (bucket.settings().storageClass().equals(S3StorageClass.INTELLIGENT_TIERING)) {
+            inspectArchiveTiers(findings);
+        }
+        if (versioning == BucketVersioningStatus.SUSPENDED) {
             findings.add(new TargetFinding(Severity.DANGER,
                     "versioning of bucket " + bucket.name() + " is suspended, so that a write replaces another",
                     "enable versioning, or take a bucket that never had it"));
@@ -49,6 +69,27 @@ final class S3Inspection {
             }
         }
         return List.copyOf(findings);
+    }
+
+    private void inspectArchiveTiers(List<TargetFinding> findings) throws CloudException {
+        String remedy = "take the prefix out of the bucket's Intelligent-Tiering archive configuration;"
+                + " for an archive, add a target with --class GLACIER or DEEP_ARCHIVE";
+        try {
+            S3Exceptions.call("asking for the archive tiers of bucket " + bucket.name(), S3Exceptions.Effect.NONE,
+                    () -> bucket.client().listBucketIntelligentTieringConfigurations(list -> list.bucket(bucket.name())))
+                    .intelligentTieringConfigurationList().stream()
+                    .filter(tiers -> tiers.status() == IntelligentTieringStatus.ENABLED && overlaps(prefix(tiers.filter())))
+                    .forEach(tiers -> findings.add(new TargetFinding(Severity.NOTE, "configuration \"" + tiers.id()
+                            + "\" of bucket " + bucket.name() + " moves objects to archive tiers, from which they"
+                            + " have to be restored before they are read", remedy)));
+        } catch (CloudException.AccessDenied | CloudException.Refused | CloudException.NotFound e) {
+            findings.add(new TargetFinding(Severity.NOTE, "the archive tiers could not be seen: " + e.getMessage(),
+                    "allow s3:GetIntelligentTieringConfiguration, or make sure by hand that the bucket has none"));
+        }
+    }
+
+    private static String prefix(@Nullable IntelligentTieringFilter filter) {
+        return filter == null ? "" : Objects.toString(filter.and() == null ? filter.prefix() : filter.and().prefix(), "");
     }
 
     private List<LifecycleRule> rules(List<TargetFinding> findings) throws CloudException {
@@ -75,6 +116,10 @@ final class S3Inspection {
         } else if (filter != null && filter.and() != null && filter.and().prefix() != null) {
             prefix = filter.and().prefix();
         }
+        return overlaps(prefix);
+    }
+
+    private boolean overlaps(String prefix) {
         String ours = bucket.target().prefix();
         return ours.startsWith(prefix) || prefix.startsWith(ours);
     }

@@ -10,22 +10,23 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.zip.CRC32C;
 
 import io.spillway.cloud.api.Checksum;
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cloud.api.CloudKey;
 import io.spillway.cloud.api.CloudLabel;
-import io.spillway.cloud.api.CloudRef;
 import io.spillway.cloud.api.CloudSource;
 import io.spillway.cloud.api.CloudSource.CorruptSourceException;
 import io.spillway.cloud.api.CloudStore.PutCondition;
-import io.spillway.cloud.api.Generation;
 import io.spillway.cloud.api.RunningChecksum;
 import io.spillway.cloud.api.SourceStretch;
 import io.spillway.cloud.api.StoredObject;
 import io.spillway.cloud.api.StretchedCrc32c;
 import io.spillway.cloud.api.UploadJournal;
 import io.spillway.cloud.api.UploadJournal.UploadId;
+import io.spillway.cloud.s3.S3Dialect.Deviation;
+import io.spillway.cloud.s3.S3Dialect.Verification;
 import software.amazon.awssdk.services.s3.model.ChecksumAlgorithm;
 import software.amazon.awssdk.services.s3.model.ChecksumType;
 import software.amazon.awssdk.services.s3.model.CompleteMultipartUploadRequest;
@@ -38,25 +39,33 @@ import software.amazon.awssdk.services.s3.model.UploadPartResponse;
 /**
  * Storing objects in parts. Each part is read once, to send it: its CRC-32C follows its bytes, and S3 compares them. Only where an
  * earlier attempt has left a part under the same number is ours read for its CRC-32C first, by which the other is known again. The
- * CRC-32C of the whole is S3's evidence; that of the parts together is compared with it before the upload is completed.
+ * CRC-32C of the whole is S3's evidence; that of the parts together is compared with it before the upload is completed. A service that
+ * can do less gets the checksum before the bytes, as its {@link S3Dialect} says.
  */
 final class S3LargePuts {
     /** S3's limit. */
     static final int MAX_PARTS = 10_000;
     private static final Duration AT_ONCE = Duration.ofSeconds(1);
 
+    /** A completion may take minutes, in which S3 sends white space. */
+    private static final Duration COMPLETION = Duration.ofHours(1);
+
     private final S3Bucket bucket;
+    private final Verification verification;
     private final S3Reads reads;
 
     S3LargePuts(S3Bucket bucket, S3Reads reads) {
         this.bucket = bucket;
+        this.verification = bucket.dialect().multipart();
         this.reads = reads;
     }
 
     StoredObject put(CloudKey key, CloudSource source, PutCondition condition, UploadJournal journal)
             throws CloudException, IOException {
         Map<Integer, Part> there = new HashMap<>();
-        UploadId upload = resumeOrBegin(key, source.label(), journal, there);
+        Optional<UploadId> earlier = journal.find().filter(upload -> upload.key().equals(key));
+        boolean resumed = earlier.isPresent() && listParts(earlier.get(), there);
+        UploadId upload = resumed ? earlier.get() : beginRecorded(key, source, journal);
         try {
             StoredObject stored = new Sending(upload, source, condition, there).send();
             journal.clear();
@@ -66,16 +75,27 @@ final class S3LargePuts {
             cancel(upload);
             journal.clear();
             throw e;
+        } catch (CloudException.Unavailable e) {
+            if (!resumed || !(e.getCause() instanceof CloudException.NotFound)) {
+                throw e;
+            }
+            // SeaweedFS lists the parts of an upload that is gone, so only the next part tells.
+            journal.clear();
+            return put(key, source, condition, journal);
+        } catch (CloudException.Corrupt | CloudException.Refused e) {
+            if (!resumed || verification == Verification.CRC32C) {
+                throw e;
+            }
+            // The upload was begun with the metadata of other bytes, or in another dialect, and no call tells that beforehand.
+            cancel(upload);
+            journal.clear();
+            return put(key, source, condition, journal);
         }
     }
 
-    private UploadId resumeOrBegin(CloudKey key, CloudLabel label, UploadJournal journal, Map<Integer, Part> there)
+    private UploadId beginRecorded(CloudKey key, CloudSource source, UploadJournal journal)
             throws CloudException, IOException {
-        Optional<UploadId> earlier = journal.find().filter(upload -> upload.key().equals(key));
-        if (earlier.isPresent() && listParts(earlier.get(), there)) {
-            return earlier.get();
-        }
-        UploadId upload = begin(key, label);
+        UploadId upload = begin(key, source);
         try {
             journal.record(upload);
         } catch (IOException e) {
@@ -85,12 +105,20 @@ final class S3LargePuts {
         return upload;
     }
 
-    private UploadId begin(CloudKey key, CloudLabel whole) throws CloudException {
-        CloudLabel label = S3Puts.fitting(bucket.key(key), whole);
+    UploadId begin(CloudKey key, CloudSource source) throws CloudException, IOException {
+        CloudLabel label = S3Metadata.fitting(bucket.key(key), source.label(), switch (verification) {
+            case CRC32C -> Map.of();
+            case CRC32C_OF_PARTS -> Map.of(S3Metadata.PART_BYTES, Long.toString(partBytes(source)));
+            case READ_BACK -> Map.of(S3Metadata.CRC32C, source.crc32c());
+        });
         CreateMultipartUploadRequest.Builder create = CreateMultipartUploadRequest.builder().bucket(bucket.name())
                 .key(bucket.key(key)).storageClass(bucket.settings().classOf(key))
-                .contentType("application/octet-stream").checksumAlgorithm(ChecksumAlgorithm.CRC32_C)
-                .checksumType(ChecksumType.FULL_OBJECT).metadata(label.pairs());
+                .contentType("application/octet-stream").metadata(label.pairs());
+        if (verification != Verification.READ_BACK) {
+            // Without a type, a checksum is composite.
+            create.checksumAlgorithm(ChecksumAlgorithm.CRC32_C)
+                    .checksumType(verification == Verification.CRC32C ? ChecksumType.FULL_OBJECT : null);
+        }
         S3Puts.hand(label, Map.of(CloudLabel.CONTENT_TYPE, create::contentType, "cache-control", create::cacheControl,
                 "content-disposition", create::contentDisposition, "content-encoding", create::contentEncoding,
                 "content-language", create::contentLanguage));
@@ -124,6 +152,10 @@ final class S3LargePuts {
         }
     }
 
+    private long partBytes(CloudSource source) {
+        return Math.max(bucket.settings().parts().partBytes(), (source.length() + MAX_PARTS - 1) / MAX_PARTS);
+    }
+
     /** The last part takes in what encryption adds, which would cost a request of its own. */
     static long nextPart(long left, long partBytes) {
         return left < partBytes + partBytes / 64 ? left : partBytes;
@@ -135,6 +167,7 @@ final class S3LargePuts {
         private final CloudSource source;
         private final PutCondition condition;
         private final Map<Integer, Part> there;
+        private final RunningChecksum crcOfCrcs = RunningChecksum.of(Checksum.Algorithm.CRC32C);
         private int crcOfAll;
         private final List<CompletedPart> parts = new ArrayList<>();
 
@@ -146,30 +179,72 @@ final class S3LargePuts {
         }
 
         private StoredObject send() throws CloudException, IOException {
-            long wholeParts = (source.length() + MAX_PARTS - 1) / MAX_PARTS;
-            long partBytes = Math.max(bucket.settings().parts().partBytes(), wholeParts);
+            long partBytes = partBytes(source);
             long at = 0;
             while (at < source.length()) {
-                long length = nextPart(source.length() - at, partBytes);
+                // R2 refuses a last part that is larger than the others, and a composite checksum needs parts of one size.
+                long length = verification == Verification.CRC32C
+                        ? nextPart(source.length() - at, partBytes)
+                        : Math.min(source.length() - at, partBytes);
                 sendPart(at, length);
                 at += length;
             }
             CorruptSourceException.requireCrc32c(upload.key(), source, HexFormat.of().toHexDigits(crcOfAll));
-            return complete();
+            return complete(verification == Verification.CRC32C_OF_PARTS
+                    ? new Checksum(Checksum.Algorithm.CRC32C, new Checksum.Coverage.Parts(partBytes), crcOfCrcs.hex())
+                    : Checksum.crc32c(source.crc32c()));
         }
 
         private void sendPart(long from, long length) throws CloudException, IOException {
             int number = parts.size() + 1;
             SourceStretch bytes = new SourceStretch(upload.key(), source, from, length);
-            Part earlier = there.get(number);
-            CompletedPart part = earlier != null && earlier.size() == length
-                    && crc(bytes, from).equals(earlier.checksumCRC32C())
-                            ? CompletedPart.builder().partNumber(number).eTag(earlier.eTag())
-                                    .checksumCRC32C(earlier.checksumCRC32C()).build()
-                            : sendPart(number, bytes);
-            crcOfAll = StretchedCrc32c.join(crcOfAll,
-                    ByteBuffer.wrap(Base64.getDecoder().decode(part.checksumCRC32C())).getInt(), length);
-            parts.add(part);
+            Optional<Part> earlier = Optional.ofNullable(there.get(number)).filter(part -> part.size() == length);
+            UploadPartRequest.Builder request = UploadPartRequest.builder().bucket(bucket.name())
+                    .key(bucket.key(upload.key())).uploadId(upload.id()).partNumber(number)
+                    .overrideConfiguration(bucket.upload(source, condition));
+            byte[] crc = verification == Verification.READ_BACK
+                    ? sendWithMd5(number, request, bytes, earlier)
+                    : sendWithCrc(number, request, bytes, from, earlier);
+            crcOfAll = StretchedCrc32c.join(crcOfAll, ByteBuffer.wrap(crc).getInt(), length);
+            crcOfCrcs.update(crc, 0, crc.length);
+        }
+
+        /** Answers the part's CRC-32C, which the service has verified. */
+        private byte[] sendWithCrc(int number, UploadPartRequest.Builder request, SourceStretch bytes, long from,
+                Optional<Part> earlier) throws CloudException, IOException {
+            boolean trails = !bucket.dialect().has(Deviation.NO_TRAILERS);
+            Optional<String> ours = earlier.isPresent() || !trails ? Optional.of(crc(bytes, from)) : Optional.empty();
+            CompletedPart.Builder part = CompletedPart.builder().partNumber(number);
+            if (earlier.isPresent() && ours.get().equals(earlier.get().checksumCRC32C())) {
+                part.eTag(earlier.get().eTag()).checksumCRC32C(ours.get());
+            } else {
+                UploadPartResponse answer = upload(number,
+                        trails ? request.checksumAlgorithm(ChecksumAlgorithm.CRC32_C) : request.checksumCRC32C(ours.get()),
+                        bytes);
+                String crc = trails ? answer.checksumCRC32C() : ours.get();
+                if (S3Metadata.hex(crc).isEmpty()) {
+                    throw new CloudException.Corrupt(doing(number)
+                            + ": the service answered no CRC-32C; " + S3Puts.DETECT);
+                }
+                part.eTag(answer.eTag()).checksumCRC32C(crc);
+            }
+            parts.add(part.build());
+            return Base64.getDecoder().decode(parts.getLast().checksumCRC32C());
+        }
+
+        /** Answers the CRC-32C of the part's bytes. An earlier part is known by its entity tag, where that is its MD5. */
+        private byte[] sendWithMd5(int number, UploadPartRequest.Builder request, SourceStretch bytes,
+                Optional<Part> earlier) throws CloudException, IOException {
+            RunningChecksum crc = RunningChecksum.of(Checksum.Algorithm.CRC32C);
+            RunningChecksum running = RunningChecksum.md5();
+            bytes.feed(crc, running);
+            byte[] md5 = running.digest();
+            Optional<String> same = earlier.map(Part::eTag)
+                    .filter(etag -> S3Bucket.unquoted(etag).equals(HexFormat.of().formatHex(md5)));
+            parts.add(CompletedPart.builder().partNumber(number).eTag(same.isPresent()
+                    ? same.get()
+                    : upload(number, request.contentMD5(S3Bucket.base64(md5)), bytes).eTag()).build());
+            return crc.digest();
         }
 
         private String crc(SourceStretch bytes, long from) throws IOException {
@@ -181,23 +256,15 @@ final class S3LargePuts {
             return S3Bucket.base64(known.orElseGet(crc::digest));
         }
 
-        private CompletedPart sendPart(int number, SourceStretch bytes) throws CloudException, IOException {
-            UploadPartRequest.Builder part = UploadPartRequest.builder().bucket(bucket.name())
-                    .key(bucket.key(upload.key())).uploadId(upload.id()).partNumber(number)
-                    .checksumAlgorithm(ChecksumAlgorithm.CRC32_C);
-            if (bucket.needsNoSignature(source, condition)) {
-                part.overrideConfiguration(UnsignedBodies::ask);
-            }
-            String doing = bucket.doing("storing part " + number + " of", upload.key());
+        private String doing(int part) {
+            return bucket.doing("storing part " + part + " of", upload.key());
+        }
+
+        private UploadPartResponse upload(int number, UploadPartRequest.Builder request, SourceStretch bytes)
+                throws CloudException, IOException {
             try {
-                UploadPartResponse answer = S3Exceptions.call(doing, S3Exceptions.Effect.NONE,
-                        () -> bucket.client().uploadPart(part.build(), SentBytes.body(bytes)));
-                if (answer.checksumCRC32C() == null) {
-                    throw new CloudException.Corrupt(
-                            doing + ": the service answered no CRC-32C; it has to keep the checksum that it is sent");
-                }
-                return CompletedPart.builder().partNumber(number).eTag(answer.eTag())
-                        .checksumCRC32C(answer.checksumCRC32C()).build();
+                return S3Exceptions.call(doing(number), S3Exceptions.Effect.NONE,
+                        () -> bucket.client().uploadPart(request.build(), SentBytes.body(bytes)));
             } catch (CloudException.NotFound e) {
                 throw new CloudException.Unavailable(
                         bucket.doing("storing", upload.key()) + ": its upload was removed; it begins anew", AT_ONCE,
@@ -208,12 +275,15 @@ final class S3LargePuts {
             }
         }
 
-        private StoredObject complete() throws CloudException, IOException {
+        private StoredObject complete(Checksum sent) throws CloudException {
             CompleteMultipartUploadRequest.Builder complete = CompleteMultipartUploadRequest.builder()
                     .bucket(bucket.name()).key(bucket.key(upload.key())).uploadId(upload.id())
-                    .multipartUpload(list -> list.parts(parts))
-                    .checksumCRC32C(S3Bucket.base64(HexFormat.of().parseHex(source.crc32c())))
-                    .checksumType(ChecksumType.FULL_OBJECT).mpuObjectSize(source.length());
+                    .multipartUpload(list -> list.parts(parts)).overrideConfiguration(
+                            request -> request.apiCallAttemptTimeout(COMPLETION).apiCallTimeout(COMPLETION));
+            if (verification == Verification.CRC32C) {
+                complete.checksumCRC32C(S3Bucket.base64(sent.bytes())).checksumType(ChecksumType.FULL_OBJECT)
+                        .mpuObjectSize(source.length());
+            }
             switch (condition) {
                 case PutCondition.Always _ -> {
                 }
@@ -222,27 +292,8 @@ final class S3LargePuts {
             }
             var answer = S3Exceptions.call(bucket.doing("completing", upload.key()), S3Exceptions.Effect.VISIBLE,
                     () -> bucket.client().completeMultipartUpload(complete.build()));
-            Generation.Exact generation = Generation.Exact.of(Optional.ofNullable(answer.versionId()),
-                    S3Bucket.unquoted(answer.eTag()));
-            return proven(new CloudRef(upload.key(), generation));
-        }
-
-        /** The answer to a completion does not say what S3 keeps, so it is asked. */
-        private StoredObject proven(CloudRef ref) throws CloudException, IOException {
-            StoredObject stored;
-            try {
-                stored = reads.stat(ref);
-            } catch (CloudException e) {
-                throw new CloudException.OutcomeUnknown(
-                        bucket.doing("storing", ref.key()) + ": stored, but not confirmed: " + e.getMessage(), e);
-            }
-            Checksum sent = Checksum.crc32c(source.crc32c());
-            if (stored.length() != source.length() || !stored.evidence().equals(Optional.of(sent))) {
-                throw new CloudException.Corrupt(bucket.doing("storing", ref.key()) + ": the service keeps "
-                        + stored.length() + " bytes of " + stored.evidence() + ", not " + source.length()
-                        + " of " + sent);
-            }
-            return stored;
+            // The answer to a completion does not say what the service keeps.
+            return reads.confirm(upload.key(), answer.versionId(), answer.eTag(), source.length(), sent);
         }
     }
 }

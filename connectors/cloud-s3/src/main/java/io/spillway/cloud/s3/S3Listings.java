@@ -164,6 +164,9 @@ final class S3Listings {
 
     UploadListing uploads(String prefix, ListCursor after, int limit) throws CloudException {
         requireLimit(limit);
+        if (bucket.dialect().has(S3Dialect.Deviation.NO_UPLOAD_PAGING)) {
+            return uploadsAmongAll(prefix, after, limit);
+        }
         ListMultipartUploadsRequest.Builder ask = ListMultipartUploadsRequest.builder().bucket(bucket.name())
                 .prefix(bucket.target().prefix() + prefix).maxUploads(limit);
         switch (after) {
@@ -187,5 +190,27 @@ final class S3Listings {
             }
             ask.keyMarker(answer.nextKeyMarker()).uploadIdMarker(answer.nextUploadIdMarker());
         }
+    }
+
+    /** MinIO lists the uploads of one whole key, or else those of the whole bucket. It and SeaweedFS keep no order. */
+    private UploadListing uploadsAmongAll(String prefix, ListCursor after, int limit) throws CloudException {
+        ListMultipartUploadsRequest.Builder ask = ListMultipartUploadsRequest.builder().bucket(bucket.name());
+        Comparator<UploadId> order = Comparator.comparing(UploadId::key).thenComparing(UploadId::id);
+        List<UploadListing.Open> open = page("listing the uploads of bucket " + bucket.name(),
+                () -> bucket.client().listMultipartUploads(ask.build()), () -> ask.encodingType(EncodingType.URL))
+                .uploads().stream().filter(upload -> upload.key().startsWith(bucket.target().prefix() + prefix))
+                .flatMap(upload -> bucket.key(upload.key())
+                        .map(key -> new UploadListing.Open(new UploadId(key, upload.uploadId()), upload.initiated()))
+                        .stream())
+                .filter(one -> switch (after) {
+                    case ListCursor.Start _ -> true;
+                    case ListCursor.AfterKey key -> one.upload().key().compareTo(key.key()) > 0;
+                    case ListCursor.AfterItem item -> order.compare(one.upload(), new UploadId(item.key(), item.id())) > 0;
+                }).sorted(Comparator.comparing(UploadListing.Open::upload, order)).toList();
+        if (open.size() <= limit) {
+            return new UploadListing(open, Optional.empty());
+        }
+        UploadId last = open.get(limit - 1).upload();
+        return new UploadListing(open.subList(0, limit), Optional.of(new ListCursor.AfterItem(last.key(), last.id())));
     }
 }

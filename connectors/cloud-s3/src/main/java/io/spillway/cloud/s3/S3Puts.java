@@ -1,8 +1,7 @@
 package io.spillway.cloud.s3;
 
 import java.io.IOException;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.Optional;
@@ -20,21 +19,23 @@ import io.spillway.cloud.api.SourceStretch;
 import io.spillway.cloud.api.StoredObject;
 import io.spillway.cloud.api.UploadJournal;
 import io.spillway.cloud.api.UploadJournal.UploadId;
+import io.spillway.cloud.api.owner.TargetOwnership;
+import io.spillway.cloud.s3.S3Dialect.Verification;
 import software.amazon.awssdk.services.s3.model.PutObjectRequest;
 import software.amazon.awssdk.services.s3.model.PutObjectResponse;
 
-/** Storing objects: small ones in one request, with the checksum that S3 checks and keeps. */
+/** Storing objects: small ones in one request, with a checksum that the service verifies. */
 final class S3Puts {
-    /** Of the object's name and its label. */
-    private static final int MOST_HEADER_BYTES = 5000;
-    /** "x-amz-meta-" twice, and what separates headers. */
-    private static final int HEADER_FRAME = 27;
+    /** The remedy where a service does less than its target's dialect says. */
+    static final String DETECT = "find out what it can do with: spillway target add NAME --type s3 --detect";
 
     private final S3Bucket bucket;
+    private final S3Reads reads;
     private final S3LargePuts large;
 
     S3Puts(S3Bucket bucket, S3Reads reads) {
         this.bucket = bucket;
+        this.reads = reads;
         this.large = new S3LargePuts(bucket, reads);
     }
 
@@ -71,10 +72,15 @@ final class S3Puts {
 
     private StoredObject putSmall(CloudKey key, CloudSource source, PutCondition condition)
             throws CloudException, IOException {
-        CloudLabel label = fitting(bucket.key(key), source.label());
+        boolean readsBack = bucket.dialect().singlePart() == Verification.READ_BACK;
+        Map<String, String> own = new HashMap<>(readsBack ? Map.of(S3Metadata.CRC32C, source.crc32c()) : Map.of());
+        if (key.equals(TargetOwnership.MARKER) && !bucket.dialect().equals(S3Dialect.AWS)) {
+            own.put(S3Metadata.DIALECT, bucket.dialect().toString());
+        }
+        CloudLabel label = S3Metadata.fitting(bucket.key(key), source.label(), own);
         PutObjectRequest.Builder put = PutObjectRequest.builder().bucket(bucket.name()).key(bucket.key(key))
                 .storageClass(bucket.settings().classOf(key))
-                .checksumCRC32C(S3Bucket.base64(HexFormat.of().parseHex(source.crc32c())))
+                .overrideConfiguration(bucket.upload(source, condition))
                 .metadata(label.pairs());
         hand(label, Map.of(CloudLabel.CONTENT_TYPE, put::contentType, "cache-control", put::cacheControl,
                 "content-disposition", put::contentDisposition, "content-encoding", put::contentEncoding,
@@ -85,11 +91,13 @@ final class S3Puts {
             case PutCondition.IfAbsent _ -> put.ifNoneMatch("*");
             case PutCondition.IfVersion version -> put.ifMatch(S3Bucket.quoted(version.expected().etag()));
         }
-        if (bucket.needsNoSignature(source, condition)) {
-            put.overrideConfiguration(UnsignedBodies::ask);
-        }
         SourceStretch sent = new SourceStretch(key, source, 0, source.length());
-        requireDigest(key, source, sent);
+        if (readsBack) {
+            put.contentMD5(S3Bucket.base64(md5(key, source, sent)));
+        } else {
+            requireDigest(key, source, sent);
+            put.checksumCRC32C(S3Bucket.base64(HexFormat.of().parseHex(source.crc32c())));
+        }
         PutObjectResponse answer;
         try {
             answer = S3Exceptions.call(bucket.doing("storing", key), S3Exceptions.Effect.VISIBLE,
@@ -98,15 +106,17 @@ final class S3Puts {
             sent.rethrow();
             throw e;
         }
-        return stored(key, source, answer);
+        return readsBack
+                ? reads.confirm(key, answer.versionId(), answer.eTag(), source.length(), Checksum.crc32c(source.crc32c()))
+                : stored(key, source, answer);
     }
 
-    /** What S3 takes of a label: its limits are 2 KB of metadata, and 8 KB of all headers, signature and session token included. */
-    static CloudLabel fitting(String inBucket, CloudLabel label) {
-        int name = URLEncoder.encode(inBucket, StandardCharsets.UTF_8).length();
-        // The signature repeats the names.
-        return label.within(new CloudLabel.Room(100, 2000, MOST_HEADER_BYTES - name,
-                (header, value) -> 2 * header.length() + value.length() + HEADER_FRAME));
+    private static byte[] md5(CloudKey key, CloudSource source, SourceStretch bytes) throws IOException {
+        RunningChecksum md5 = RunningChecksum.md5();
+        RunningChecksum crc32c = RunningChecksum.of(Checksum.Algorithm.CRC32C);
+        bytes.feed(md5, crc32c);
+        CorruptSourceException.requireCrc32c(key, source, crc32c);
+        return md5.digest();
     }
 
     /** Hands each header that the label has to what takes it. */
@@ -131,13 +141,13 @@ final class S3Puts {
     private StoredObject stored(CloudKey key, CloudSource source, PutObjectResponse answer)
             throws CloudException, IOException {
         Checksum sent = Checksum.crc32c(source.crc32c());
-        Optional<Checksum> evidence = S3Bucket.hex(answer.checksumCRC32C()).map(Checksum::crc32c);
+        Optional<Checksum> evidence = S3Metadata.hex(answer.checksumCRC32C()).map(Checksum::crc32c);
         if (!evidence.equals(Optional.of(sent))) {
             throw new CloudException.Corrupt(bucket.doing("storing", key) + ": the service answered CRC-32C "
                     + evidence.map(Checksum::hex).orElse("nothing") + " and not " + sent.hex()
-                    + "; it has to keep the checksum that it is sent");
+                    + "; " + DETECT);
         }
-        return new StoredObject(key, Optional.ofNullable(answer.versionId()), S3Bucket.unquoted(answer.eTag()),
+        return new StoredObject(key, bucket.version(answer.versionId()), S3Bucket.unquoted(answer.eTag()),
                 source.length(), evidence, S3Bucket.date(answer.sdkHttpResponse()), source.label().mark(),
                 Optional.empty());
     }

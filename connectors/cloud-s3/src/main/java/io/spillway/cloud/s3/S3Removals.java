@@ -59,7 +59,7 @@ final class S3Removals {
     private Removal deleteUnversioned(ExactRef ref, Generation.Tagged tagged) {
         try {
             ExactRef early = new ExactRef(ref.key(), new Generation.Version(UNVERSIONED));
-            if (reads.stat(early.ref()).etag().equals(tagged.etag())) {
+            if (reads.recorded(early.ref()).etag().equals(tagged.etag())) {
                 return deleteVersions(List.of(early)).getFirst() instanceof Removal.Failed(var _, CloudException reason)
                         ? new Removal.Failed(ref, reason)
                         : new Removal.Gone(ref);
@@ -75,7 +75,7 @@ final class S3Removals {
 
     private Removal withoutEarlyOne(ExactRef ref) {
         try {
-            reads.stat(CloudRef.newest(ref.key()));
+            reads.recorded(CloudRef.newest(ref.key()));
             return wrongKind(ref, "the bucket keeps versions; name one by its id");
         } catch (CloudException.NotFound _) {
             return new Removal.Gone(ref);
@@ -104,6 +104,10 @@ final class S3Removals {
             case "NoSuchKey", "NoSuchVersion" -> new Removal.Gone(ref);
             case "AccessDenied" -> new Removal.Failed(ref, new CloudException.AccessDenied(
                     doing + ": " + error.message() + "; the object is locked, or the key may not delete versions"));
+            // MinIO's answer for a locked version.
+            case "InvalidRequest" -> new Removal.Failed(ref, String.valueOf(error.message()).contains("WORM")
+                    ? new CloudException.AccessDenied(doing + ": " + error.message() + "; the object is locked")
+                    : new CloudException.Refused(doing, error.code() + " " + error.message()));
             case "InternalError", "SlowDown" -> new Removal.Failed(ref,
                     new CloudException.OutcomeUnknown(doing + ": " + error.message()));
             default -> new Removal.Failed(ref, new CloudException.Refused(doing, error.code() + " " + error.message()));
@@ -124,7 +128,7 @@ final class S3Removals {
     /** Few services compare and remove at once, and not every one that cannot says so; hence two requests. */
     private Removal deleteTagged(ExactRef ref, Generation.Tagged tagged) {
         try {
-            if (reads.stat(ref.ref()).version().isPresent()) {
+            if (reads.recorded(ref.ref()).version().isPresent()) {
                 // It keeps versions since it was asked.
                 return deleteUnversioned(ref, tagged);
             }

@@ -58,13 +58,15 @@ final class S3Restores {
     }
 
     void restore(ExactRef ref, int days, Speed speed) throws CloudException {
+        // Such an object moves back to the frequent tier and has no copy that expires, so S3 refuses a number of days.
+        boolean tiering = bucket.settings().classOf(ref.key()).equals(S3StorageClass.INTELLIGENT_TIERING);
         RestoreObjectRequest.Builder restore = RestoreObjectRequest.builder().bucket(bucket.name())
-                .key(bucket.key(ref.key())).restoreRequest(request -> request.days(days)
+                .key(bucket.key(ref.key())).restoreRequest(request -> request.days(tiering ? null : days)
                         .glacierJobParameters(job -> job.tier(switch (speed) {
                             case BULK -> Tier.BULK;
                             case STANDARD -> Tier.STANDARD;
-                            // DEEP_ARCHIVE knows nothing quicker than this.
-                            case EXPEDITED -> bucket.settings().classOf(ref.key()).equals(S3StorageClass.DEEPEST)
+                            // The deep archives know nothing quicker than this.
+                            case EXPEDITED -> tiering || bucket.settings().classOf(ref.key()).equals(S3StorageClass.DEEPEST)
                                     ? Tier.STANDARD
                                     : Tier.EXPEDITED;
                         })));

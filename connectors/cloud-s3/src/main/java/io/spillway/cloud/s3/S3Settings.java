@@ -14,11 +14,11 @@ import io.spillway.cloud.api.CloudStore.PutCondition;
  * @param storageClass S3's name of the class that objects are stored in
  * @param archived what may have to be restored before it is read; where the class is an archive, all else is stored in
  *        {@code STANDARD}
- * @param conditionalWrites whether the service decides If-Match and If-None-Match on writes (S3 does since 2024)
+ * @param dialect how the service differs from AWS
  * @param parts how large objects are cut
  * @param limits what bounds every call
  */
-public record S3Settings(String storageClass, Predicate<CloudKey> archived, ConditionalWrites conditionalWrites,
+public record S3Settings(String storageClass, Predicate<CloudKey> archived, S3Dialect dialect,
         Parts parts, Limits limits) {
     /** Whether a put may carry a condition. */
     public enum ConditionalWrites {
@@ -58,9 +58,9 @@ public record S3Settings(String storageClass, Predicate<CloudKey> archived, Cond
      * What bounds every call.
      *
      * @param connect until a connection stands
-     * @param silence the longest wait for the next bytes of an answer
-     * @param attempt one try of a call, its body sent and its answer begun
-     * @param call all tries of a call
+     * @param silence the longest wait for the next bytes of an answer, or for the service to take those of a request
+     * @param attempt one try of a call, until its answer begins; an upload is bounded by silence alone
+     * @param call all tries of such a call
      * @param attempts at most, the first counted
      * @param connections at most
      */
@@ -88,7 +88,18 @@ public record S3Settings(String storageClass, Predicate<CloudKey> archived, Cond
     }
 
     public S3Settings(String storageClass, ConditionalWrites conditionalWrites, Parts parts, Limits limits) {
-        this(storageClass, _ -> true, conditionalWrites, parts, limits);
+        this(storageClass, _ -> true, conditionalWrites == ConditionalWrites.SUPPORTED
+                ? S3Dialect.AWS
+                : S3Dialect.of(S3Dialect.Deviation.NO_CONDITIONS), parts, limits);
+    }
+
+    /** Whether the service decides If-Match and If-None-Match on writes. AWS does since 2024. */
+    public ConditionalWrites conditionalWrites() {
+        return dialect.has(S3Dialect.Deviation.NO_CONDITIONS) ? ConditionalWrites.UNSUPPORTED : ConditionalWrites.SUPPORTED;
+    }
+
+    public S3Settings with(S3Dialect other) {
+        return new S3Settings(storageClass, archived, other, parts, limits);
     }
 
     /** The class in which the object of this key is stored. */

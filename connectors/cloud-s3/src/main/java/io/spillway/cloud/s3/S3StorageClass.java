@@ -8,9 +8,10 @@ import java.util.stream.Stream;
 /** The storage classes of S3 that objects can be tiered to. */
 public final class S3StorageClass {
     static final String STANDARD = "STANDARD";
+    static final String INTELLIGENT_TIERING = "INTELLIGENT_TIERING";
     static final String DEEPEST = "DEEP_ARCHIVE";
     private static final Set<String> READ_AT_ONCE = Set.of(STANDARD, "STANDARD_IA", "ONEZONE_IA",
-            "INTELLIGENT_TIERING", "GLACIER_IR", "REDUCED_REDUNDANCY");
+            INTELLIGENT_TIERING, "GLACIER_IR", "REDUCED_REDUNDANCY");
     private static final Set<String> RESTORED_FIRST = Set.of("GLACIER", DEEPEST);
 
     private S3StorageClass() {}

@@ -20,7 +20,7 @@ public record S3Target(String bucket, String region, Optional<URI> endpoint, Str
         if (!bucket.matches("[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]")) {
             throw new IllegalArgumentException("bucket: \"" + bucket + "\" is no name of a bucket");
         }
-        if (region.isBlank()) {
+        if (region.isBlank() || endpoint.isEmpty() && !region.matches("[A-Za-z0-9]([A-Za-z0-9-]*[A-Za-z0-9])?")) {
             throw new IllegalArgumentException("region: name the bucket's region, for instance eu-central-1");
         }
         endpoint.ifPresent(S3Target::requireHttp);

@@ -29,6 +29,12 @@ final class UnsignedBodies implements AwsV4AuthScheme, AwsV4HttpSigner {
 
     private final AwsV4AuthScheme scheme = AwsV4AuthScheme.create();
 
+    private final S3Dialect dialect;
+
+    UnsignedBodies(S3Dialect dialect) {
+        this.dialect = dialect;
+    }
+
     /** Says of a request that its body needs no signature, in S3's own word for it. */
     static void ask(AwsRequestOverrideConfiguration.Builder request) {
         request.putHeader(HEADER, UNSIGNED);
@@ -51,10 +57,19 @@ final class UnsignedBodies implements AwsV4AuthScheme, AwsV4HttpSigner {
 
     @Override
     public SignedRequest sign(SignRequest<? extends AwsCredentialsIdentity> request) {
+        if (dialect.has(S3Dialect.Deviation.NO_CHECKSUMS) && request.hasProperty(CHECKSUM_ALGORITHM)) {
+            return withoutChecksum(request);
+        }
         boolean asked = request.request().firstMatchingHeader(HEADER).filter(UNSIGNED::equals).isPresent();
         return asked && request.payload().isPresent()
                 ? withoutBody(request, request.request(), request.payload().get())
                 : scheme.signer().sign(request);
+    }
+
+    /** The SDK insists on a CRC-32 for some operations. A service without checksums may refuse its header, and has Content-MD5. */
+    private <T extends AwsCredentialsIdentity> SignedRequest withoutChecksum(SignRequest<T> request) {
+        return scheme.signer().sign(request.toBuilder().putProperty(CHECKSUM_ALGORITHM, null)
+                .request(request.request().toBuilder().removeHeader("x-amz-sdk-checksum-algorithm").build()).build());
     }
 
     private <T extends AwsCredentialsIdentity> SignedRequest withoutBody(SignRequest<T> request, SdkHttpRequest sent,

@@ -74,7 +74,7 @@ final class S3ConfigurationTest {
 
     private static String classOf(String storageClass, String key) {
         return new S3Settings(storageClass, stored -> stored.value().endsWith(".pack"),
-                S3Settings.ConditionalWrites.SUPPORTED, S3Settings.DEFAULT.parts(), S3Settings.Limits.DEFAULT)
+                S3Dialect.AWS, S3Settings.DEFAULT.parts(), S3Settings.Limits.DEFAULT)
                 .classOf(new CloudKey(key));
     }
 

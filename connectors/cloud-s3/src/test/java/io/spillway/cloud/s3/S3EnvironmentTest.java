@@ -50,8 +50,8 @@ final class S3EnvironmentTest {
     }
 
     private static S3Client client(String region) {
-        return S3Clients.open(new S3Target("bucket", region, Optional.empty(), ""), S3Settings.Limits.DEFAULT,
-                () -> new S3Credentials("AKIDTEST", "secret", Optional.empty()));
+        return S3Clients.open(new S3Target("bucket", region, Optional.empty(), ""), S3Settings.DEFAULT,
+                S3Access.withKeys(() -> new S3Credentials("AKIDTEST", "secret", Optional.empty())));
     }
 
     @ParameterizedTest

@@ -48,6 +48,8 @@ final class ScriptedServer implements AutoCloseable {
     private final List<String> requests = new CopyOnWriteArrayList<>();
     private final List<String> signatures = new CopyOnWriteArrayList<>();
 
+    private volatile String lastBody = "";
+
     ScriptedServer(Answer... script) throws IOException {
         answers.addAll(List.of(script));
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
@@ -70,10 +72,14 @@ final class ScriptedServer implements AutoCloseable {
         return signatures;
     }
 
+    String lastBody() {
+        return lastBody;
+    }
+
     private void answer(HttpExchange exchange) throws IOException {
         requests.add(exchange.getRequestMethod() + " " + exchange.getRequestURI());
         signatures.add(String.valueOf(exchange.getRequestHeaders().getFirst("x-amz-content-sha256")));
-        exchange.getRequestBody().readAllBytes();
+        lastBody = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
         Answer answer = answers.size() > 1 ? answers.remove() : answers.element();
         if (answer.status() == 0) {
             exchange.close();

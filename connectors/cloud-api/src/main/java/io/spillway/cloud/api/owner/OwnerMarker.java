@@ -12,7 +12,7 @@ import io.spillway.cloud.api.CloudReader.ReadRange;
 import io.spillway.cloud.api.CloudRef;
 
 /** The marker object: reading it, and writing it so that of rivals one wins. */
-sealed interface OwnerMarker permits ConditionalMarker, EarliestMarker {
+sealed interface OwnerMarker permits ConditionalMarker, EarliestMarker, ExclusiveMarker {
     /** A marker has under 100 bytes; what is far longer is none. */
     int MOST_BYTES = 4096;
 

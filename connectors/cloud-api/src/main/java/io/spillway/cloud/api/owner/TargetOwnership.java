@@ -13,7 +13,7 @@ import io.spillway.cloud.api.TargetCapabilities;
 /**
  * Claims a target's prefix for one cluster. Of any number of clusters that claim at once exactly one gets it; the
  * others are {@link CloudException.Refused} with the owner's name. A target that decides conditions decides this too;
- * one that keeps versions is written first and then asked who was earliest; one that does neither is refused.
+ * one that keeps versions is written first and then asked who was earliest; on one that does neither, rivals see each other's claims.
  */
 public final class TargetOwnership {
     /** Sorts apart from everything that a cluster stores under its own id. */
@@ -27,11 +27,7 @@ public final class TargetOwnership {
         this.marker = marker;
     }
 
-    /**
-     * Looks how the target can be claimed.
-     *
-     * @throws CloudException.Refused if it can not
-     */
+    /** Looks how the target can be claimed. */
     public static TargetOwnership of(CloudStore store) throws CloudException {
         TargetCapabilities can = store.capabilities();
         if (can.supports(PutCondition.Kind.IF_ABSENT) && can.supports(PutCondition.Kind.IF_VERSION)) {
@@ -39,9 +35,7 @@ public final class TargetOwnership {
         }
         return switch (can.versions()) {
             case KEPT -> new TargetOwnership(store, new EarliestMarker(store));
-            case NONE -> throw new CloudException.Refused("claiming " + store.identity(),
-                    "it neither decides conditions nor keeps versions, so two appliances could own it;"
-                            + " enable versioning on the bucket");
+            case NONE -> new TargetOwnership(store, new ExclusiveMarker(store));
         };
     }
 

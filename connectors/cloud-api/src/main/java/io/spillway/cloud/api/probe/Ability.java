@@ -36,6 +36,7 @@ public record Ability(String name, String value) {
                 new Ability("a stat proves", switch (can.evidence().stat()) {
                     case READ_AGAIN -> "bytes read again";
                     case STORED -> "digest stored";
+                    case READ_BACK -> "bytes read back once";
                 }), new Ability("sent in parts, resumable from", size(can.parts().resumableFrom())),
                 new Ability("parts of", size(can.parts().bytes())),
                 new Ability("least part", size(can.parts().leastBytes())),

@@ -14,7 +14,7 @@ import io.spillway.cloud.api.TargetIdentity;
  *
  * @param capabilities empty if the target did not say
  * @param findings about the target's own settings; empty also if they could not be looked at, which is a failed step
- * @param steps every {@link ProbeStep.Action} once, in its order
+ * @param steps every {@link ProbeStep.Action} of the probe's depth once, in its order
  * @param left what of the probe may still stand in the target, in a sentence; empty if nothing does
  */
 public record ProbeReport(TargetIdentity target, Optional<TargetCapabilities> capabilities,

@@ -48,7 +48,7 @@ final class ProbeRun {
     }
 
     /** A call to the target. */
-    private interface Attempt<T> {
+    interface Attempt<T> {
         T make() throws CloudException;
     }
 
@@ -188,7 +188,7 @@ final class ProbeRun {
         throw new CloudException.Corrupt("the target answered that it had removed \"" + key + "\", which still stands");
     }
 
-    private <T> Optional<T> step(Action action, Attempt<T> attempt, Function<T, String> words) {
+    <T> Optional<T> step(Action action, Attempt<T> attempt, Function<T, String> words) {
         if (store.isSilent()) {
             skip(action, "the target did not answer before");
             return Optional.empty();
@@ -216,12 +216,16 @@ final class ProbeRun {
         return steps.stream().anyMatch(step -> step.outcome() instanceof ProbeStep.Done);
     }
 
-    private void skip(Action action, String reason) {
+    List<ProbeStep> steps() {
+        return steps;
+    }
+
+    void skip(Action action, String reason) {
         end(new ProbeStep(action, new ProbeStep.Skipped(reason), Duration.ZERO));
     }
 
     private void skipTheRest() {
-        for (Action action : Action.values()) {
+        for (Action action : Action.of(TargetProbe.Depth.BASIC)) {
             if (steps.stream().noneMatch(step -> step.action() == action)) {
                 skip(action, "a step before it failed");
             }

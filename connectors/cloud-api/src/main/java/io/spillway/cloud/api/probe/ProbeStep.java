@@ -1,6 +1,8 @@
 package io.spillway.cloud.api.probe;
 
 import java.time.Duration;
+import java.util.EnumSet;
+import java.util.List;
 
 /**
  * One thing that a probe tried.
@@ -13,7 +15,14 @@ public record ProbeStep(Action action, Outcome outcome, Duration took) {
         INSPECT("look at its settings"), CAPABILITIES("ask what it can do"), PUT("put an object"), STAT(
                 "ask for the object"), READ("read a range of the object"), LIST("list the object"), UPLOADS(
                         "list unfinished uploads"), CONDITION(
-                                "put only if absent"), DELETE("remove exactly the object");
+                                "put only if absent"), DELETE("remove exactly the object"),
+        // Those of a full probe.
+        LABEL("put objects with an odd name, metadata and no bytes"), EDGES("read whole objects and their edges"), MISSING("ask for what is not there"), PAGES("list in pages"), REPLACE("put only if unchanged"), INTERRUPT("begin an upload in parts and list it"), RESUME("resume the upload"), READ_BACK("read the large object back"), CANCEL("cancel an upload"), RESTORE("restore from an archive class"), LOCK("lock an object"), DELETE_MANY("remove many objects at once");
+
+        /** Those of a probe of this depth. */
+        public static List<Action> of(TargetProbe.Depth depth) {
+            return List.copyOf(EnumSet.range(INSPECT, depth == TargetProbe.Depth.FULL ? DELETE_MANY : DELETE));
+        }
 
         private final String words;
 

@@ -41,7 +41,27 @@ public final class TargetProbe {
 
     /** The same, and tells of each step as it ends. */
     public ProbeReport run(Consumer<ProbeStep> told) {
-        return begin(told).run();
+        return run(Depth.BASIC, told);
+    }
+
+    /** How much a probe tries. */
+    public enum Depth {
+        /** One small object. */
+        BASIC,
+        /** After that, every call of the port. Only the adapter's own timeouts bound these. */
+        FULL
+    }
+
+    /** Probes to a depth, and tells of each step as it ends. */
+    public ProbeReport run(Depth depth, Consumer<ProbeStep> told) {
+        ProbeRun run = begin(told);
+        ProbeReport basic = run.run();
+        return depth == Depth.FULL ? new FullProbe(store, FOLDER.child(UUID.randomUUID().toString()), run).after(basic) : basic;
+    }
+
+    /** Whether a probe wants this object stored in the class of packs, where a target keeps other objects in another one. */
+    public static boolean isInClassOfPacks(CloudKey key) {
+        return key.value().startsWith(FOLDER + "/") && key.value().endsWith("/" + FullProbe.ARCHIVED);
     }
 
     /** Tries what a site needs that only reads the target: nothing is put or removed. */

@@ -15,6 +15,7 @@ public interface CloudStoreContract
             LargePutContract,
             ListContract,
             DeleteContract,
+            RetentionContract,
             ProbeContract {
     @Test
     default void theIdentityHasAFingerprintThatStays() {

@@ -73,6 +73,23 @@ public interface ContractTarget {
         return listAll(prefix, limit).stream().map(item -> item.key().value()).toList();
     }
 
+    /** Whether the target can hold such keys side by side and list them in order. Services that store keys as paths cannot always. */
+    default boolean holds(List<String> keys) {
+        return true;
+    }
+
+    /** As many of these keys as the target {@link #holds}, the last ones preferred. */
+    default List<String> held(List<String> keys) {
+        List<String> held = new ArrayList<>();
+        for (String key : keys.reversed()) {
+            held.addFirst(key);
+            if (!holds(held)) {
+                held.removeFirst();
+            }
+        }
+        return held;
+    }
+
     default boolean keepsVersions() throws CloudException {
         return store().capabilities().versions() == TargetCapabilities.Versions.KEPT;
     }

@@ -32,18 +32,18 @@ public interface ListContract extends ContractTarget {
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 13, 14, 1000})
     default void pagesOfAnySizeGiveEveryKeyOnceInOrder(int limit) throws Exception {
-        for (String key : ORDERED.reversed()) {
+        for (String key : held(ORDERED).reversed()) {
             put(key, new byte[1]);
         }
-        assertThat(keys("", limit)).containsExactlyElementsOf(ORDERED);
+        assertThat(keys("", limit)).containsExactlyElementsOf(held(ORDERED));
     }
 
     @Test
     default void aPrefixSelectsTheKeysThatBeginWithIt() throws Exception {
-        for (String key : ORDERED) {
+        for (String key : held(ORDERED)) {
             put(key, new byte[1]);
         }
-        assertThat(keys("a", 2)).containsExactly("a", "a b", "a-b", "a.b", "a/b", "a/c/d", "a0", "aa");
+        assertThat(keys("a", 2)).containsExactlyElementsOf(held(List.of("a", "a b", "a-b", "a.b", "a/b", "a/c/d", "a0", "aa")));
         assertThat(keys("a/", 1)).containsExactly("a/b", "a/c/d");
         assertThat(keys("a/c", 1)).containsExactly("a/c/d");
         assertThat(keys("b/2", 10)).containsExactly("b/2");
@@ -76,19 +76,19 @@ public interface ListContract extends ContractTarget {
 
     @Test
     default void aListingGoesOnAfterWhatWasThereIsRemoved() throws Exception {
-        for (String key : ORDERED) {
+        for (String key : held(ORDERED)) {
             put(key, new byte[1]);
         }
         Listing first = store().list("", ListCursor.START, 5);
         ListCursor next = first.next().orElseThrow();
         store().delete(first.items().stream().map(item -> ((Listing.Stored) item).ref()).toList());
         List<String> rest = store().list("", next, 1000).items().stream().map(item -> item.key().value()).toList();
-        assertThat(rest).containsExactlyElementsOf(ORDERED.subList(first.items().size(), ORDERED.size()));
+        assertThat(rest).containsExactlyElementsOf(held(ORDERED).subList(first.items().size(), held(ORDERED).size()));
     }
 
     @Test
     default void aListingGoesOnBehindAKeyThatNeverWas() throws Exception {
-        for (String key : ORDERED) {
+        for (String key : held(ORDERED)) {
             put(key, new byte[1]);
         }
         Listing rest = store().list("", new ListCursor.AfterKey(new CloudKey("a/bbb")), 2);

@@ -23,7 +23,7 @@ public interface ProbeContract extends ContractTarget {
         assertThat(report.target()).isEqualTo(store().identity());
         assertThat(report.capabilities()).contains(store().capabilities());
         assertThat(report.left()).isEmpty();
-        assertThat(report.steps()).extracting(ProbeStep::action).containsExactly(Action.values());
+        assertThat(report.steps()).extracting(ProbeStep::action).containsExactlyElementsOf(Action.of(TargetProbe.Depth.BASIC));
         for (ProbeStep step : report.steps()) {
             Class<?> expected = step.action() == Action.CONDITION && !decidesConditions()
                     ? ProbeStep.Skipped.class
@@ -33,6 +33,20 @@ public interface ProbeContract extends ContractTarget {
         assertThat(keys("", 1000)).containsExactly("others");
         assertThat(store().uploads("", ListCursor.START, 1000).uploads()).isEmpty();
         assertThat(read(others.ref().ref())).hasSize(7);
+    }
+
+    @Test
+    default void aFullProbeMakesEveryCallAndLeavesNothing() throws Exception {
+        ProbeReport report = new TargetProbe(store()).run(TargetProbe.Depth.FULL, _ -> {});
+
+        assertThat(report.steps()).extracting(ProbeStep::action).containsExactly(Action.values());
+        assertThat(report.steps()).filteredOn(step -> !(step.outcome() instanceof ProbeStep.Done))
+                .allSatisfy(step -> assertThat(step.action()).as("%s", step)
+                        .isIn(Action.CONDITION, Action.REPLACE, Action.RESTORE));
+        assertThat(report.usable()).as("%s", report).isTrue();
+        assertThat(report.left()).isEmpty();
+        assertThat(keys("", 1000)).isEmpty();
+        assertThat(store().uploads("", ListCursor.START, 1000).uploads()).isEmpty();
     }
 
     private boolean decidesConditions() throws Exception {

@@ -26,6 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /** Storing objects of any key, whole or not at all. */
 public interface PutContract extends ContractTarget {
@@ -40,6 +41,7 @@ public interface PutContract extends ContractTarget {
     @ParameterizedTest
     @MethodSource("oddKeys")
     default void everyKeyIsKeptExactly(String key) throws Exception {
+        assumeTrue(holds(List.of(key)), "the service is documented not to take this key");
         byte[] bytes = key.getBytes(UTF_8);
         StoredObject stored = put(key, bytes);
         assertThat(stored.key()).isEqualTo(new CloudKey(key));
@@ -52,22 +54,23 @@ public interface PutContract extends ContractTarget {
 
     @Test
     default void keysThatLookAlikeDoNotMeet() throws Exception {
-        for (String key : oddKeys()) {
+        for (String key : held(oddKeys())) {
             put(key, key.getBytes(UTF_8));
         }
-        for (String key : oddKeys()) {
+        for (String key : held(oddKeys())) {
             assertThat(read(CloudRef.newest(new CloudKey(key)))).asString(UTF_8).isEqualTo(key);
         }
         assertThat(keys("", 7)).containsExactlyElementsOf(
-                oddKeys().stream().map(CloudKey::new).sorted().map(CloudKey::value).toList());
+                held(oddKeys()).stream().map(CloudKey::new).sorted().map(CloudKey::value).toList());
     }
 
     @Test
     default void aKeyCanEndWhereAnotherGoesOn() throws Exception {
-        put("a", new byte[1]);
-        put("a/b", new byte[2]);
-        put("a/b/c", new byte[3]);
-        assertThat(keys("", 1000)).containsExactly("a", "a/b", "a/b/c");
+        List<String> nested = held(List.of("a", "a/b", "a/b/c"));
+        for (String key : nested) {
+            put(key, new byte[key.length()]);
+        }
+        assertThat(keys("", 1000)).containsExactlyElementsOf(nested);
     }
 
     @Test

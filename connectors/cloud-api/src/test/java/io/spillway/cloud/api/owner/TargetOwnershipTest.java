@@ -1,12 +1,15 @@
 package io.spillway.cloud.api.owner;
 
 import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicReference;
 
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cloud.api.CloudStore;
@@ -54,11 +57,24 @@ final class TargetOwnershipTest {
         }
     }
 
-    @Test
-    void aTargetWithNeitherCannotBeClaimed() {
-        CloudStore store = memory(Versions.NONE, Set.of(PutCondition.Kind.ALWAYS));
-        assertThatThrownBy(() -> TargetOwnership.of(store)).isInstanceOf(CloudException.Refused.class)
-                .hasMessageContaining("enable versioning");
+    @Nested
+    final class OnATargetWithNeither implements OwnershipContract {
+        private final AtomicReference<Instant> now = new AtomicReference<>(Instant.parse("2026-01-01T00:00:00Z"));
+        private final CloudStore store = new InMemoryCloudStore(Versions.NONE, Set.of(PutCondition.Kind.ALWAYS), now::get);
+
+        @Override
+        public CloudStore store() {
+            return store;
+        }
+
+        @Test
+        void theClaimOfAProcessThatDiedIsRemovedOnceItIsOld() throws Exception {
+            put("spillway-owner-claims/dead", new byte[1]);
+            now.set(now.get().plus(Duration.ofMinutes(11)));
+
+            assertThat(TargetOwnership.of(store).claim(OURS)).isEqualTo(new Owner(OURS, 1));
+            assertThat(keys("", 10)).containsExactly(TargetOwnership.MARKER.value());
+        }
     }
 
     @ParameterizedTest

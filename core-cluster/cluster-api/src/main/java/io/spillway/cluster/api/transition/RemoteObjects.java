@@ -5,12 +5,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Predicate;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.transition.Intent.Generation;
 import io.spillway.cluster.api.transition.TransitionState.Evidence;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 
@@ -63,6 +65,21 @@ public interface RemoteObjects {
 
     /** The one that holds the bytes of a version; empty if none does. */
     Optional<Held> holding(ContainerRef container, VersionId version) throws ObjectStoreException;
+
+    /** The sequence of the container's last change, if the container has object lock. */
+    OptionalLong lastChangeIfLocking(ContainerRef container) throws ObjectStoreException;
+
+    /** Goes through all versions of the container, for the remote objects of those under compliance retention. */
+    RetainedWalk retained(ContainerRef container);
+
+    /** The latest end of a compliance retention that is in force among these versions. */
+    Optional<Instant> retainedUntil(ContainerRef container, List<Generation> versions) throws ObjectStoreException;
+
+    /** For one thread. */
+    interface RetainedWalk {
+        /** What one short read finds, each with the latest retention among the versions of that read; empty at the end. */
+        Optional<Map<RemoteObject, Instant>> next() throws ObjectStoreException;
+    }
 
     /** Keeps what became of proofs. A note of an object that is gone changes nothing. */
     void note(ContainerRef container, List<Note> notes) throws ObjectStoreException;

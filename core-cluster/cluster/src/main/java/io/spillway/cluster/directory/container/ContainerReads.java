@@ -369,6 +369,15 @@ public final class ContainerReads {
         return walk.step(file);
     }
 
+    /** Goes on with a look for the remote objects of versions under compliance retention, by one step. */
+    public Map<RemoteObject, Instant> retained(LockedWalk walk) {
+        return walk.retained(file);
+    }
+
+    public Optional<Instant> retainedUntil(LockedWalk walk, List<Generation> versions) {
+        return walk.retainedUntil(file, versions);
+    }
+
     public List<OutlinePart> outlines() {
         return OutlinePart.of(file);
     }

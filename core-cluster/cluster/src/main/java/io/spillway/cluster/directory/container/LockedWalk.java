@@ -1,10 +1,18 @@
 package io.spillway.cluster.directory.container;
 
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.BinaryOperator;
 
 import io.spillway.cluster.api.change.Origin;
 import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.object.ObjectLock;
+import io.spillway.cluster.api.transition.Intent.Generation;
+import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 import io.spillway.cluster.directory.sqlite.Database;
 
 /** Looks for a locked version among all of a container, by short reads: first the current ones, then the others. */
@@ -33,6 +41,38 @@ public final class LockedWalk {
     }
 
     Optional<ObjectKey> step(Database file) {
+        Transaction tx = reading(file);
+        return page(file).stream().filter(row -> row.value().lock().holds(tx)).map(VersionRow::key).findFirst();
+    }
+
+    /** The remote objects of the next versions that are under compliance retention, each with the latest end. */
+    Map<RemoteObject, Instant> retained(Database file) {
+        Transaction tx = reading(file);
+        Map<RemoteObject, Instant> retained = new HashMap<>();
+        for (VersionRow row : page(file)) {
+            retention(tx, row).ifPresent(until -> ProofTable.holding(file, row.raw()).ifPresent(
+                    held -> retained.merge(held.object(), until, BinaryOperator.maxBy(Comparator.naturalOrder()))));
+        }
+        return retained;
+    }
+
+    /** Looks at these versions alone, and does not advance. */
+    Optional<Instant> retainedUntil(Database file, List<Generation> versions) {
+        Transaction tx = reading(file);
+        return versions.stream().flatMap(one -> IntentCommands.generation(tx, one).stream())
+                .flatMap(row -> retention(tx, row).stream()).max(Comparator.naturalOrder());
+    }
+
+    private static Optional<Instant> retention(Transaction tx, VersionRow row) {
+        VersionLock lock = row.value().lock();
+        return lock.terms().retention().filter(_ -> lock.isCompliant(tx)).map(ObjectLock.Retention::until);
+    }
+
+    private Transaction reading(Database file) {
+        return new Transaction(file, Header.load(file), now, passed, now, Origin.APPLIANCE);
+    }
+
+    private List<VersionRow> page(Database file) {
         List<VersionRow> page = former
                 ? FormerTable.behind(file, version, PAGE)
                 : VersionTable.behind(file, key, version, PAGE);
@@ -40,11 +80,10 @@ public final class LockedWalk {
             over = former;
             former = true;
             version = new byte[0];
-            return Optional.empty();
+            return page;
         }
         key = page.getLast().utf8();
         version = page.getLast().raw();
-        Transaction tx = new Transaction(file, Header.load(file), now, passed, now, Origin.APPLIANCE);
-        return page.stream().filter(row -> row.value().lock().holds(tx)).map(VersionRow::key).findFirst();
+        return page;
     }
 }

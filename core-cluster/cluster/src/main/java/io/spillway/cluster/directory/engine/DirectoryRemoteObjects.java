@@ -1,15 +1,21 @@
 package io.spillway.cluster.directory.engine;
 
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.transition.Intent.Generation;
 import io.spillway.cluster.api.transition.RemoteObjects;
 import io.spillway.cluster.directory.ContainerCommand.NoteProofs;
 import io.spillway.cluster.directory.Outcome;
+import io.spillway.cluster.directory.container.ContainerFile;
+import io.spillway.cluster.directory.container.ContainerReads;
+import io.spillway.cluster.directory.container.LockedWalk;
 
 /** Remote objects and their proofs, in the container files. */
 final class DirectoryRemoteObjects implements RemoteObjects {
@@ -53,5 +59,25 @@ final class DirectoryRemoteObjects implements RemoteObjects {
     @Override
     public Unreadable unreadable(ContainerRef container, Optional<ObjectKey> after) throws ObjectStoreException {
         return group.read(container, reads -> reads.unreadable(after));
+    }
+
+    @Override
+    public OptionalLong lastChangeIfLocking(ContainerRef container) throws ObjectStoreException {
+        return group.use(container, ContainerFile::locking).isPresent()
+                ? OptionalLong.of(group.read(container, ContainerReads::lastChange))
+                : OptionalLong.empty();
+    }
+
+    @Override
+    public RetainedWalk retained(ContainerRef container) {
+        LockedWalk walk = new LockedWalk(group.time().now(), group.time().passed());
+        return () -> walk.isOver() ? Optional.empty() : Optional.of(group.read(container, reads -> reads.retained(walk)));
+    }
+
+    @Override
+    public Optional<Instant> retainedUntil(ContainerRef container, List<Generation> versions)
+            throws ObjectStoreException {
+        LockedWalk walk = new LockedWalk(group.time().now(), group.time().passed());
+        return group.read(container, reads -> reads.retainedUntil(walk, versions));
     }
 }

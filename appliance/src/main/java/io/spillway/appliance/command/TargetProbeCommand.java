@@ -1,0 +1,127 @@
+package io.spillway.appliance.command;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+import io.spillway.admin.AdminClient;
+import io.spillway.admin.AdminClient.RefusedException;
+import io.spillway.admin.ProbeAnswer;
+import io.spillway.admin.TargetAnswer;
+import io.spillway.appliance.text.Paragraph;
+import io.spillway.appliance.text.TextTable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(name = "probe", description = {
+        "Puts, asks for, reads, lists and removes an object of its own in a target, and tells what the target can do.",
+        "Nothing else in the target is touched. A target that does not answer for 30 seconds ends the probe."}, footer = {
+                "%nExamples:", "  spillway target probe archive", "  spillway target probe archive --json",
+                "  spillway target probe archive --full --report archive-report.txt"})
+final class TargetProbeCommand implements Callable<Integer> {
+    /** Most steps are over sooner. */
+    private static final long POLL_MILLIS = 100;
+
+    @Parameters(paramLabel = "NAME", description = "The target.")
+    private String name = "";
+
+    @Option(names = "--full", description = "Make every call that Spillway ever makes, and write a report: multipart uploads, conditions, restores and object lock too. It sends and fetches 32 MiB on S3 and 100 MB on B2, for a few cents at most.")
+    private boolean full;
+
+    @Option(names = "--report", paramLabel = "FILE", description = "Where the report goes (default with --full: spillway-probe-NAME.txt). It holds no secrets.")
+    private Optional<Path> report = Optional.empty();
+
+    @Mixin
+    private final ApplianceOptions appliance = new ApplianceOptions();
+
+    @Mixin
+    private final AnswerOptions answer = new AnswerOptions();
+
+    private final PrintWriter out;
+
+    TargetProbeCommand(PrintWriter out) {
+        this.out = out;
+    }
+
+    @Override
+    public Integer call() throws Exception {
+        try (AdminClient client = appliance.connect()) {
+            String answered = client.post("/v1/target-probes",
+                    full ? Map.of("name", name, "full", true) : Map.of("name", name));
+            ProbeAnswer probe = AdminClient.read(answered, ProbeAnswer.class);
+            int shown = 0;
+            while (true) {
+                if (!answer.json()) {
+                    probe.steps().stream().skip(shown).map(TargetProbeCommand::text).forEach(out::print);
+                    out.flush();
+                    shown = probe.steps().size();
+                }
+                if (probe.over()) {
+                    break;
+                }
+                TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+                answered = client.get("/v1/target-probes/" + probe.id(), Map.of());
+                probe = AdminClient.read(answered, ProbeAnswer.class);
+            }
+            ProbeAnswer ended = probe;
+            answer.print(out, answered, () -> text(ended));
+            if (full || report.isPresent()) {
+                write(ended, AdminClient.read(client.get("/v1/targets", Map.of()), TargetAnswer[].class));
+            }
+            return ended.usable() ? ExitCode.DONE : ExitCode.FAILED;
+        }
+    }
+
+    private void write(ProbeAnswer probe, TargetAnswer[] targets) throws RefusedException {
+        Path file = report.orElse(Path.of("spillway-probe-" + probe.target() + ".txt"));
+        StringBuilder text = new StringBuilder("Probe of target %s at %s, by %s%n%n".formatted(probe.target(),
+                Instant.now().truncatedTo(ChronoUnit.SECONDS), new SpillwayCommand.Release().getVersion()[0]));
+        Stream.of(targets).filter(target -> target.name().equals(probe.target()))
+                .flatMap(target -> Stream.concat(Stream.of(target.type() + ", " + target.where()), target.details().stream()))
+                .forEach(line -> text.append(Paragraph.of(line)));
+        text.append('\n');
+        probe.steps().forEach(step -> text.append(text(step)));
+        try {
+            Files.writeString(file, text.append(text(probe)));
+        } catch (IOException e) {
+            throw new RefusedException("the report cannot be written to " + file + ": " + e + "; name another file with --report");
+        }
+        if (!answer.json()) {
+            out.println("the report is in " + file);
+            out.flush();
+        }
+    }
+
+    private static String text(ProbeAnswer.Step step) {
+        return Paragraph.of("%s: %s%s, %s".formatted(step.step(), step.outcome(),
+                step.outcome().equals("skipped") ? "" : " in " + step.milliseconds() + " ms", step.shown()));
+    }
+
+    private static String text(ProbeAnswer probe) {
+        TextTable abilities = new TextTable("ABILITY", "OF THIS TARGET");
+        probe.abilities().forEach(ability -> abilities.add(ability.ability(), ability.value()));
+        StringBuilder text = new StringBuilder("\n").append(abilities).append('\n');
+        for (ProbeAnswer.Step step : probe.steps()) {
+            if (step.remedy() != null) {
+                text.append(Paragraph.of("could not " + step.step() + ": " + step.remedy()));
+            }
+        }
+        probe.findings().forEach(finding -> text.append(Paragraph.of("%s: %s; %s".formatted(
+                finding.severity().equals("DANGER") ? "DANGER to data" : "note", finding.what(), finding.remedy()))));
+        if (probe.left() != null) {
+            text.append("left behind: ").append(probe.left()).append('\n');
+        }
+        return text.append("it belongs to ").append(probe.owner()).append('\n').append("target ").append(probe.target())
+                .append(probe.usable() ? " can be used\n" : " should not be used as it is\n").toString();
+    }
+}

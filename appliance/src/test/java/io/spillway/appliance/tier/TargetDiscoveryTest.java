@@ -1,0 +1,54 @@
+package io.spillway.appliance.tier;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+import io.spillway.cluster.api.account.Secret;
+import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.registry.TargetRecords.TargetRecord;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+/** Until an upgrade is finished, no target gets a setting that the release before would ignore. No service is asked here. */
+final class TargetDiscoveryTest {
+    private static final Map<String, String> OF_FORMAT_23 = Map.of("bucket", "archive", "prefix", "", "region",
+            "us-east-1", "stored-class", "STANDARD", "endpoint", "http://127.0.0.1:1");
+
+    private static Map<String, String> addAgain(FormatLevel level, Map<String, String> kept, Map<String, String> given)
+            throws TierException {
+        TargetRecord known = new TargetRecord("cold", "s3", "f", 1, kept,
+                Map.of("aws_access_key_id", new Secret("id"), "aws_secret_access_key", new Secret("secret")));
+        TargetRequest request = new TargetRequest("cold", "s3", given, Map.of()).over(known);
+        S3Connector connector = new S3Connector();
+        return new TargetDiscovery(connector, () -> level).complete(request, connector.settings(request), Optional.of(known));
+    }
+
+    @ParameterizedTest
+    @EnumSource(FormatLevel.class)
+    void aTargetOfFormat23KeepsItsSettingsWhenItIsAddedAgain(FormatLevel level) throws Exception {
+        assertThat(addAgain(level, OF_FORMAT_23, Map.of())).isEqualTo(OF_FORMAT_23);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"aws-chain,on", "aws-profile,archive", "proxy,http://127.0.0.1:3128"})
+    void aNewSettingWaitsForLevel24(String name, String value) throws Exception {
+        assertThatThrownBy(() -> addAgain(FormatLevel.BASE, OF_FORMAT_23, Map.of(name, value)))
+                .hasMessageContaining("--" + name).hasMessageContaining("upgrade finish");
+        assertThat(addAgain(FormatLevel.V24, OF_FORMAT_23, Map.of(name, value))).containsEntry(name, value);
+    }
+
+    @Test
+    void aDialectWaitsForLevel24AndIsKeptThen() throws Exception {
+        Map<String, String> garage = new HashMap<>(OF_FORMAT_23);
+        garage.put("dialect", "no-conditions,no-trailers,stray-version-ids");
+
+        assertThatThrownBy(() -> addAgain(FormatLevel.BASE, garage, Map.of())).hasMessageContaining("differs from AWS");
+        assertThat(addAgain(FormatLevel.V24, garage, Map.of())).isEqualTo(garage);
+    }
+}

@@ -1,0 +1,110 @@
+package io.spillway.cloud.s3;
+
+import java.io.FilterInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.SocketTimeoutException;
+import java.time.Duration;
+import java.util.concurrent.CancellationException;
+
+import software.amazon.awssdk.http.ContentStreamProvider;
+import software.amazon.awssdk.http.ExecutableHttpRequest;
+import software.amazon.awssdk.http.HttpExecuteRequest;
+import software.amazon.awssdk.http.HttpExecuteResponse;
+import software.amazon.awssdk.http.SdkHttpClient;
+import software.amazon.awssdk.utils.AttributeMap;
+
+/**
+ * Aborts a request whose body the service stops taking. A socket's timeout bounds reads only, and a timeout for the whole request would
+ * cut off a slow line that makes progress. The HTTP client reads the body in small pieces, so the time between two reads is the time that
+ * one write took.
+ */
+record StallWatchingClient(SdkHttpClient client, Duration silence) implements SdkHttpClient {
+    /** How often the watch looks within the limit. */
+    private static final int LOOKS = 4;
+
+    /** The SDK closes an HTTP client only if it has built it. */
+    record Factory(SdkHttpClient.Builder<?> inner, Duration silence) implements SdkHttpClient.Builder<Factory> {
+        @Override
+        public SdkHttpClient buildWithDefaults(AttributeMap defaults) {
+            return new StallWatchingClient(inner.buildWithDefaults(defaults), silence);
+        }
+    }
+
+    @Override
+    public ExecutableHttpRequest prepareRequest(HttpExecuteRequest request) {
+        return request.contentStreamProvider().<ExecutableHttpRequest>map(body -> new Watched(request, body))
+                .orElseGet(() -> client.prepareRequest(request));
+    }
+
+    @Override
+    public String clientName() {
+        return client.clientName();
+    }
+
+    @Override
+    public void close() {
+        client.close();
+    }
+
+    private final class Watched implements ExecutableHttpRequest {
+        private final ExecutableHttpRequest request;
+        /** False before the first read, and during each: a source that keeps a rate limit is no stall. */
+        private volatile boolean writing;
+        private volatile long writingSince;
+        private volatile boolean stalled;
+
+        private Watched(HttpExecuteRequest unwatched, ContentStreamProvider body) {
+            this.request = client.prepareRequest(HttpExecuteRequest.builder().request(unwatched.httpRequest())
+                    .metricCollector(unwatched.metricCollector().orElse(null))
+                    .contentStreamProvider(() -> new Body(body.newStream())).build());
+        }
+
+        @Override
+        public HttpExecuteResponse call() throws IOException {
+            Thread watch = Thread.ofVirtual().name("s3-upload-watch").start(this::watch);
+            try {
+                return request.call();
+            } catch (IOException | CancellationException e) {
+                if (stalled) {
+                    throw new SocketTimeoutException("the service was silent for " + silence.toSeconds() + " s");
+                }
+                throw e;
+            } finally {
+                watch.interrupt();
+            }
+        }
+
+        private void watch() {
+            try {
+                while (!writing || System.nanoTime() - writingSince < silence.toNanos()) {
+                    Thread.sleep(silence.dividedBy(LOOKS));
+                }
+                stalled = true;
+                request.abort();
+            } catch (InterruptedException _) {
+                // The answer has begun, or the request has failed.
+            }
+        }
+
+        @Override
+        public void abort() {
+            request.abort();
+        }
+
+        private final class Body extends FilterInputStream {
+            private Body(InputStream in) {
+                super(in);
+            }
+
+            @Override
+            public int read(byte[] target, int offset, int length) throws IOException {
+                writing = false;
+                int read = in.read(target, offset, length);
+                writingSince = System.nanoTime();
+                writing = true;
+                return read;
+            }
+        }
+    }
+}

@@ -1,0 +1,228 @@
+package io.spillway.system.tier;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+import com.backblaze.b2.client.structures.B2FileVersion;
+import io.spillway.system.appliance.ApplianceProcess;
+import io.spillway.system.appliance.Poll;
+import io.spillway.system.b2.B2Simulator;
+import io.spillway.system.b2.WithB2Simulator;
+import io.spillway.system.cloud.B2Buckets;
+import io.spillway.system.cloud.S3Buckets;
+import io.spillway.system.localstack.LocalStack;
+import io.spillway.system.localstack.WithLocalStack;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.services.s3.model.ObjectLockMode;
+import software.amazon.awssdk.services.s3.model.ObjectVersion;
+import software.amazon.awssdk.services.s3.model.S3Exception;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Objects under compliance retention in a target, against somebody who has the target's own credentials. */
+final class RetentionTierIT {
+    private static final String RECORDS = "raw-records";
+    private static final byte[] LEDGER = TierScenario.random(20_000, 1);
+    private static final Instant YEAR = Instant.now().plus(Duration.ofDays(365)).truncatedTo(ChronoUnit.SECONDS);
+
+    abstract static class Scenario extends TierScenario {
+        /** The end of the compliance retention of each key that has one. */
+        abstract Map<String, Instant> locks() throws Exception;
+
+        /** Removes every version that the target lets go. */
+        abstract void destroyAll() throws Exception;
+
+        @Override
+        List<String> inTarget() throws Exception {
+            return List.copyOf(locks().keySet());
+        }
+
+        void putRetained(ObjectLockMode mode) {
+            client.createBucket(create -> create.bucket(RECORDS).objectLockEnabledForBucket(true));
+            client.putObject(put -> put.bucket(RECORDS).key("ledger").objectLockMode(mode).objectLockRetainUntilDate(YEAR),
+                    RequestBody.fromBytes(LEDGER));
+        }
+
+        String plan() throws Exception {
+            return spillway("policy", "plan", policy("{ tier: cold }"), "--json").out();
+        }
+
+        @Test
+        void whatARestoreNeedsIsLockedUntilTheLatestRetentionAndSurvives() throws Exception {
+            addTarget();
+            putRetained(ObjectLockMode.COMPLIANCE);
+            put("unlocked", random(20_000, 2));
+            assertThat(plan()).doesNotContain("object lock");
+
+            tierAll();
+
+            // No waiting: the local bytes are gone.
+            assertThat(packs()).hasSize(1);
+            assertThat(locks().values()).containsOnly(YEAR);
+            assertThat(locks().keySet()).anyMatch(key -> key.matches(".*/backups/[0-9a-f]{64}/.*"));
+            Instant later = YEAR.plus(Duration.ofDays(30));
+            client.putObjectRetention(put -> put.bucket(RECORDS).key("ledger")
+                    .retention(retention -> retention.mode("COMPLIANCE").retainUntilDate(later)));
+            Poll.awaitThat("the locks are extended", PATIENCE, () -> quietly(() -> locks().entrySet().stream()
+                    .filter(lock -> lock.getValue().equals(later) && (lock.getKey().endsWith(".pack")
+                            || lock.getKey().matches(".*/backups/[0-9a-f]{64}/.*"))).count()) >= 2);
+            for (int i = 0; i < 2; i++) {
+                client.putObject(put -> put.bucket(RECORDS).key("other"), RequestBody.empty());
+                done(spillway("backup", "--to", "cold"));
+            }
+            done(spillway("target", "audit", "cold"));
+            String doctor = spillway("doctor", "--json").out();
+            assertThat(doctor).doesNotContain("object lock");
+            assertThat(Pattern.compile("alarm since \\S+ ([^:]+):").matcher(doctor).results().map(alarm -> alarm.group(1)))
+                    .isSubsetOf("recovery key");
+
+            stop();
+            destroyAll();
+            data = folder.resolve("restored");
+            assertThat(restore().out()).contains(RECORDS);
+            launch = ApplianceProcess.Launch.on(data);
+            serve();
+            assertThat(client.getObjectAsBytes(get -> get.bucket(RECORDS).key("ledger")).asByteArray()).isEqualTo(LEDGER);
+        }
+    }
+
+    @Nested
+    @ExtendWith(WithLocalStack.class)
+    final class OnS3 extends Scenario {
+        private final String bucket = "locked-" + UUID.randomUUID();
+        @AutoClose
+        private S3Buckets cloud;
+
+        @BeforeEach
+        void makeBucket(LocalStack server) {
+            cloud = S3Buckets.on(server);
+            cloud.client().createBucket(create -> create.bucket(bucket).objectLockEnabledForBucket(true)
+                    .createBucketConfiguration(where -> where.locationConstraint("eu-central-1")));
+        }
+
+        @Override
+        List<String> place() throws Exception {
+            Path credentials = Files.writeString(folder.resolve("cloud-credentials"),
+                    "aws_access_key_id = test\naws_secret_access_key = test\n");
+            return List.of("--type", "s3", "--bucket", bucket, "--endpoint", cloud.server().endpoint().toString(),
+                    "--credentials", credentials.toString());
+        }
+
+        private List<ObjectVersion> versions() {
+            return cloud.client().listObjectVersions(list -> list.bucket(bucket)).versions();
+        }
+
+        @Override
+        Map<String, Instant> locks() {
+            Map<String, Instant> locks = new HashMap<>();
+            for (ObjectVersion version : versions()) {
+                try {
+                    var head = cloud.client().headObject(
+                            ask -> ask.bucket(bucket).key(version.key()).versionId(version.versionId()));
+                    if (head.objectLockMode() == ObjectLockMode.COMPLIANCE) {
+                        locks.put(version.key(), head.objectLockRetainUntilDate());
+                    }
+                } catch (S3Exception e) {
+                    // An old backup, pruned just now.
+                    assertThat(e.statusCode()).isIn(400, 404);
+                }
+            }
+            return locks;
+        }
+
+        @Override
+        void destroyAll() {
+            for (ObjectVersion version : versions()) {
+                try {
+                    cloud.client().deleteObject(ask -> ask.bucket(bucket).key(version.key())
+                            .versionId(version.versionId()).bypassGovernanceRetention(true));
+                } catch (S3Exception e) {
+                    assertThat(e.statusCode()).isEqualTo(403);
+                }
+            }
+        }
+
+        @Test
+        void governanceRetentionStaysHereSinceItMayBeLifted() throws Exception {
+            addTarget();
+            putRetained(ObjectLockMode.GOVERNANCE);
+
+            tierAll();
+
+            assertThat(versions()).anyMatch(version -> version.key().endsWith(".pack"));
+            assertThat(locks()).isEmpty();
+        }
+
+        @Test
+        void planAndDoctorWarnOfATargetWithoutObjectLock() throws Exception {
+            done(spillway("target", "add", "cold", "--type", "directory", "--path", folder.resolve("shelf")));
+            putRetained(ObjectLockMode.COMPLIANCE);
+            assertThat(spillway("doctor", "--json").out()).doesNotContain("object lock");
+            assertThat(plan()).contains("bucket raw-records has object lock", "target cold, which has no object lock");
+
+            tierAll();
+
+            assertThat(spillway("doctor", "--json").out()).contains("{\"grade\":\"warning\",\"what\":\"objects of bucket"
+                    + " raw-records under compliance retention are in target cold, which has no object lock");
+        }
+    }
+
+    @Nested
+    @ExtendWith(WithB2Simulator.class)
+    final class OnB2 extends Scenario {
+        @AutoClose
+        private B2Buckets cloud;
+        private String bucket;
+
+        @BeforeEach
+        void makeBucket(B2Simulator server) throws Exception {
+            cloud = B2Buckets.on(server);
+            bucket = cloud.makeLockable();
+        }
+
+        @Override
+        List<String> place() throws Exception {
+            Path key = Files.writeString(folder.resolve("b2-key"), cloud.keyFile(bucket, "", Stream.concat(
+                    B2Buckets.NEEDED.stream(), Stream.of("readBucketRetentions", "readFileRetentions", "writeFileRetentions"))
+                    .toList()));
+            return List.of("--type", "b2", "--bucket", bucket, "--endpoint", cloud.server().url().toString(),
+                    "--credentials", key.toString());
+        }
+
+        @Override
+        Map<String, Instant> locks() throws Exception {
+            Map<String, Instant> locks = new HashMap<>();
+            for (B2FileVersion file : cloud.versions(bucket)) {
+                if ("compliance".equals(file.getFileRetention().getMode())) {
+                    locks.put(file.getFileName(), Instant.ofEpochMilli(file.getFileRetention().getRetainUntilTimestamp()));
+                }
+            }
+            return locks;
+        }
+
+        @Override
+        void destroyAll() throws Exception {
+            Set<String> locked = locks().keySet();
+            for (B2FileVersion file : cloud.versions(bucket)) {
+                if (!locked.contains(file.getFileName())) {
+                    cloud.client().deleteFileVersion(file);
+                }
+            }
+        }
+    }
+}

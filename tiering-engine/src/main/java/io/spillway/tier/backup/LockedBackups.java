@@ -1,0 +1,43 @@
+package io.spillway.tier.backup;
+
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+
+import io.spillway.cloud.api.CloudException;
+import io.spillway.cloud.api.CloudRef.ExactRef;
+import io.spillway.cloud.api.CloudRemover.Removal;
+import io.spillway.tier.target.Target;
+
+/** Old backups that a target keeps locked until a date. They go when it has come, and until then no removal is tried. */
+final class LockedBackups {
+    /** Years of a few locked backups a day; beyond it, removals are tried again. */
+    private static final int REMEMBERED = 20_000;
+
+    private final InstantSource time;
+    private final Map<ExactRef, Instant> locked = new ConcurrentHashMap<>();
+
+    LockedBackups(InstantSource time) {
+        this.time = time;
+    }
+
+    List<ExactRef> removable(List<ExactRef> copies) {
+        Instant now = time.instant();
+        locked.values().removeIf(now::isAfter);
+        return copies.stream().filter(copy -> !locked.containsKey(copy)).toList();
+    }
+
+    /** Whether a retention is why the target has refused to remove this copy. */
+    boolean explains(Target target, Removal.Failed refusal) throws CloudException {
+        if (!(refusal.reason() instanceof CloudException.AccessDenied || refusal.reason() instanceof CloudException.Refused)) {
+            return false;
+        }
+        Optional<Instant> until = target.store().recorded(refusal.ref().ref()).lockedUntil()
+                .filter(end -> end.isAfter(time.instant()) && !end.equals(Instant.MAX));
+        until.filter(_ -> locked.size() < REMEMBERED).ifPresent(end -> locked.put(refusal.ref(), end));
+        return until.isPresent();
+    }
+}

@@ -1,0 +1,112 @@
+package io.spillway.tier.retention;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+import io.spillway.cloud.api.CloudException;
+import io.spillway.cloud.api.CloudRetention;
+import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
+import io.spillway.cluster.api.transition.RemoteObjects;
+import io.spillway.tier.target.Target;
+import io.spillway.tier.target.Targets;
+
+/** Warnings for operators: where objects under compliance retention are, or would be, in a target that does not lock them. */
+public final class RetentionGaps {
+    private final RemoteObjects objects;
+    private final Targets targets;
+    private final TargetLocks locks;
+    private final LockingBuckets buckets;
+
+    interface LockingBuckets {
+        List<ContainerEntry> all() throws ObjectStoreException;
+    }
+
+    /** @param target or pair of targets */
+    public record Gap(String bucket, String target, String what, String remedy) {}
+
+    private record Cause(String why, String remedy) {}
+
+    RetentionGaps(RemoteObjects objects, Targets targets, TargetLocks locks, LockingBuckets buckets) {
+        this.objects = objects;
+        this.targets = targets;
+        this.locks = locks;
+        this.buckets = buckets;
+    }
+
+    /** Of objects that are in targets now. Asks those targets, and reads the buckets that have objects in one without a lock. */
+    public List<Gap> standing() throws ObjectStoreException {
+        List<Gap> gaps = new ArrayList<>();
+        Map<String, Optional<Cause>> causes = new HashMap<>();
+        for (ContainerEntry bucket : buckets.all()) {
+            for (String target : new TreeSet<>(objects.byTarget(bucket.ref()).keySet())) {
+                Optional<Cause> cause = causes.computeIfAbsent(target, name -> cause(name, locks::ask));
+                if (cause.isPresent() && holdsRetained(bucket.ref(), target)) {
+                    gaps.add(new Gap(bucket.name().value(), target, "objects of bucket " + bucket.name()
+                            + " under compliance retention are in target " + target + ", " + cause.get().why(),
+                            cause.get().remedy()));
+                }
+            }
+        }
+        return gaps;
+    }
+
+    /** Of objects that rules would move from these buckets to these targets, or pairs of targets. */
+    public List<Gap> planned(Set<String> bucketNames, Set<String> targetNames) throws ObjectStoreException {
+        List<ContainerEntry> locking = targetNames.isEmpty()
+                ? List.of()
+                : buckets.all().stream().filter(bucket -> bucketNames.contains(bucket.name().value())).toList();
+        List<Gap> gaps = new ArrayList<>();
+        for (String target : locking.isEmpty() ? Set.<String>of() : new TreeSet<>(targetNames)) {
+            cause(target, locks::support).ifPresent(cause -> locking.forEach(bucket -> gaps.add(new Gap(
+                    bucket.name().value(), target, "bucket " + bucket.name() + " has object lock, and its objects under"
+                            + " compliance retention would move to target " + target + ", " + cause.why(),
+                    cause.remedy()))));
+        }
+        return gaps;
+    }
+
+    private boolean holdsRetained(ContainerRef container, String target) throws ObjectStoreException {
+        RemoteObjects.RetainedWalk walk = objects.retained(container);
+        for (var page = walk.next(); page.isPresent(); page = walk.next()) {
+            if (page.get().keySet().stream().anyMatch(pack -> pack.target().equals(target))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private interface Question {
+        CloudRetention.ObjectLockSupport ask(Target target) throws CloudException;
+    }
+
+    /** Empty if the target locks, or one of a pair does. Also for a target of the other site, which is that site's to lock. */
+    private Optional<Cause> cause(String name, Question question) {
+        List<Optional<Cause>> causes = targets.find(name).stream().flatMap(target -> target.members().stream())
+                .map(member -> cause(member, question)).toList();
+        return causes.isEmpty() || causes.contains(Optional.<Cause>empty()) ? Optional.empty() : causes.getFirst();
+    }
+
+    private static Optional<Cause> cause(Target target, Question question) {
+        try {
+            return switch (question.ask(target)) {
+                case AVAILABLE -> Optional.empty();
+                case NOT_ENABLED -> Optional.of(new Cause(
+                        "which has no object lock: whoever can write to it can destroy them",
+                        "enable object lock on the target's bucket, or use a target that has it"));
+                case NOT_PERMITTED -> Optional.of(new Cause(
+                        "whose credentials may not use object lock: whoever has them can destroy the objects",
+                        "allow it; docs/targets.md lists the permissions"));
+            };
+        } catch (CloudException e) {
+            return Optional.of(new Cause("which did not say whether it has object lock: " + e.getMessage(),
+                    "try it with: spillway target probe " + target.name()));
+        }
+    }
+}

@@ -1,0 +1,252 @@
+package io.spillway.tier.retention;
+
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+
+import io.spillway.cloud.api.CloudException;
+import io.spillway.cloud.api.CloudRetention.ObjectLockSupport;
+import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.name.ClusterId;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.transition.Candidates;
+import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
+import io.spillway.cluster.api.transition.ContainerBackups;
+import io.spillway.cluster.api.transition.ContainerBackups.Recorded;
+import io.spillway.cluster.api.transition.Intent;
+import io.spillway.cluster.api.transition.RemoteObjects;
+import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
+import io.spillway.tier.alarm.AlarmBook;
+import io.spillway.tier.target.Target;
+import io.spillway.tier.target.TargetCircuitBreaker;
+import io.spillway.tier.target.Targets;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Locks each pack in a target until the latest compliance retention of its versions, together with what a restore needs. A release does so
+ * before the local bytes go. Walks over the buckets that have changed find the rest: retentions that were set or extended later, rewritten
+ * packs, and what an earlier release or another leader has moved. A target that refuses to lock raises an alarm, and holds nothing up.
+ */
+public final class RetentionKeeper {
+    /** Every so many looks, all buckets are asked whether they have object lock. */
+    private static final int DISCOVER_EVERY = 20;
+    /** After a walk, a bucket rests so many times as long as the walk took. */
+    private static final int REST = 20;
+    private static final int CONTAINERS = 100;
+    /** Versions of a pack are met again and again, so their retentions are gathered for this many packs before any is set. */
+    private static final int GATHERED = 10_000;
+    private static final Logger LOG = LoggerFactory.getLogger(RetentionKeeper.class);
+
+    private final Directory directory;
+    private final Targets targets;
+    private final ClusterId cluster;
+    private final TargetCircuitBreaker breaker;
+    private final AlarmBook alarms;
+    private final TargetLocks locks;
+    /** The buckets with object lock. */
+    private final Map<ContainerRef, Bucket> buckets = new ConcurrentHashMap<>();
+    private long looks;
+
+    /** What is read of the directory. */
+    public record Directory(Candidates candidates, RemoteObjects objects, ContainerBackups backups) {}
+
+    /** What a complete walk has covered. */
+    private record Walked(long change, Set<String> targets) {}
+
+    private final class Bucket {
+        /** By the target's fingerprint. */
+        private final Map<String, RestoreSet> sets = new ConcurrentHashMap<>();
+        private Optional<Walked> walked = Optional.empty();
+        private long restsUntil = System.nanoTime();
+
+        RestoreSet in(Target target) {
+            return sets.computeIfAbsent(target.fingerprint(), _ -> new RestoreSet(locks, cluster));
+        }
+    }
+
+    public RetentionKeeper(Directory directory, Targets targets, ClusterId cluster, TargetCircuitBreaker breaker, AlarmBook alarms, InstantSource clock) {
+        this.directory = directory;
+        this.targets = targets;
+        this.cluster = cluster;
+        this.breaker = breaker;
+        this.alarms = alarms;
+        this.locks = new TargetLocks(clock);
+    }
+
+    /** Where retention is not carried into a target. */
+    public RetentionGaps gaps() {
+        return new RetentionGaps(directory.objects(), targets, locks, this::locking);
+    }
+
+    /**
+     * Locks what is about to be the only copy of these versions. The target has a backup that knows them.
+     *
+     * @param packs committed intents by their remote object
+     * @throws CloudException if the target does not answer; then the local bytes have to stay
+     */
+    public void protect(ContainerRef container, Target target, Map<RemoteObject, List<Intent>> packs)
+            throws CloudException, ObjectStoreException {
+        if (directory.objects().lastChangeIfLocking(container).isEmpty()) {
+            return;
+        }
+        Map<RemoteObject, Instant> retained = new HashMap<>();
+        for (Map.Entry<RemoteObject, List<Intent>> pack : packs.entrySet()) {
+            directory.objects().retainedUntil(container, pack.getValue().stream().map(Intent::generation).toList())
+                    .ifPresent(until -> retained.put(pack.getKey(), until));
+        }
+        Bucket bucket = buckets.computeIfAbsent(container, _ -> new Bucket());
+        for (Target member : target.members()) {
+            if (!retained.isEmpty() && locks.support(member) == ObjectLockSupport.AVAILABLE) {
+                bucket.in(member).require(Collections.max(retained.values()),
+                        newestBackup(container, member).map(Recorded::sequence).orElse(0L));
+                boolean _ = lock(container, bucket, member, retained, 0);
+            }
+        }
+    }
+
+    /** Walks the buckets with object lock that have changed. For one thread. */
+    public void look() throws ObjectStoreException {
+        if (looks++ % DISCOVER_EVERY == 0) {
+            discover();
+        }
+        List<Target> lockable = buckets.isEmpty() ? List.of() : lockable();
+        if (lockable.isEmpty()) {
+            return;
+        }
+        for (Map.Entry<ContainerRef, Bucket> bucket : buckets.entrySet()) {
+            try {
+                look(bucket.getKey(), bucket.getValue(), new ArrayList<>(lockable));
+            } catch (ObjectStoreException e) {
+                LOG.debug("retentions of bucket {} cannot be read now: {}", bucket.getKey(), e.getMessage());
+            }
+        }
+    }
+
+    private void discover() throws ObjectStoreException {
+        locks.forgetEnded();
+        List<ContainerRef> found = targets.names().stream().flatMap(name -> targets.find(name).stream())
+                .allMatch(target -> target.store().identity().isFolder())
+                        ? List.of()
+                        : locking().stream().map(ContainerEntry::ref).toList();
+        buckets.keySet().retainAll(new HashSet<>(found));
+        found.forEach(container -> buckets.computeIfAbsent(container, _ -> new Bucket()));
+    }
+
+    private List<ContainerEntry> locking() throws ObjectStoreException {
+        List<ContainerEntry> locking = new ArrayList<>();
+        List<ContainerEntry> page = directory.candidates().containers(Optional.empty(), CONTAINERS);
+        while (!page.isEmpty()) {
+            for (ContainerEntry container : page) {
+                try {
+                    directory.objects().lastChangeIfLocking(container.ref()).ifPresent(_ -> locking.add(container));
+                } catch (ObjectStoreException e) {
+                    LOG.debug("bucket {} cannot be read now: {}", container.name(), e.getMessage());
+                }
+            }
+            page = directory.candidates().containers(Optional.of(page.getLast().name()), CONTAINERS);
+        }
+        return locking;
+    }
+
+    private List<Target> lockable() {
+        List<Target> lockable = new ArrayList<>();
+        for (Target target : targets.names().stream().flatMap(name -> targets.find(name).stream())
+                .filter(target -> !target.store().identity().isFolder() && breaker.admits(target)).toList()) {
+            try {
+                if (locks.support(target) == ObjectLockSupport.AVAILABLE) {
+                    lockable.add(target);
+                }
+            } catch (CloudException e) {
+                breaker.failed(target, e);
+            }
+        }
+        return lockable;
+    }
+
+    /** @param lockable loses the targets that fail */
+    private void look(ContainerRef container, Bucket bucket, List<Target> lockable) throws ObjectStoreException {
+        long change = directory.objects().lastChangeIfLocking(container).orElse(0);
+        long begun = System.nanoTime();
+        if (!bucket.walked.equals(walked(change, lockable)) && begun - bucket.restsUntil >= 0) {
+            Map<RemoteObject, Instant> gathered = new HashMap<>();
+            RemoteObjects.RetainedWalk walk = directory.objects().retained(container);
+            for (var page = walk.next(); page.isPresent() && !Thread.currentThread().isInterrupted(); page = walk.next()) {
+                page.get().forEach((pack, until) -> gathered.merge(pack, until, (a, b) -> a.isAfter(b) ? a : b));
+                if (gathered.size() >= GATHERED) {
+                    lockInAll(container, bucket, lockable, gathered, change);
+                    gathered.clear();
+                }
+            }
+            lockInAll(container, bucket, lockable, gathered, change);
+            bucket.walked = walked(change, lockable);
+            bucket.restsUntil = System.nanoTime() + REST * (System.nanoTime() - begun);
+        } else {
+            // A backup may have come that was waited for.
+            lockInAll(container, bucket, lockable, Map.of(), change);
+        }
+    }
+
+    private static Optional<Walked> walked(long change, List<Target> targets) {
+        return Optional.of(new Walked(change, targets.stream().map(Target::fingerprint).collect(Collectors.toSet())));
+    }
+
+    private void lockInAll(ContainerRef container, Bucket bucket, List<Target> lockable,
+            Map<RemoteObject, Instant> retained, long change) throws ObjectStoreException {
+        for (Target target : List.copyOf(lockable)) {
+            try {
+                if (retained.keySet().stream().anyMatch(pack -> target.own(pack).isPresent())) {
+                    // A lock cannot be taken back, so none is set in a target that was taken over.
+                    target.ownership().prove();
+                }
+                if (!lock(container, bucket, target, retained, change)) {
+                    lockable.remove(target);
+                }
+            } catch (CloudException e) {
+                breaker.failed(target, e);
+                lockable.remove(target);
+            }
+        }
+    }
+
+    /** Answers false if the target refuses. */
+    private boolean lock(ContainerRef container, Bucket bucket, Target target, Map<RemoteObject, Instant> retained,
+            long change) throws CloudException, ObjectStoreException {
+        Optional<ContainerEntry> entry = directory.candidates().container(container);
+        if (entry.isEmpty()) {
+            return true;
+        }
+        String subject = "object lock of bucket " + entry.get().name() + " in target " + target.name();
+        try {
+            for (Map.Entry<RemoteObject, Instant> pack : retained.entrySet()) {
+                Optional<RemoteObject> own = target.own(pack.getKey());
+                if (own.isPresent() && locks.lock(target, target.exact(own.get()), pack.getValue())) {
+                    bucket.in(target).require(pack.getValue(), change);
+                }
+            }
+            bucket.in(target).lock(target, entry.get().account(), newestBackup(container, target));
+            if (!retained.isEmpty()) {
+                alarms.clear(subject);
+            }
+            return true;
+        } catch (CloudException.AccessDenied | CloudException.Refused e) {
+            alarms.raise(subject, "cannot be set, so the target's credentials can destroy objects under compliance"
+                    + " retention. docs/targets.md lists the permissions that it needs: " + e.getMessage());
+            return false;
+        }
+    }
+
+    private Optional<Recorded> newestBackup(ContainerRef container, Target target) throws ObjectStoreException {
+        return directory.backups().recorded(container).stream()
+                .filter(backup -> backup.object().fingerprint().equals(target.fingerprint())).findFirst();
+    }
+}

@@ -1,0 +1,73 @@
+package io.spillway.tier.retention;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+
+import io.spillway.cloud.api.CloudException;
+import io.spillway.cloud.api.CloudRef.ExactRef;
+import io.spillway.cloud.api.CloudRetention.ObjectLockSupport;
+import io.spillway.tier.target.Target;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+/** Sets locks in targets, and remembers them so that it need not ask again. The targets themselves are the only durable record. */
+final class TargetLocks {
+    /** An operator who enables object lock on a bucket waits so long at most. */
+    private static final Duration SUPPORT_VALID = Duration.ofMinutes(10);
+    /** A target refuses a date that has passed by its own clock. */
+    private static final Duration SHORTEST = Duration.ofSeconds(5);
+    /** About 15 MiB, for 3 TiB in packs of the usual size. Beyond it, the target is asked for each further object at each walk. */
+    private static final int REMEMBERED = 200_000;
+
+    private final InstantSource clock;
+    /** By fingerprint; as many as there are targets. */
+    private final Map<String, Asked> support = new ConcurrentHashMap<>();
+    /** From a 64-bit digest of an object's exact name to the end of its lock, in milliseconds. */
+    private final Map<Long, Long> locked = new ConcurrentHashMap<>();
+
+    private record Asked(ObjectLockSupport support, Instant at) {}
+
+    TargetLocks(InstantSource clock) {
+        this.clock = clock;
+    }
+
+    /** As it was lately. */
+    ObjectLockSupport support(Target target) throws CloudException {
+        Asked known = support.get(target.fingerprint());
+        return known != null && known.at().plus(SUPPORT_VALID).isAfter(clock.instant()) ? known.support() : ask(target);
+    }
+
+    ObjectLockSupport ask(Target target) throws CloudException {
+        ObjectLockSupport answer = target.store().objectLock();
+        support.put(target.fingerprint(), new Asked(answer, clock.instant()));
+        return answer;
+    }
+
+    /** Makes sure that the object is locked so long, and answers whether that was not known before. */
+    boolean lock(Target target, ExactRef ref, Instant until) throws CloudException {
+        long name = UUID.nameUUIDFromBytes((target.fingerprint() + ref).getBytes(UTF_8)).getLeastSignificantBits();
+        if (locked.getOrDefault(name, Long.MIN_VALUE) >= until.toEpochMilli()
+                || until.isBefore(clock.instant().plus(SHORTEST))) {
+            return false;
+        }
+        try {
+            target.store().retain(ref, until);
+        } catch (CloudException.NotFound _) {
+            // It was replaced meanwhile, or it is missing, which is the audit's to report.
+            return false;
+        }
+        if (locked.size() < REMEMBERED || locked.containsKey(name)) {
+            locked.merge(name, until.toEpochMilli(), Math::max);
+        }
+        return true;
+    }
+
+    void forgetEnded() {
+        long now = clock.millis();
+        locked.values().removeIf(until -> until < now);
+    }
+}
