@@ -86,8 +86,10 @@ public class TargetProbeController {
                 targets.find(probe.target()).map(Described::owner).orElse(""), report.usable(),
                 report.steps().stream().map(step -> answer(step, safe)).toList(),
                 report.abilities().stream().map(ability -> new Ability(ability.name(), ability.value())).toList(),
-                report.findings().stream().map(finding -> new Finding(finding.severity().name(), safe.apply(finding.what()),
-                        finding.remedy())).toList(),
+                report.findings().stream()
+                        .map(finding -> new Finding(finding.severity().name(), safe.apply(finding.what()),
+                                finding.remedy()))
+                        .toList(),
                 report.left().map(safe).orElse(null));
     }
 
@@ -107,7 +109,8 @@ public class TargetProbeController {
         long took = step.took().toMillis();
         return switch (step.outcome()) {
             case ProbeStep.Done(String shown) -> new Step(words, "done", shown, null, took);
-            case ProbeStep.Failed(String problem, String remedy) -> new Step(words, "failed", safe.apply(problem), remedy, took);
+            case ProbeStep.Failed(String problem, String remedy) ->
+                new Step(words, "failed", safe.apply(problem), remedy, took);
             case ProbeStep.Skipped(String reason) -> new Step(words, "skipped", safe.apply(reason), null, took);
         };
     }
@@ -123,7 +126,8 @@ public class TargetProbeController {
         private Redaction() {}
 
         static UnaryOperator<String> of(TargetRecord target) {
-            List<String> secrets = target.credentials().entrySet().stream().filter(one -> !one.getKey().equals("region"))
+            List<String> secrets = target.credentials().entrySet().stream()
+                    .filter(one -> !one.getKey().equals("region"))
                     .map(one -> one.getValue().reveal()).filter(secret -> secret.length() >= SHORTEST)
                     .sorted(Comparator.comparingInt(String::length).reversed()).toList();
             return text -> secrets.stream().reduce(text, (rest, secret) -> rest.replace(secret, MARK))

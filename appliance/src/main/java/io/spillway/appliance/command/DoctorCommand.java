@@ -94,7 +94,9 @@ final class DoctorCommand implements Callable<Integer> {
 
     private static List<Finding> retentionGaps(AdminClient client) throws UnreachableException {
         try {
-            return Stream.of(AdminClient.read(client.get("/v1/targets/retention-gaps", Map.of()), RetentionGapAnswer[].class))
+            return Stream
+                    .of(AdminClient.read(client.get("/v1/targets/retention-gaps", Map.of()),
+                            RetentionGapAnswer[].class))
                     .map(gap -> new Finding(Grade.WARNING, gap.what(), gap.remedy())).toList();
         } catch (RefusedException e) {
             return List.of(new Finding(Grade.WARNING, "the object lock of targets was not checked: " + e.getMessage(),

@@ -63,7 +63,8 @@ public final class SpillwayCommand {
             new Part("version", VersionCommand::new));
 
     private static CommandLine target(PrintWriter out) {
-        return new CommandLine(new TargetCommand(out)).addSubcommand(new TargetAuditCommand(out)).addSubcommand(new TargetProbeCommand(out));
+        return new CommandLine(new TargetCommand(out)).addSubcommand(new TargetAuditCommand(out))
+                .addSubcommand(new TargetProbeCommand(out));
     }
 
     private static CommandLine site(PrintWriter out) {

@@ -88,7 +88,8 @@ final class TargetCommand {
                                     added.encryption().equals("on") || added.type().equals("directory")
                                             ? added.encryption()
                                             : "off: names and bytes come there in plain from now on")
-                                    + details(added) + (added.recoveryKey() == null ? "" : RecoveryCommand.shown(added.recoveryKey())));
+                                    + details(added)
+                                    + (added.recoveryKey() == null ? "" : RecoveryCommand.shown(added.recoveryKey())));
         }
         return ExitCode.DONE;
     }
@@ -133,7 +134,9 @@ final class TargetCommand {
     }
 
     private static String details(TargetAnswer target) {
-        return target.details().isEmpty() ? "" : Paragraph.of(target.name() + ": " + String.join("; ", target.details()));
+        return target.details().isEmpty()
+                ? ""
+                : Paragraph.of(target.name() + ": " + String.join("; ", target.details()));
     }
 
     private static String packs(TargetAnswer target) {
@@ -437,7 +440,8 @@ final class TargetCommand {
         /** Only the certificates leave this process, whatever else the file holds. */
         private static String certificates(String file) throws CredentialsException {
             try (InputStream in = Files.newInputStream(Path.of(file))) {
-                return Network.pem(Network.certificates(new String(in.readNBytes(MOST_CA_BYTES), StandardCharsets.UTF_8)));
+                return Network
+                        .pem(Network.certificates(new String(in.readNBytes(MOST_CA_BYTES), StandardCharsets.UTF_8)));
             } catch (IOException e) {
                 throw new CredentialsException("--ca " + file + " cannot be read: " + e, e);
             } catch (IllegalArgumentException e) {

@@ -87,14 +87,16 @@ final class TargetProbeCommand implements Callable<Integer> {
         StringBuilder text = new StringBuilder("Probe of target %s at %s, by %s%n%n".formatted(probe.target(),
                 Instant.now().truncatedTo(ChronoUnit.SECONDS), new SpillwayCommand.Release().getVersion()[0]));
         Stream.of(targets).filter(target -> target.name().equals(probe.target()))
-                .flatMap(target -> Stream.concat(Stream.of(target.type() + ", " + target.where()), target.details().stream()))
+                .flatMap(target -> Stream.concat(Stream.of(target.type() + ", " + target.where()),
+                        target.details().stream()))
                 .forEach(line -> text.append(Paragraph.of(line)));
         text.append('\n');
         probe.steps().forEach(step -> text.append(text(step)));
         try {
             Files.writeString(file, text.append(text(probe)));
         } catch (IOException e) {
-            throw new RefusedException("the report cannot be written to " + file + ": " + e + "; name another file with --report");
+            throw new RefusedException(
+                    "the report cannot be written to " + file + ": " + e + "; name another file with --report");
         }
         if (!answer.json()) {
             out.println("the report is in " + file);

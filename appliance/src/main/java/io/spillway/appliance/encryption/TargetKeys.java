@@ -109,7 +109,8 @@ public final class TargetKeys implements EncryptionKeys {
         try {
             all = keys.recovery().isPresent() ? keys.all() : List.of();
         } catch (IOException e) {
-            throw new CloudException.Refused("looking for the encryption keys of " + account, String.valueOf(e.getMessage()), e);
+            throw new CloudException.Refused("looking for the encryption keys of " + account,
+                    String.valueOf(e.getMessage()), e);
         }
         List<ExactRef> needed = new ArrayList<>();
         for (AccountKeys.Kept kept : all) {

@@ -31,7 +31,8 @@ final class B2Connector implements TargetConnector {
 
     @Override
     public Map<String, String> settings(TargetRequest request) throws TierException {
-        request.allowOnly(TargetRequest.BUCKET, TargetRequest.PREFIX, TargetRequest.ENDPOINT, TargetRequest.CLASS, TargetRequest.PROXY, TargetRequest.CA);
+        request.allowOnly(TargetRequest.BUCKET, TargetRequest.PREFIX, TargetRequest.ENDPOINT, TargetRequest.CLASS,
+                TargetRequest.PROXY, TargetRequest.CA);
         requireKey(request.credentials());
         Map<String, String> settings = new HashMap<>(Map.of(TargetRequest.BUCKET,
                 request.required(TargetRequest.BUCKET, "my-archive"), TargetRequest.PREFIX, request.prefix()));
@@ -67,11 +68,13 @@ final class B2Connector implements TargetConnector {
 
     @Override
     public CloudStore open(Map<String, String> settings, Supplier<Map<String, Secret>> credentials) {
-        return new B2CloudStore(target(settings), B2Settings.DEFAULT, network(settings, credentials.get()), () -> credentials(credentials.get()));
+        return new B2CloudStore(target(settings), B2Settings.DEFAULT, network(settings, credentials.get()),
+                () -> credentials(credentials.get()));
     }
 
     private static Network network(Map<String, String> settings, Map<String, Secret> secrets) {
-        return NetworkSettings.network(settings, secrets, new KeptSettings(settings).endpoint().orElse(URI.create(BACKBLAZE)));
+        return NetworkSettings.network(settings, secrets,
+                new KeptSettings(settings).endpoint().orElse(URI.create(BACKBLAZE)));
     }
 
     @Override

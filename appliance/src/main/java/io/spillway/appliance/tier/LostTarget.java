@@ -123,7 +123,8 @@ public final class LostTarget implements AutoCloseable {
         Map<String, String> all = new HashMap<>(settings);
         all.putAll(TargetPace.among(former));
         Stream.of(TargetRequest.CLASS, TargetRequest.COMPRESSION, TargetRequest.PACK_SIZE, TargetRequest.PACK_OBJECTS,
-                TargetRequest.ACCOUNTS, S3Connector.DIALECT).filter(key -> former.containsKey(key) && request.setting(key).isEmpty())
+                TargetRequest.ACCOUNTS, S3Connector.DIALECT)
+                .filter(key -> former.containsKey(key) && request.setting(key).isEmpty())
                 .forEach(key -> all.put(key, former.get(key)));
         return new TargetRecord(request.name(), request.type(), store.identity().fingerprint(), owner.epoch(), all,
                 request.credentials());

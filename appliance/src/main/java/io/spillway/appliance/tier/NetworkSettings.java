@@ -33,7 +33,8 @@ final class NetworkSettings {
         Map<String, String> settings = new HashMap<>();
         Optional<String> proxy = request.setting(TargetRequest.PROXY);
         if (proxy.isPresent()) {
-            settings.put(TargetRequest.PROXY, Set.of(NONE, ENVIRONMENT).contains(proxy.get()) ? proxy.get() : address(proxy.get()));
+            settings.put(TargetRequest.PROXY,
+                    Set.of(NONE, ENVIRONMENT).contains(proxy.get()) ? proxy.get() : address(proxy.get()));
         }
         Optional<String> pem = request.setting(TargetRequest.CA).filter(text -> !text.equals(NONE));
         if (pem.isPresent()) {
@@ -80,7 +81,8 @@ final class NetworkSettings {
                 .map(user -> new Route.Login(user, KeptSettings.secret(secrets, PASSWORD).orElse("")));
         return new Network(route instanceof Route.Proxied proxy && login.isPresent()
                 ? new Route.Proxied(proxy.host(), proxy.port(), login)
-                : route, Optional.ofNullable(settings.get(TargetRequest.CA)).map(Network::certificates).orElse(List.of()));
+                : route,
+                Optional.ofNullable(settings.get(TargetRequest.CA)).map(Network::certificates).orElse(List.of()));
     }
 
     /** As {@link TargetConnector#newerThanFormat23}. */
@@ -96,7 +98,8 @@ final class NetworkSettings {
             details.add("reached through the proxy " + proxy);
         }
         network.authorities().forEach(
-                authority -> details.add("trusts the certificate authority " + authority.getSubjectX500Principal().getName()));
+                authority -> details
+                        .add("trusts the certificate authority " + authority.getSubjectX500Principal().getName()));
         return details;
     }
 }

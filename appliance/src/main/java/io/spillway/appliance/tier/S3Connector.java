@@ -135,7 +135,8 @@ final class S3Connector implements TargetConnector {
     }
 
     private static Map<String, String> with(Map<String, String> settings, S3Dialect dialect) throws TierException {
-        if (dialect.multipart() == Verification.READ_BACK && S3StorageClass.isArchive(new KeptSettings(settings).get(STORED_CLASS))) {
+        if (dialect.multipart() == Verification.READ_BACK
+                && S3StorageClass.isArchive(new KeptSettings(settings).get(STORED_CLASS))) {
             throw new TierException("this service's uploads are verified by reading them back, which an archive class"
                     + " does not allow; choose another --class");
         }
@@ -164,7 +165,9 @@ final class S3Connector implements TargetConnector {
         S3Dialect dialect = dialect(target.settings());
         List<String> details = new ArrayList<>(NetworkSettings.details(access.network()));
         details.add("uploads are verified by " + dialect.singlePart().words()
-                + (dialect.multipart() == dialect.singlePart() ? "" : ", those in parts by " + dialect.multipart().words()));
+                + (dialect.multipart() == dialect.singlePart()
+                        ? ""
+                        : ", those in parts by " + dialect.multipart().words()));
         if (!dialect.equals(S3Dialect.AWS)) {
             details.add("the service differs from AWS: " + dialect.toString().replace(",", ", "));
         }

@@ -56,7 +56,8 @@ public final class TargetAdministration {
     private final Supplier<List<AccountName>> accounts;
 
     public TargetAdministration(TargetRecords records, TargetConnectors connectors, OpenTargets open,
-            TargetUse use, ClusterId cluster, AccountKeys keys, Supplier<List<AccountName>> accounts, FormatLevels levels) {
+            TargetUse use, ClusterId cluster, AccountKeys keys, Supplier<List<AccountName>> accounts,
+            FormatLevels levels) {
         this.levels = levels;
         this.accounts = accounts;
         this.records = records;
@@ -78,7 +79,8 @@ public final class TargetAdministration {
      * @param details how it is reached and verified
      */
     public record Described(TargetRecord record, String shownClass, String where, String owner, Optional<String> pace,
-            List<TargetBudget.Standing> budget, Optional<Targets.Rest> rest, Optional<OpenTargets.Use> use, List<String> details) {
+            List<TargetBudget.Standing> budget, Optional<Targets.Rest> rest, Optional<OpenTargets.Use> use,
+            List<String> details) {
         /** Of what comes there from now on. */
         public Encryption encryption() {
             return TargetRequest.encryption(record.settings());
@@ -448,7 +450,8 @@ public final class TargetAdministration {
      * @param told of each step as it ends
      * @throws TierException if there is no such target
      */
-    ProbeReport probe(String name, TargetProbe.Depth depth, Consumer<ProbeStep> told) throws TierException, InterruptedException {
+    ProbeReport probe(String name, TargetProbe.Depth depth, Consumer<ProbeStep> told)
+            throws TierException, InterruptedException {
         Target target = target(name);
         Thread owner = Thread.ofPlatform().daemon().name("target-owner").start(() -> {
             try {

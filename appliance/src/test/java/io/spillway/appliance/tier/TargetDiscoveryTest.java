@@ -26,7 +26,8 @@ final class TargetDiscoveryTest {
                 Map.of("aws_access_key_id", new Secret("id"), "aws_secret_access_key", new Secret("secret")));
         TargetRequest request = new TargetRequest("cold", "s3", given, Map.of()).over(known);
         S3Connector connector = new S3Connector();
-        return new TargetDiscovery(connector, () -> level).complete(request, connector.settings(request), Optional.of(known));
+        return new TargetDiscovery(connector, () -> level).complete(request, connector.settings(request),
+                Optional.of(known));
     }
 
     @ParameterizedTest

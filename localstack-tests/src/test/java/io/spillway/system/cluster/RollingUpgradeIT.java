@@ -82,7 +82,11 @@ class RollingUpgradeIT {
     private static void underLoad(Nodes nodes, int serving, String bucket, Step step) throws Exception {
         try (Clients clients = Clients.start(nodes, serving, bucket)) {
             clients.awaitMore();
-            step.take();
+            try {
+                step.take();
+            } catch (IOException e) {
+                throw new AssertionError("the serving node said:\n" + nodes.node(serving).output(), e);
+            }
             clients.awaitMore();
             clients.stopWithoutErrors();
             for (int node = 0; node < 3; node++) {

@@ -75,9 +75,10 @@ final class CredentialServices implements AutoCloseable {
                 case "/latest/meta-data/iam/security-credentials/archive" -> """
                         {"AccessKeyId": "%s", "SecretAccessKey": "s", "Token": "t", "Expiration": "%s"}"""
                         .formatted(next("instance"), soon);
-                case "/federation/credentials" -> """
-                        {"roleCredentials": {"accessKeyId": "%s", "secretAccessKey": "s", "sessionToken": "t", "expiration": %d}}"""
-                        .formatted(next("sso"), soon.toEpochMilli());
+                case "/federation/credentials" ->
+                    """
+                            {"roleCredentials": {"accessKeyId": "%s", "secretAccessKey": "s", "sessionToken": "t", "expiration": %d}}"""
+                            .formatted(next("sso"), soon.toEpochMilli());
                 default -> """
                         <AssumeRoleResponse><AssumeRoleResult><Credentials><AccessKeyId>%s</AccessKeyId>
                         <SecretAccessKey>s</SecretAccessKey><SessionToken>t</SessionToken><Expiration>%s</Expiration>

@@ -177,7 +177,8 @@ final class ModelledBucket {
                     + tag("IsLatest", versions(one.getKey()).getFirst().id().equals(stored.id()))
                     + tag("Size", stored.bytes().length) + tag("LastModified", stored.at())));
         }
-        return Answer.xml(root, xml + (page.isEmpty() ? "" : tag("NextVersionIdMarker", page.getLast().getValue().id())));
+        return Answer.xml(root,
+                xml + (page.isEmpty() ? "" : tag("NextVersionIdMarker", page.getLast().getValue().id())));
     }
 
     Answer begin(Request request) {
@@ -237,11 +238,14 @@ final class ModelledBucket {
 
     Answer listUploads(Request request) {
         String after = request.parameter("key-marker");
-        List<Upload> all = uploads.values().stream().filter(upload -> upload.key().startsWith(request.parameter("prefix"))
-                && BY_UTF8.compare(upload.key(), after) > 0).sorted(Comparator.comparing(Upload::key, BY_UTF8)).toList();
+        List<Upload> all = uploads.values().stream()
+                .filter(upload -> upload.key().startsWith(request.parameter("prefix"))
+                        && BY_UTF8.compare(upload.key(), after) > 0)
+                .sorted(Comparator.comparing(Upload::key, BY_UTF8)).toList();
         int most = Integer.parseInt(request.parameter("max-uploads"));
         return Answer.xml("ListMultipartUploadsResult", tag("IsTruncated", all.size() > most) + all.stream().limit(most)
-                .map(upload -> tag("Upload", key(upload.key()) + tag("UploadId", upload.id()) + tag("Initiated", Instant.now())))
+                .map(upload -> tag("Upload",
+                        key(upload.key()) + tag("UploadId", upload.id()) + tag("Initiated", Instant.now())))
                 .collect(Collectors.joining()));
     }
 
@@ -256,7 +260,8 @@ final class ModelledBucket {
 
     private Upload upload(Request request) {
         return Optional.ofNullable(uploads.get(request.parameter("uploadId")))
-                .filter(upload -> upload.key().equals(request.key())).orElseThrow(() -> new Refusal(404, "NoSuchUpload"));
+                .filter(upload -> upload.key().equals(request.key()))
+                .orElseThrow(() -> new Refusal(404, "NoSuchUpload"));
     }
 
     private List<Stored> versions(String key) {
@@ -281,7 +286,8 @@ final class ModelledBucket {
 
     private static Map<String, String> metadata(Request request) {
         return request.headers().keySet().stream().map(name -> name.toLowerCase(Locale.ROOT))
-                .filter(name -> name.startsWith("x-amz-meta-")).collect(Collectors.toMap(name -> name, request::header));
+                .filter(name -> name.startsWith("x-amz-meta-"))
+                .collect(Collectors.toMap(name -> name, request::header));
     }
 
     static String tag(String name, Object inner) {

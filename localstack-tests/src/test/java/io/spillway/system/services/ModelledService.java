@@ -156,7 +156,9 @@ public final class ModelledService implements AutoCloseable {
             throw new Refusal(301, "PermanentRedirect");
         }
         if (request.header("x-amz-content-sha256").startsWith("STREAMING")) {
-            throw model == ServiceModel.GCS ? new Refusal(403, "SignatureDoesNotMatch") : new Refusal(501, "NotImplemented");
+            throw model == ServiceModel.GCS
+                    ? new Refusal(403, "SignatureDoesNotMatch")
+                    : new Refusal(501, "NotImplemented");
         }
         if (model.checksums == ServiceModel.Checksums.REFUSED && request.headers().keySet().stream()
                 .anyMatch(name -> name.toLowerCase(Locale.ROOT).matches("x-amz-(sdk-)?checksum-.*"))) {

@@ -67,7 +67,8 @@ final class ModelledServicesIT {
 
     @Test
     void anObjectIsReadBackOnceAndAgainAfterARestart() throws Exception {
-        try (ModelledService service = new ModelledService(ServiceModel.GCS); CloudStore store = readingBack(service);
+        try (ModelledService service = new ModelledService(ServiceModel.GCS);
+                CloudStore store = readingBack(service);
                 CloudStore restarted = readingBack(service)) {
             StoredObject stored = put(store);
             assertThat(store.stat(stored.ref().ref()).provesSameAs(stored)).isTrue();

@@ -118,7 +118,8 @@ final class RealServicesIT {
         @Override
         public boolean holds(List<String> keys) {
             if (name.equals("seaweedfs") && lockable
-                    && keys.stream().anyMatch(key -> key.substring(key.lastIndexOf('/') + 1).getBytes(UTF_8).length > 246)) {
+                    && keys.stream()
+                            .anyMatch(key -> key.substring(key.lastIndexOf('/') + 1).getBytes(UTF_8).length > 246)) {
                 // It adds ".versions" to the name of a file.
                 return false;
             }

@@ -53,7 +53,8 @@ abstract class ServiceContract implements CloudStoreContract, OwnershipContract 
 
         assertThat(S3Detection.dialect(target, access())).hasToString(dialect());
 
-        try (CloudStore there = new S3CloudStore(target, S3Settings.DEFAULT.with(S3Dialect.parse(dialect())), access())) {
+        try (CloudStore there = new S3CloudStore(target, S3Settings.DEFAULT.with(S3Dialect.parse(dialect())),
+                access())) {
             assertThat(there.list("", ListCursor.START, 10).items()).isEmpty();
             assertThat(there.uploads("", ListCursor.START, 10).uploads()).isEmpty();
             TargetOwnership.of(there).claim(OURS);

@@ -62,7 +62,8 @@ final class TargetAccessIT {
                 "san=ip:127.0.0.1", "-keystore", store.toString(), "-storepass", new String(STORE_PASSWORD)).start()
                 .waitFor()).isZero();
         KeyStore identity = KeyStore.getInstance(store.toFile(), STORE_PASSWORD);
-        ca = Files.writeString(folder.resolve("ca.pem"), Network.pem(List.of((X509Certificate) identity.getCertificate("service"))));
+        ca = Files.writeString(folder.resolve("ca.pem"),
+                Network.pem(List.of((X509Certificate) identity.getCertificate("service"))));
         KeyManagerFactory managers = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
         managers.init(identity, STORE_PASSWORD);
         tls = SSLContext.getInstance("TLS");
@@ -82,8 +83,9 @@ final class TargetAccessIT {
     }
 
     private static CommandProcess add(String name, ModelledService service, Object... more) {
-        return spillway(Stream.concat(Stream.of("target", "add", name, "--type", "s3", "--bucket", ModelledService.BUCKET,
-                "--prefix", name, "--endpoint", service.endpoint()), Stream.of(more)).toArray());
+        return spillway(
+                Stream.concat(Stream.of("target", "add", name, "--type", "s3", "--bucket", ModelledService.BUCKET,
+                        "--prefix", name, "--endpoint", service.endpoint()), Stream.of(more)).toArray());
     }
 
     private static String done(CommandProcess command) {
@@ -116,9 +118,11 @@ final class TargetAccessIT {
         try (ModelledService service = new ModelledService(ServiceModel.R2)) {
             assertThat(refused(add("changing", service))).contains("--credentials", "--aws-chain");
             assertThat(refused(add("changing", service, "--credentials", keys, "--aws-chain"))).contains("give one of");
-            assertThat(refused(add("changing", service, "--aws-profile", "absent"))).contains("no credentials", "absent");
+            assertThat(refused(add("changing", service, "--aws-profile", "absent"))).contains("no credentials",
+                    "absent");
             assertThat(service.requests()).isEmpty();
-            Path session = Files.writeString(folder.resolve("session"), Files.readString(keys) + "aws_session_token = t\n");
+            Path session = Files.writeString(folder.resolve("session"),
+                    Files.readString(keys) + "aws_session_token = t\n");
 
             assertThat(done(add("changing", service, "--credentials", session))).contains("session token expires");
             assertThat(done(add("changing", service, "--aws-profile", "process"))).doesNotContain("session token");
@@ -145,8 +149,10 @@ final class TargetAccessIT {
         try (ModelledService service = new ModelledService(ServiceModel.B2, Optional.of(tls));
                 TunnelProxy proxy = new TunnelProxy(service.endpoint().getPort())) {
             assertThat(refused(add("private", service, "--credentials", keys))).contains("--ca FILE");
-            assertThat(refused(add("private", service, "--credentials", keys, "--ca", keys))).contains("no certificate");
-            assertThat(refused(add("private", service, "--credentials", keys, "--proxy", "http://ann:hidden@127.0.0.1:1")))
+            assertThat(refused(add("private", service, "--credentials", keys, "--ca", keys)))
+                    .contains("no certificate");
+            assertThat(
+                    refused(add("private", service, "--credentials", keys, "--proxy", "http://ann:hidden@127.0.0.1:1")))
                     .contains("proxy_password").doesNotContain("hidden");
 
             assertThat(done(add("private", service, "--credentials", keys, "--ca", ca, "--proxy", proxy.url())))
@@ -158,7 +164,8 @@ final class TargetAccessIT {
             assertThat(Files.readString(report)).contains("resume the upload: done", "can be used");
             service.refuseAll();
             assertThat(spillway("target", "probe", "private", "--full", "--report", report).code()).isOne();
-            assertThat(Files.readString(report)).contains("[redacted]").doesNotContain("of-the-test", TunnelProxy.PASSWORD);
+            assertThat(Files.readString(report)).contains("[redacted]").doesNotContain("of-the-test",
+                    TunnelProxy.PASSWORD);
             assertThat(appliance.output()).doesNotContain("secret-of-the-test", TunnelProxy.PASSWORD);
         }
     }
@@ -170,7 +177,8 @@ final class TargetAccessIT {
         service.setHttpsConfigurator(new HttpsConfigurator(tls));
         service.createContext("/", exchange -> {
             try (exchange) {
-                byte[] error = "{\"status\": 401, \"code\": \"unauthorized\", \"message\": \"said B2\"}".getBytes(UTF_8);
+                byte[] error = "{\"status\": 401, \"code\": \"unauthorized\", \"message\": \"said B2\"}"
+                        .getBytes(UTF_8);
                 exchange.sendResponseHeaders(401, error.length);
                 exchange.getResponseBody().write(error);
             }
@@ -178,7 +186,8 @@ final class TargetAccessIT {
         service.start();
         try (TunnelProxy proxy = new TunnelProxy(service.getAddress().getPort())) {
             List<Object> add = new ArrayList<>(List.of("target", "add", "b2", "--type", "b2", "--bucket", "my-archive",
-                    "--endpoint", "https://127.0.0.1:" + service.getAddress().getPort(), "--credentials", keys, "--proxy", proxy.url()));
+                    "--endpoint", "https://127.0.0.1:" + service.getAddress().getPort(), "--credentials", keys,
+                    "--proxy", proxy.url()));
             assertThat(refused(spillway(add.toArray()))).contains("--ca FILE");
 
             add.addAll(List.of("--ca", ca));

@@ -54,7 +54,8 @@ final class RetentionTierIT {
 
         void putRetained(ObjectLockMode mode) {
             client.createBucket(create -> create.bucket(RECORDS).objectLockEnabledForBucket(true));
-            client.putObject(put -> put.bucket(RECORDS).key("ledger").objectLockMode(mode).objectLockRetainUntilDate(YEAR),
+            client.putObject(
+                    put -> put.bucket(RECORDS).key("ledger").objectLockMode(mode).objectLockRetainUntilDate(YEAR),
                     RequestBody.fromBytes(LEDGER));
         }
 
@@ -80,7 +81,8 @@ final class RetentionTierIT {
                     .retention(retention -> retention.mode("COMPLIANCE").retainUntilDate(later)));
             Poll.awaitThat("the locks are extended", PATIENCE, () -> quietly(() -> locks().entrySet().stream()
                     .filter(lock -> lock.getValue().equals(later) && (lock.getKey().endsWith(".pack")
-                            || lock.getKey().matches(".*/backups/[0-9a-f]{64}/.*"))).count()) >= 2);
+                            || lock.getKey().matches(".*/backups/[0-9a-f]{64}/.*")))
+                    .count()) >= 2);
             for (int i = 0; i < 2; i++) {
                 client.putObject(put -> put.bucket(RECORDS).key("other"), RequestBody.empty());
                 done(spillway("backup", "--to", "cold"));
@@ -88,7 +90,8 @@ final class RetentionTierIT {
             done(spillway("target", "audit", "cold"));
             String doctor = spillway("doctor", "--json").out();
             assertThat(doctor).doesNotContain("object lock");
-            assertThat(Pattern.compile("alarm since \\S+ ([^:]+):").matcher(doctor).results().map(alarm -> alarm.group(1)))
+            assertThat(
+                    Pattern.compile("alarm since \\S+ ([^:]+):").matcher(doctor).results().map(alarm -> alarm.group(1)))
                     .isSubsetOf("recovery key");
 
             stop();
@@ -97,7 +100,8 @@ final class RetentionTierIT {
             assertThat(restore().out()).contains(RECORDS);
             launch = ApplianceProcess.Launch.on(data);
             serve();
-            assertThat(client.getObjectAsBytes(get -> get.bucket(RECORDS).key("ledger")).asByteArray()).isEqualTo(LEDGER);
+            assertThat(client.getObjectAsBytes(get -> get.bucket(RECORDS).key("ledger")).asByteArray())
+                    .isEqualTo(LEDGER);
         }
     }
 
@@ -177,8 +181,9 @@ final class RetentionTierIT {
 
             tierAll();
 
-            assertThat(spillway("doctor", "--json").out()).contains("{\"grade\":\"warning\",\"what\":\"objects of bucket"
-                    + " raw-records under compliance retention are in target cold, which has no object lock");
+            assertThat(spillway("doctor", "--json").out())
+                    .contains("{\"grade\":\"warning\",\"what\":\"objects of bucket"
+                            + " raw-records under compliance retention are in target cold, which has no object lock");
         }
     }
 
@@ -198,7 +203,8 @@ final class RetentionTierIT {
         @Override
         List<String> place() throws Exception {
             Path key = Files.writeString(folder.resolve("b2-key"), cloud.keyFile(bucket, "", Stream.concat(
-                    B2Buckets.NEEDED.stream(), Stream.of("readBucketRetentions", "readFileRetentions", "writeFileRetentions"))
+                    B2Buckets.NEEDED.stream(),
+                    Stream.of("readBucketRetentions", "readFileRetentions", "writeFileRetentions"))
                     .toList()));
             return List.of("--type", "b2", "--bucket", bucket, "--endpoint", cloud.server().url().toString(),
                     "--credentials", key.toString());
@@ -209,7 +215,8 @@ final class RetentionTierIT {
             Map<String, Instant> locks = new HashMap<>();
             for (B2FileVersion file : cloud.versions(bucket)) {
                 if ("compliance".equals(file.getFileRetention().getMode())) {
-                    locks.put(file.getFileName(), Instant.ofEpochMilli(file.getFileRetention().getRetainUntilTimestamp()));
+                    locks.put(file.getFileName(),
+                            Instant.ofEpochMilli(file.getFileRetention().getRetainUntilTimestamp()));
                 }
             }
             return locks;

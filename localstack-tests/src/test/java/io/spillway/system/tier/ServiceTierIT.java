@@ -97,7 +97,8 @@ final class ServiceTierIT {
 
         @Override
         List<String> place() throws Exception {
-            return place(service.server().endpoint(), bucket, service.key(), service.secret(), "--region", service.region());
+            return place(service.server().endpoint(), bucket, service.key(), service.secret(), "--region",
+                    service.region());
         }
 
         @Override

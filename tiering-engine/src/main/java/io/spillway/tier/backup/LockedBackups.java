@@ -32,7 +32,8 @@ final class LockedBackups {
 
     /** Whether a retention is why the target has refused to remove this copy. */
     boolean explains(Target target, Removal.Failed refusal) throws CloudException {
-        if (!(refusal.reason() instanceof CloudException.AccessDenied || refusal.reason() instanceof CloudException.Refused)) {
+        if (!(refusal.reason() instanceof CloudException.AccessDenied
+                || refusal.reason() instanceof CloudException.Refused)) {
             return false;
         }
         Optional<Instant> until = target.store().recorded(refusal.ref().ref()).lockedUntil()

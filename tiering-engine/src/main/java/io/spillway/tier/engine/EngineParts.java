@@ -45,7 +45,8 @@ record EngineParts(AlarmBook alarms, TargetCircuitBreaker breaker, IntentJournal
         PairedCopies copies,
         ArchiveRestores restores,
         Auditor auditor,
-        RecallRequests requests, RecallJobs jobs, RestingRecalls resting, ClientsFirst clients, RetentionKeeper retention) {
+        RecallRequests requests, RecallJobs jobs, RestingRecalls resting, ClientsFirst clients,
+        RetentionKeeper retention) {
     /** @param planned told when something has been planned */
     static EngineParts of(TieringPorts ports, EngineSettings settings, TieringTools tools, Runnable planned) {
         Clock clock = tools.clock();

@@ -56,7 +56,8 @@ public final class Releaser {
     private final Tools tools;
 
     /** What must be in order before one of two copies goes: the policy, the pointers' backup, the copy that stays, and its lock. */
-    public record Safety(PolicyGate gate, BackupMaker backups, LocalChunks chunks, FormerCopies former, RetentionKeeper retention) {}
+    public record Safety(PolicyGate gate, BackupMaker backups, LocalChunks chunks, FormerCopies former,
+            RetentionKeeper retention) {}
 
     /** What is injected so that tests own it, and where trouble is told. */
     public record Tools(AlarmBook alarms, Clock clock, Failpoints failpoints) {}

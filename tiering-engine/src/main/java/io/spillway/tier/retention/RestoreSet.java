@@ -78,7 +78,8 @@ final class RestoreSet {
 
     private Optional<ExactRef> newestOfNamespace(Target target) throws CloudException {
         TreeMap<BackupName, ExactRef> copies = new TreeMap<>();
-        for (Listing.Item item : target.store().list(BackupKeys.namespaceFolder(cluster), ListCursor.START, PAGE).items()) {
+        for (Listing.Item item : target.store().list(BackupKeys.namespaceFolder(cluster), ListCursor.START, PAGE)
+                .items()) {
             if (item instanceof Listing.Stored stored) {
                 BackupName.of(stored.key()).ifPresent(name -> copies.put(name, stored.ref()));
             }

@@ -74,7 +74,8 @@ public final class RetentionKeeper {
         }
     }
 
-    public RetentionKeeper(Directory directory, Targets targets, ClusterId cluster, TargetCircuitBreaker breaker, AlarmBook alarms, InstantSource clock) {
+    public RetentionKeeper(Directory directory, Targets targets, ClusterId cluster, TargetCircuitBreaker breaker,
+            AlarmBook alarms, InstantSource clock) {
         this.directory = directory;
         this.targets = targets;
         this.cluster = cluster;
@@ -180,7 +181,8 @@ public final class RetentionKeeper {
         if (!bucket.walked.equals(walked(change, lockable)) && begun - bucket.restsUntil >= 0) {
             Map<RemoteObject, Instant> gathered = new HashMap<>();
             RemoteObjects.RetainedWalk walk = directory.objects().retained(container);
-            for (var page = walk.next(); page.isPresent() && !Thread.currentThread().isInterrupted(); page = walk.next()) {
+            for (var page = walk.next(); page.isPresent()
+                    && !Thread.currentThread().isInterrupted(); page = walk.next()) {
                 page.get().forEach((pack, until) -> gathered.merge(pack, until, (a, b) -> a.isAfter(b) ? a : b));
                 if (gathered.size() >= GATHERED) {
                     lockInAll(container, bucket, lockable, gathered, change);

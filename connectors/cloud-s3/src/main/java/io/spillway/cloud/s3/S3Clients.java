@@ -39,7 +39,8 @@ final class S3Clients {
         S3Dialect dialect = settings.dialect();
         S3ClientBuilder client = S3Client.builder().region(Region.of(target.region()))
                 .credentialsProvider(new SourcedCredentials(access.credentials()))
-                .httpClientBuilder(new StallWatchingClient.Factory(http(limits, access.network()).expectContinueEnabled(false), limits.silence()))
+                .httpClientBuilder(new StallWatchingClient.Factory(
+                        http(limits, access.network()).expectContinueEnabled(false), limits.silence()))
                 .serviceConfiguration(s3 -> s3.chunkedEncodingEnabled(!dialect.has(Deviation.NO_TRAILERS)))
                 .overrideConfiguration(override -> override.apiCallAttemptTimeout(limits.attempt())
                         .apiCallTimeout(limits.call()).defaultProfileFile(NO_PROFILES).defaultProfileName("none")
@@ -93,8 +94,11 @@ final class S3Clients {
 
         @Override
         public SdkHttpRequest modifyHttpRequest(Context.ModifyHttpRequest context, ExecutionAttributes attributes) {
-            return context.requestBody().flatMap(RequestBody::optionalContentLength).filter(length -> length <= SMALL_BYTES)
-                    .isPresent() ? context.httpRequest().toBuilder().removeHeader("Expect").build() : context.httpRequest();
+            return context.requestBody().flatMap(RequestBody::optionalContentLength)
+                    .filter(length -> length <= SMALL_BYTES)
+                    .isPresent()
+                            ? context.httpRequest().toBuilder().removeHeader("Expect").build()
+                            : context.httpRequest();
         }
     }
 }

@@ -118,7 +118,8 @@ public final class S3Detection {
         String md5 = S3Bucket.base64(RunningChecksum.md5().digest());
         boolean answersIds = bucket.version(S3Exceptions.call(bucket.doing("storing", key), S3Exceptions.Effect.VISIBLE,
                 () -> plain.putObject(put -> put.bucket(bucket.name()).key(bucket.key(key)).contentMD5(md5),
-                        RequestBody.empty())).versionId()).isPresent();
+                        RequestBody.empty()))
+                .versionId()).isPresent();
         if (answersIds && versions == Versions.NONE) {
             known = known.with(Deviation.STRAY_VERSION_IDS);
         } else if (!answersIds && versions == Versions.KEPT) {

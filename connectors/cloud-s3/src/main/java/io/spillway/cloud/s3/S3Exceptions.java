@@ -186,7 +186,8 @@ final class S3Exceptions {
             }
         }
         if (Network.isUntrusted(e)) {
-            return new CloudException.Unavailable(doing + ": " + Network.untrustedRemedy() + " (" + e.getMessage() + ")",
+            return new CloudException.Unavailable(
+                    doing + ": " + Network.untrustedRemedy() + " (" + e.getMessage() + ")",
                     RETRY_AFTER, e);
         }
         boolean sent = !neverConnected(e) || (e instanceof SdkException sdk && sdk.numAttempts() > 1);

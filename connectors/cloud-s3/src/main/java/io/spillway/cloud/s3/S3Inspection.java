@@ -50,9 +50,11 @@ final class S3Inspection {
         bucket.prove();
         List<TargetFinding> findings = new ArrayList<>();
         BucketVersioningStatus versioning = versioning();
-        if (versioning == BucketVersioningStatus.ENABLED && bucket.dialect().has(S3Dialect.Deviation.STRAY_VERSION_IDS)) {
+        if (versioning == BucketVersioningStatus.ENABLED
+                && bucket.dialect().has(S3Dialect.Deviation.STRAY_VERSION_IDS)) {
             findings.add(new TargetFinding(Severity.DANGER,
-                    "bucket " + bucket.name() + " keeps versions since it was added, so that a removal only hides an object",
+                    "bucket " + bucket.name()
+                            + " keeps versions since it was added, so that a removal only hides an object",
                     S3Puts.DETECT));
         }
         if (bucket.settings().storageClass().equals(S3StorageClass.INTELLIGENT_TIERING)) {
@@ -76,9 +78,11 @@ final class S3Inspection {
                 + " for an archive, add a target with --class GLACIER or DEEP_ARCHIVE";
         try {
             S3Exceptions.call("asking for the archive tiers of bucket " + bucket.name(), S3Exceptions.Effect.NONE,
-                    () -> bucket.client().listBucketIntelligentTieringConfigurations(list -> list.bucket(bucket.name())))
+                    () -> bucket.client()
+                            .listBucketIntelligentTieringConfigurations(list -> list.bucket(bucket.name())))
                     .intelligentTieringConfigurationList().stream()
-                    .filter(tiers -> tiers.status() == IntelligentTieringStatus.ENABLED && overlaps(prefix(tiers.filter())))
+                    .filter(tiers -> tiers.status() == IntelligentTieringStatus.ENABLED
+                            && overlaps(prefix(tiers.filter())))
                     .forEach(tiers -> findings.add(new TargetFinding(Severity.NOTE, "configuration \"" + tiers.id()
                             + "\" of bucket " + bucket.name() + " moves objects to archive tiers, from which they"
                             + " have to be restored before they are read", remedy)));
@@ -89,7 +93,9 @@ final class S3Inspection {
     }
 
     private static String prefix(@Nullable IntelligentTieringFilter filter) {
-        return filter == null ? "" : Objects.toString(filter.and() == null ? filter.prefix() : filter.and().prefix(), "");
+        return filter == null
+                ? ""
+                : Objects.toString(filter.and() == null ? filter.prefix() : filter.and().prefix(), "");
     }
 
     private List<LifecycleRule> rules(List<TargetFinding> findings) throws CloudException {

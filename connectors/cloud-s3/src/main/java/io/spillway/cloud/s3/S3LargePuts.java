@@ -219,7 +219,9 @@ final class S3LargePuts {
                 part.eTag(earlier.get().eTag()).checksumCRC32C(ours.get());
             } else {
                 UploadPartResponse answer = upload(number,
-                        trails ? request.checksumAlgorithm(ChecksumAlgorithm.CRC32_C) : request.checksumCRC32C(ours.get()),
+                        trails
+                                ? request.checksumAlgorithm(ChecksumAlgorithm.CRC32_C)
+                                : request.checksumCRC32C(ours.get()),
                         bytes);
                 String crc = trails ? answer.checksumCRC32C() : ours.get();
                 if (S3Metadata.hex(crc).isEmpty()) {

@@ -205,7 +205,8 @@ final class S3Listings {
                 .filter(one -> switch (after) {
                     case ListCursor.Start _ -> true;
                     case ListCursor.AfterKey key -> one.upload().key().compareTo(key.key()) > 0;
-                    case ListCursor.AfterItem item -> order.compare(one.upload(), new UploadId(item.key(), item.id())) > 0;
+                    case ListCursor.AfterItem item ->
+                        order.compare(one.upload(), new UploadId(item.key(), item.id())) > 0;
                 }).sorted(Comparator.comparing(UploadListing.Open::upload, order)).toList();
         if (open.size() <= limit) {
             return new UploadListing(open, Optional.empty());

@@ -107,7 +107,8 @@ final class S3Puts {
             throw e;
         }
         return readsBack
-                ? reads.confirm(key, answer.versionId(), answer.eTag(), source.length(), Checksum.crc32c(source.crc32c()))
+                ? reads.confirm(key, answer.versionId(), answer.eTag(), source.length(),
+                        Checksum.crc32c(source.crc32c()))
                 : stored(key, source, answer);
     }
 

@@ -121,8 +121,9 @@ final class S3Reads {
         }
         String found = crc.hex();
         if (!found.equals(expected.hex())) {
-            throw new CloudException.Corrupt(bucket.doing("reading back", stored.key()) + ": its bytes have the CRC-32C "
-                    + found + ", not " + expected.hex());
+            throw new CloudException.Corrupt(
+                    bucket.doing("reading back", stored.key()) + ": its bytes have the CRC-32C "
+                            + found + ", not " + expected.hex());
         }
     }
 
@@ -193,7 +194,8 @@ final class S3Reads {
 
     /** A service with stray version ids ignores the one that it is asked for. */
     private void requirePossible(String doing, CloudRef ref) throws CloudException {
-        if (ref.generation() instanceof Generation.Version && bucket.dialect().has(S3Dialect.Deviation.STRAY_VERSION_IDS)) {
+        if (ref.generation() instanceof Generation.Version
+                && bucket.dialect().has(S3Dialect.Deviation.STRAY_VERSION_IDS)) {
             throw new CloudException.NotFound(doing + ": the bucket has no versions");
         }
     }

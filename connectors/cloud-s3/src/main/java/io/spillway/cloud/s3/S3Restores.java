@@ -66,9 +66,10 @@ final class S3Restores {
                             case BULK -> Tier.BULK;
                             case STANDARD -> Tier.STANDARD;
                             // The deep archives know nothing quicker than this.
-                            case EXPEDITED -> tiering || bucket.settings().classOf(ref.key()).equals(S3StorageClass.DEEPEST)
-                                    ? Tier.STANDARD
-                                    : Tier.EXPEDITED;
+                            case EXPEDITED ->
+                                tiering || bucket.settings().classOf(ref.key()).equals(S3StorageClass.DEEPEST)
+                                        ? Tier.STANDARD
+                                        : Tier.EXPEDITED;
                         })));
         if (ref.generation() instanceof Generation.Version version) {
             restore.versionId(version.id());

@@ -95,7 +95,9 @@ public record S3Settings(String storageClass, Predicate<CloudKey> archived, S3Di
 
     /** Whether the service decides If-Match and If-None-Match on writes. AWS does since 2024. */
     public ConditionalWrites conditionalWrites() {
-        return dialect.has(S3Dialect.Deviation.NO_CONDITIONS) ? ConditionalWrites.UNSUPPORTED : ConditionalWrites.SUPPORTED;
+        return dialect.has(S3Dialect.Deviation.NO_CONDITIONS)
+                ? ConditionalWrites.UNSUPPORTED
+                : ConditionalWrites.SUPPORTED;
     }
 
     public S3Settings with(S3Dialect other) {

@@ -64,7 +64,8 @@ final class S3DocumentedBehaviourTest {
     void aConditionThatIsNotImplementedIsRefusedForGood() throws Exception {
         try (ScriptedServer server = new ScriptedServer(Answer.error(501, "NotImplemented"));
                 CloudStore store = store(server, "STANDARD")) {
-            assertThatThrownBy(() -> put(store, new BytesSource(new byte[1]))).isInstanceOf(CloudException.Refused.class);
+            assertThatThrownBy(() -> put(store, new BytesSource(new byte[1])))
+                    .isInstanceOf(CloudException.Refused.class);
         }
     }
 
@@ -113,7 +114,8 @@ final class S3DocumentedBehaviourTest {
         try (ScriptedServer server = new ScriptedServer(Answer.of(200, Map.of(), ""),
                 Answer.of(200, Map.of(), "<VersioningConfiguration/>"),
                 Answer.of(200, Map.of(), "<List><IntelligentTieringConfiguration><Id>deep</Id><Status>Enabled</Status>"
-                        + "</IntelligentTieringConfiguration></List>"), Answer.error(404, "NoSuchLifecycleConfiguration"));
+                        + "</IntelligentTieringConfiguration></List>"),
+                Answer.error(404, "NoSuchLifecycleConfiguration"));
                 CloudStore store = store(server, "INTELLIGENT_TIERING")) {
             assertThat(store.inspect()).singleElement()
                     .satisfies(finding -> assertThat(finding.what()).contains("\"deep\"", "archive tiers"));
@@ -124,8 +126,9 @@ final class S3DocumentedBehaviourTest {
     void anOutageDuringDetectionIsNotTakenForAMissingFeature() throws Exception {
         try (ScriptedServer server = new ScriptedServer(Answer.of(200, Map.of(), "<VersioningConfiguration/>"),
                 Answer.of(200, Map.of("ETag", "\"e\""), ""), Answer.error(500, "InternalError"))) {
-            assertThatThrownBy(() -> S3Detection.dialect(new S3Target("bucket", "us-east-1", Optional.of(server.endpoint()), ""),
-                    S3Access.withKeys(() -> new S3Credentials("id", "secret", Optional.empty()))))
+            assertThatThrownBy(
+                    () -> S3Detection.dialect(new S3Target("bucket", "us-east-1", Optional.of(server.endpoint()), ""),
+                            S3Access.withKeys(() -> new S3Credentials("id", "secret", Optional.empty()))))
                     .isInstanceOf(CloudException.OutcomeUnknown.class);
         }
     }
@@ -147,8 +150,10 @@ final class S3DocumentedBehaviourTest {
     @Timeout(60)
     void anUploadThatTheServiceStopsTakingEnds() throws Exception {
         try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-                CloudStore store = store(URI.create("http://127.0.0.1:" + server.getLocalPort()), "STANDARD", SECOND, SECOND)) {
-            var put = CompletableFuture.supplyAsync(() -> catchThrowable(() -> put(store, new PatternSource(30 << 20, 1))));
+                CloudStore store = store(URI.create("http://127.0.0.1:" + server.getLocalPort()), "STANDARD", SECOND,
+                        SECOND)) {
+            var put = CompletableFuture
+                    .supplyAsync(() -> catchThrowable(() -> put(store, new PatternSource(30 << 20, 1))));
             try (Socket connection = server.accept()) {
                 connection.getOutputStream().write("HTTP/1.1 100 Continue\r\n\r\n".getBytes(UTF_8));
 

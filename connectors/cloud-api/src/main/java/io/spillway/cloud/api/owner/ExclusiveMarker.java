@@ -93,8 +93,9 @@ record ExclusiveMarker(CloudStore store) implements OwnerMarker {
         List<Listing.Stored> claims = store.list(CLAIMS + "/", ListCursor.START, PAGE - 1).items().stream()
                 .filter(Listing.Stored.class::isInstance).map(Listing.Stored.class::cast).toList();
         Instant now = claims.stream().filter(one -> one.key().equals(claim.key())).findFirst()
-                .orElseThrow(() -> new CloudException.Refused("claiming " + store.identity(), "it has neither conditional"
-                        + " writes nor versions, and its listings lag behind its writes; enable versioning on the bucket"))
+                .orElseThrow(() -> new CloudException.Refused("claiming " + store.identity(),
+                        "it has neither conditional"
+                                + " writes nor versions, and its listings lag behind its writes; enable versioning on the bucket"))
                 .modified();
         List<ExactRef> old = claims.stream().filter(one -> one.modified().isBefore(now.minus(ABANDONED)))
                 .map(Listing.Stored::ref).toList();

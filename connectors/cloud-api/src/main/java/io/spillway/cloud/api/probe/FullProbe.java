@@ -105,7 +105,8 @@ final class FullProbe {
     private StoredObject putLabelled(TargetCapabilities can) throws CloudException {
         StoredObject _ = put("empty", ProbeSource.of(0), PutCondition.ALWAYS);
         CloudLabel label = new CloudLabel(Optional.of("probe"),
-                Map.of(CloudLabel.CONTENT_TYPE, "text/csv", "cache-control", "no-cache"), Map.of("colour", "dark blue"));
+                Map.of(CloudLabel.CONTENT_TYPE, "text/csv", "cache-control", "no-cache"),
+                Map.of("colour", "dark blue"));
         long size = Math.min(SMALL, can.parts().resumableFrom() - 1);
         StoredObject stored = put(ODD, new ProbeSource(size, label, false, size), PutCondition.ALWAYS);
         require(can.versions() == TargetCapabilities.Versions.NONE
@@ -150,7 +151,8 @@ final class FullProbe {
             run.step(Action.RESUME, () -> put("large", large, PutCondition.ALWAYS),
                     stored -> stored.length() + " bytes, with their digest")
                     .ifPresent(stored -> step(Action.READ_BACK,
-                            () -> read(stored.ref().ref(), ReadRange.WHOLE, 0, large.length()) + " bytes, as they were put"));
+                            () -> read(stored.ref().ref(), ReadRange.WHOLE, 0, large.length())
+                                    + " bytes, as they were put"));
         }
         step(Action.CANCEL, () -> {
             UploadId upload = interrupt("cancelled", large.breakingAt(1));
@@ -195,7 +197,8 @@ final class FullProbe {
         store.retain(stored.ref(), store.recorded(stored.ref().ref()).modified().plus(LOCKED_FOR));
         require(!isRemoved(stored.ref()), "the target removed an object under compliance retention");
         long deadline = System.nanoTime() + UNLOCKED_WITHIN.toNanos();
-        while (!isRemoved(stored.ref()) && System.nanoTime() - deadline < 0 && !Thread.currentThread().isInterrupted()) {
+        while (!isRemoved(stored.ref()) && System.nanoTime() - deadline < 0
+                && !Thread.currentThread().isInterrupted()) {
             LockSupport.parkNanos(POLL.toNanos());
         }
         return "its removal was refused during the " + LOCKED_FOR.toSeconds() + " seconds of its lock";
@@ -227,7 +230,8 @@ final class FullProbe {
             String _ = deleteAll();
             return Optional.empty();
         } catch (CloudException e) {
-            return Optional.of("objects under \"" + folder + "/\" may still stand, remove them by hand: " + e.getMessage());
+            return Optional
+                    .of("objects under \"" + folder + "/\" may still stand, remove them by hand: " + e.getMessage());
         }
     }
 

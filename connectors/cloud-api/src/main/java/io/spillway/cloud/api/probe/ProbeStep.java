@@ -17,7 +17,13 @@ public record ProbeStep(Action action, Outcome outcome, Duration took) {
                         "list unfinished uploads"), CONDITION(
                                 "put only if absent"), DELETE("remove exactly the object"),
         // Those of a full probe.
-        LABEL("put objects with an odd name, metadata and no bytes"), EDGES("read whole objects and their edges"), MISSING("ask for what is not there"), PAGES("list in pages"), REPLACE("put only if unchanged"), INTERRUPT("begin an upload in parts and list it"), RESUME("resume the upload"), READ_BACK("read the large object back"), CANCEL("cancel an upload"), RESTORE("restore from an archive class"), LOCK("lock an object"), DELETE_MANY("remove many objects at once");
+        LABEL("put objects with an odd name, metadata and no bytes"), EDGES(
+                "read whole objects and their edges"), MISSING("ask for what is not there"), PAGES(
+                        "list in pages"), REPLACE("put only if unchanged"), INTERRUPT(
+                                "begin an upload in parts and list it"), RESUME("resume the upload"), READ_BACK(
+                                        "read the large object back"), CANCEL("cancel an upload"), RESTORE(
+                                                "restore from an archive class"), LOCK(
+                                                        "lock an object"), DELETE_MANY("remove many objects at once");
 
         /** Those of a probe of this depth. */
         public static List<Action> of(TargetProbe.Depth depth) {

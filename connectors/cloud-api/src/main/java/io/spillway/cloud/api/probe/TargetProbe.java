@@ -56,7 +56,9 @@ public final class TargetProbe {
     public ProbeReport run(Depth depth, Consumer<ProbeStep> told) {
         ProbeRun run = begin(told);
         ProbeReport basic = run.run();
-        return depth == Depth.FULL ? new FullProbe(store, FOLDER.child(UUID.randomUUID().toString()), run).after(basic) : basic;
+        return depth == Depth.FULL
+                ? new FullProbe(store, FOLDER.child(UUID.randomUUID().toString()), run).after(basic)
+                : basic;
     }
 
     /** Whether a probe wants this object stored in the class of packs, where a target keeps other objects in another one. */

@@ -43,7 +43,8 @@ public interface ListContract extends ContractTarget {
         for (String key : held(ORDERED)) {
             put(key, new byte[1]);
         }
-        assertThat(keys("a", 2)).containsExactlyElementsOf(held(List.of("a", "a b", "a-b", "a.b", "a/b", "a/c/d", "a0", "aa")));
+        assertThat(keys("a", 2))
+                .containsExactlyElementsOf(held(List.of("a", "a b", "a-b", "a.b", "a/b", "a/c/d", "a0", "aa")));
         assertThat(keys("a/", 1)).containsExactly("a/b", "a/c/d");
         assertThat(keys("a/c", 1)).containsExactly("a/c/d");
         assertThat(keys("b/2", 10)).containsExactly("b/2");

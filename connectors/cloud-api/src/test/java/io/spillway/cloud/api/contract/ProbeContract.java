@@ -23,7 +23,8 @@ public interface ProbeContract extends ContractTarget {
         assertThat(report.target()).isEqualTo(store().identity());
         assertThat(report.capabilities()).contains(store().capabilities());
         assertThat(report.left()).isEmpty();
-        assertThat(report.steps()).extracting(ProbeStep::action).containsExactlyElementsOf(Action.of(TargetProbe.Depth.BASIC));
+        assertThat(report.steps()).extracting(ProbeStep::action)
+                .containsExactlyElementsOf(Action.of(TargetProbe.Depth.BASIC));
         for (ProbeStep step : report.steps()) {
             Class<?> expected = step.action() == Action.CONDITION && !decidesConditions()
                     ? ProbeStep.Skipped.class

@@ -60,7 +60,8 @@ final class TargetOwnershipTest {
     @Nested
     final class OnATargetWithNeither implements OwnershipContract {
         private final AtomicReference<Instant> now = new AtomicReference<>(Instant.parse("2026-01-01T00:00:00Z"));
-        private final CloudStore store = new InMemoryCloudStore(Versions.NONE, Set.of(PutCondition.Kind.ALWAYS), now::get);
+        private final CloudStore store = new InMemoryCloudStore(Versions.NONE, Set.of(PutCondition.Kind.ALWAYS),
+                now::get);
 
         @Override
         public CloudStore store() {

@@ -110,7 +110,8 @@ final class TargetProbeTest {
                 FaultRule.onEvery(CloudOperation.UPLOADS, Fault.denied()),
                 FaultRule.onEvery(CloudOperation.DELETE, Fault.denied()))).runReading(_ -> {});
         assertThat(report.usable()).isTrue();
-        assertThat(report.steps()).extracting(ProbeStep::action).containsExactlyElementsOf(Action.of(TargetProbe.Depth.BASIC));
+        assertThat(report.steps()).extracting(ProbeStep::action)
+                .containsExactlyElementsOf(Action.of(TargetProbe.Depth.BASIC));
         assertThat(skipped(report)).containsExactly(Action.PUT, Action.UPLOADS, Action.CONDITION, Action.DELETE);
     }
 
@@ -261,7 +262,8 @@ final class TargetProbeTest {
 
         assertThat(failed(report)).containsExactly(step);
         assertThat(failure(report, step).problem()).isEqualTo("no answer came within 30 seconds");
-        assertThat(told).isEqualTo(report.steps()).extracting(ProbeStep::action).containsExactlyElementsOf(Action.of(TargetProbe.Depth.BASIC));
+        assertThat(told).isEqualTo(report.steps()).extracting(ProbeStep::action)
+                .containsExactlyElementsOf(Action.of(TargetProbe.Depth.BASIC));
         assertThat(skipped(report)).containsExactlyElementsOf(
                 EnumSet.range(step, Action.DELETE).stream().filter(later -> later != step).toList());
         assertThat(report.left().filter(words -> words.contains("remove it by hand")).isPresent()).isEqualTo(left);

@@ -4,7 +4,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 import io.spillway.cluster.api.format.FormatLevel;
-import io.spillway.cluster.api.object.ContainerDocuments;
+import io.spillway.cluster.api.registry.ContainerDocuments;
 import io.spillway.cluster.directory.ContainerCommand;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.Refusal;

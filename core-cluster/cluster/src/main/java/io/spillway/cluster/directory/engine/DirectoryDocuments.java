@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 import io.spillway.cluster.api.change.ContainerRef;
-import io.spillway.cluster.api.object.ContainerDocuments;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.registry.ContainerDocuments;
 import io.spillway.cluster.directory.ContainerCommand;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.Refusal;

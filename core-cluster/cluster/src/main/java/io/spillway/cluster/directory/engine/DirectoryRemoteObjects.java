@@ -71,7 +71,9 @@ final class DirectoryRemoteObjects implements RemoteObjects {
     @Override
     public RetainedWalk retained(ContainerRef container) {
         LockedWalk walk = new LockedWalk(group.time().now(), group.time().passed());
-        return () -> walk.isOver() ? Optional.empty() : Optional.of(group.read(container, reads -> reads.retained(walk)));
+        return () -> walk.isOver()
+                ? Optional.empty()
+                : Optional.of(group.read(container, reads -> reads.retained(walk)));
     }
 
     @Override

@@ -1,9 +1,10 @@
-package io.spillway.cluster.api.object;
+package io.spillway.cluster.api.registry;
 
 import java.util.Map;
 import java.util.Optional;
 
 import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.object.ObjectStoreException;
 
 /**
  * Settings of a container as one document of each kind, such as {@code cors}. The store does not read them: it replicates them to
