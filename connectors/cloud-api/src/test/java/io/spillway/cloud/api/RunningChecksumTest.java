@@ -14,7 +14,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 final class RunningChecksumTest {
     /** "123456789" is the check input that catalogues of checksums use. */
     @ParameterizedTest
-    @CsvSource({"CRC32C,e3069283", "SHA1,f7c3bc1d808e04732adf679965ccc34ca7ae3441"})
+    @CsvSource({"CRC32C,e3069283", "SHA1,f7c3bc1d808e04732adf679965ccc34ca7ae3441", "CRC64NVME,ae8b14860a799888"})
     void theCheckInputGivesTheKnownValue(Checksum.Algorithm algorithm, String expected) {
         RunningChecksum running = RunningChecksum.of(algorithm);
         byte[] input = "123456789".getBytes(US_ASCII);

@@ -5,7 +5,6 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import java.util.zip.CRC32C;
 
 /** How a service differs from AWS S3, as far as it matters to a target. {@link S3Detection} finds it out. */
 public record S3Dialect(Set<Deviation> deviations) {

@@ -60,8 +60,13 @@ final class S3Metadata {
     /** Depends on how the object was written and not on the dialect, so that it stays the same when the service learns more. */
     static Optional<Checksum> evidence(HeadObjectResponse head) {
         Optional<Checksum> declared = declared(head);
-        if (declared.isPresent() || head.checksumCRC32C() == null) {
+        if (declared.isPresent()) {
             return declared;
+        }
+        if (head.checksumCRC32C() == null) {
+            // Format 1 stored single uploads with a SHA-256, and multipart ones with a CRC-64/NVME of all their bytes.
+            return whole(Checksum.Algorithm.SHA256, head.checksumSHA256(), head)
+                    .or(() -> whole(Checksum.Algorithm.CRC64NVME, head.checksumCRC64NVME(), head));
         }
         String[] valueAndParts = head.checksumCRC32C().split("-", 2);
         Optional<String> partBytes = get(head, PART_BYTES).filter(bytes -> bytes.matches("[1-9][0-9]{0,11}"));
@@ -75,6 +80,12 @@ final class S3Metadata {
                 : hex(valueAndParts[0]).map(Checksum::crc32c);
     }
 
+    private static Optional<Checksum> whole(Checksum.Algorithm algorithm, @Nullable String base64,
+            HeadObjectResponse head) {
+        return hex(base64, algorithm).filter(_ -> head.checksumType() != ChecksumType.COMPOSITE)
+                .map(hex -> new Checksum(algorithm, Checksum.Coverage.WHOLE, hex));
+    }
+
     /** The CRC-32C that the writer has declared. The service does not vouch for it. */
     static Optional<Checksum> declared(HeadObjectResponse head) {
         return get(head, CRC32C).filter(hex -> hex.matches("[0-9a-f]{8}")).map(Checksum::crc32c);
@@ -82,7 +93,15 @@ final class S3Metadata {
 
     /** S3 writes a CRC-32C in base64. */
     static Optional<String> hex(@Nullable String base64) {
-        return Optional.ofNullable(base64).filter(value -> value.matches("[A-Za-z0-9+/]{6}=="))
-                .map(value -> HexFormat.of().formatHex(Base64.getDecoder().decode(value)));
+        return hex(base64, Checksum.Algorithm.CRC32C);
+    }
+
+    private static Optional<String> hex(@Nullable String base64, Checksum.Algorithm algorithm) {
+        try {
+            return Optional.ofNullable(base64).map(Base64.getDecoder()::decode)
+                    .filter(bytes -> bytes.length == algorithm.length()).map(HexFormat.of()::formatHex);
+        } catch (IllegalArgumentException _) {
+            return Optional.empty();
+        }
     }
 }
