@@ -55,6 +55,7 @@
     <dependency><groupId>software.amazon.awssdk</groupId><artifactId>http-auth-aws</artifactId></dependency>
     <dependency><groupId>software.amazon.awssdk</groupId><artifactId>http-auth-spi</artifactId></dependency>
     <dependency><groupId>software.amazon.awssdk</groupId><artifactId>http-client-spi</artifactId></dependency>
+    <dependency><groupId>software.amazon.awssdk</groupId><artifactId>metrics-spi</artifactId></dependency>
     <dependency><groupId>software.amazon.awssdk</groupId><artifactId>identity-spi</artifactId></dependency>
     <dependency><groupId>software.amazon.awssdk</groupId><artifactId>profiles</artifactId></dependency>
     <dependency><groupId>software.amazon.awssdk</groupId><artifactId>regions</artifactId></dependency>

@@ -10,7 +10,6 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.zip.CRC32C;
 
 import io.spillway.cloud.api.Checksum;
 import io.spillway.cloud.api.CloudException;

@@ -7,7 +7,6 @@ import java.util.HexFormat;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.zip.CRC32C;
 
 import io.spillway.cloud.api.Checksum;
 import io.spillway.cloud.api.CloudLabel;
