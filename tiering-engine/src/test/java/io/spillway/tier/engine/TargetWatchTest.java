@@ -172,14 +172,15 @@ class TargetWatchTest extends EngineScenario {
 
     @Test
     void aRunDoesNotWaitForARecallFromATargetThatIsAway() throws Exception {
-        Path target = folder.resolve("target");
-        Path elsewhere = Files.move(target, folder.resolve("elsewhere"));
-        Files.createDirectory(target);
         faults.onOpen((_, _, _) -> {
             throw new CloudException.Unavailable("no answer", Duration.ofSeconds(1));
         });
         node.engine().recall(node.bucket().ref(), new ObjectKey("k"), "r");
         assertThat(node.engine().settle("other", now(), Duration.ofMillis(50))).as("it may be a moment").isFalse();
+        // Not earlier: any background call that meets the empty folder pauses the target at once.
+        Path target = folder.resolve("target");
+        Path elsewhere = Files.move(target, folder.resolve("elsewhere"));
+        Files.createDirectory(target);
 
         node.engine().lookAtTargets();
 

@@ -298,7 +298,7 @@ class RegistryTest {
         directory.close();
         int format = stampFormat(1);
         assertThatThrownBy(this::open).isInstanceOf(IOException.class)
-                .hasMessageContaining("has format 1; this release reads " + format);
+                .hasMessageContaining("has format 1; this release reads 10 and later");
         stampFormat(format);
         open();
     }
