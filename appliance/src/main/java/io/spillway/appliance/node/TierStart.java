@@ -131,7 +131,7 @@ final class TierStart {
         var ports = new TieringPorts(
                 new TieringPorts.Directory(transitions, directory.candidates(), directory.metachunks(),
                         directory.garbage(), directory.expiry(), directory.remoteObjects(), directory.backups(),
-                        directory.namespaceBackups(), directory.texts(), directory::time),
+                        directory.namespaceBackups(), directory.texts(), directory::time, directory.levels()),
                 new TieringPorts.Store(cluster.reader(new CloudRemoteChunks(name -> atPace.get().find(name))),
                         cluster.localChunks(),
                         new LocalPool(() -> room(cluster), ClusterNode.COLLECT_EVERY), cluster::isInUse),

@@ -59,6 +59,10 @@ final class RetentionTierIT {
                     RequestBody.fromBytes(LEDGER));
         }
 
+        long lockedKeyCopies() {
+            return quietly(() -> locks().keySet().stream().filter(key -> key.contains("/keys/")).count());
+        }
+
         String plan() throws Exception {
             return spillway("policy", "plan", policy("{ tier: cold }"), "--json").out();
         }
@@ -76,6 +80,8 @@ final class RetentionTierIT {
             assertThat(packs()).hasSize(1);
             assertThat(locks().values()).containsOnly(YEAR);
             assertThat(locks().keySet()).anyMatch(key -> key.matches(".*/backups/[0-9a-f]{64}/.*"));
+            assertThat(locks().keySet()).anyMatch(key -> key.contains("/backups/namespace/"));
+
             Instant later = YEAR.plus(Duration.ofDays(30));
             client.putObjectRetention(put -> put.bucket(RECORDS).key("ledger")
                     .retention(retention -> retention.mode("COMPLIANCE").retainUntilDate(later)));
@@ -93,6 +99,10 @@ final class RetentionTierIT {
             assertThat(
                     Pattern.compile("alarm since \\S+ ([^:]+):").matcher(doctor).results().map(alarm -> alarm.group(1)))
                     .isSubsetOf("recovery key");
+
+            long keyCopies = lockedKeyCopies();
+            keepRecoveryKey(spillway("recovery", "renew", "--yes", "--json"));
+            Poll.awaitThat("the new copies of the keys are locked", PATIENCE, () -> lockedKeyCopies() == 2 * keyCopies);
 
             stop();
             destroyAll();

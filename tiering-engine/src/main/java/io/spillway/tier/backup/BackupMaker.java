@@ -130,8 +130,10 @@ public final class BackupMaker {
     /**
      * Makes sure that the target holds a backup in which these intents are committed; others may have come since. Empty if they
      * are to wait for the next one, since it would be large and they are few.
+     *
+     * @param weight what a backup costs, as a multiple of its size
      */
-    public Optional<Backup> backUp(ContainerRef container, Target target, List<Intent> committed)
+    public Optional<Backup> backUp(ContainerRef container, Target target, List<Intent> committed, int weight)
             throws ObjectStoreException, CloudException, IOException {
         return waitedFor(container, () -> {
             long last = containers.lastCommit(container, committed.stream().map(Intent::id).toList());
@@ -140,7 +142,7 @@ public final class BackupMaker {
                     .filter(backup -> target.members().stream()
                             .anyMatch(member -> member.fingerprint().equals(backup.fingerprint())))
                     .findFirst();
-            return former.isEmpty() || due.areWorth(container, target.name(), committed, former.get().length(),
+            return former.isEmpty() || due.areWorth(container, target.name(), committed, weight * former.get().length(),
                     made(former.get()), tools.time().instant())
                             ? Optional.of(inEach(target,
                                     member -> with(container, member, backup -> backup.sequence() >= last)))

@@ -81,8 +81,9 @@ record EngineParts(AlarmBook alarms, TargetCircuitBreaker breaker, IntentJournal
                 new BackupMaker.Place(node.cluster(), node.turn()::epoch, node.scratch()),
                 new BackupMaker.Tools(alarms, directory.time(), failpoints));
         var retention = new RetentionKeeper(
-                new RetentionKeeper.Directory(directory.candidates(), directory.objects(), directory.backups()),
-                ports.targets(), node.cluster(), breaker, alarms, clock);
+                new RetentionKeeper.Directory(directory.candidates(), directory.objects(), directory.backups(),
+                        directory.levels()),
+                ports.targets(), backups, breaker, alarms, clock);
         var releaser = new Releaser(journal, ports.targets(), breaker,
                 new Releaser.Safety(gate, backups, ports.store().chunks(), former, retention),
                 new Releaser.Tools(alarms, clock, failpoints));

@@ -5,6 +5,7 @@ import java.time.InstantSource;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
+import io.spillway.cluster.api.format.FormatLevels;
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.object.ObjectReader;
 import io.spillway.cluster.api.registry.KeptTexts;
@@ -39,7 +40,7 @@ public record TieringPorts(Directory directory, Store store, Targets targets, Po
     public record Directory(Transitions transitions, Candidates candidates, Metachunks metachunks, Garbage garbage,
             Expiry expiry, RemoteObjects objects,
             ContainerBackups backups, NamespaceBackups namespace, KeptTexts texts,
-            InstantSource time) {}
+            InstantSource time, FormatLevels levels) {}
 
     /**
      * The bytes on volumes.

@@ -89,7 +89,8 @@ public final class Releaser {
         try {
             // A target that was taken over from us is not left with our only copy.
             target.get().ownership().prove();
-            Optional<Backup> backup = backups.backUp(container, target.get(), due);
+            Optional<Backup> backup = backups.backUp(container, target.get(), due,
+                    retention.backupWeight(container, target.get()));
             if (backup.isPresent()) {
                 retention.protect(container, target.get(), packs(due));
             }

@@ -1,24 +1,22 @@
 package io.spillway.tier.retention;
 
+import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.TreeMap;
-import java.util.stream.Stream;
 
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cloud.api.CloudRef.ExactRef;
-import io.spillway.cloud.api.Listing;
-import io.spillway.cloud.api.Listing.ListCursor;
 import io.spillway.cloud.api.owner.TargetOwnership;
 import io.spillway.cluster.api.name.AccountName;
-import io.spillway.cluster.api.name.ClusterId;
+import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.ContainerBackups.Recorded;
-import io.spillway.tier.backup.BackupKeys;
-import io.spillway.tier.backup.BackupName;
+import io.spillway.tier.backup.BackupMaker;
+import io.spillway.tier.retention.TargetLocks.Outcome;
 import io.spillway.tier.target.Target;
 
 /**
@@ -26,64 +24,82 @@ import io.spillway.tier.target.Target;
  * namespace, the copies of the encryption keys, and the owner's marker.
  */
 final class RestoreSet {
-    private static final int PAGE = 1000;
+    /** Accounts and policies change seldom, and each locked backup is paid for until its date. */
+    private static final Duration NAMESPACE_RENEWAL = Duration.ofDays(1);
 
     private final TargetLocks locks;
-    private final ClusterId cluster;
+    private final BackupMaker backups;
+    private final InstantSource clock;
     private Instant until = Instant.MIN;
-    /** The change of the bucket that the next backup to be locked has to hold; empty if the last one knows all locked packs. */
+    /** The change of the bucket that a locked backup still has to hold; empty if the last one knows all locked packs. */
     private OptionalLong wanted = OptionalLong.empty();
-    private Optional<ExactRef> backup = Optional.empty();
-    private Optional<ExactRef> namespace = Optional.empty();
-    private boolean incomplete;
+    private boolean backupsDue;
+    private boolean keysDue;
+    private Optional<NamespaceBackup> namespace = Optional.empty();
 
-    RestoreSet(TargetLocks locks, ClusterId cluster) {
+    private record NamespaceBackup(ExactRef ref, Instant made) {}
+
+    RestoreSet(TargetLocks locks, BackupMaker backups, InstantSource clock) {
         this.locks = locks;
-        this.cluster = cluster;
+        this.backups = backups;
+        this.clock = clock;
+    }
+
+    /** Notes the retention of a locked pack. */
+    synchronized void cover(Instant retention) {
+        until = retention.isAfter(until) ? retention : until;
     }
 
     /** Notes that packs were locked, which the bucket knows since this change at the latest. */
-    synchronized void require(Instant retention, long change) {
-        until = retention.isAfter(until) ? retention : until;
+    synchronized void require(long change) {
         wanted = OptionalLong.of(Math.max(change, wanted.orElse(change)));
-        incomplete = true;
+        backupsDue = true;
+        keysDue = true;
+    }
+
+    /** A new recovery key replaces the copies of the keys, without any change of the bucket. */
+    synchronized void recheckKeys() {
+        keysDue = until.isAfter(clock.instant());
     }
 
     /**
-     * Locks the set until the latest retention. A locked backup is paid for until then, so a further one is locked only when it is the
-     * first that knows further packs; until it is there, the lock of the last one is extended.
+     * Locks the set until the latest retention. After new packs the newest backup is locked at once, since releases rely on it. If it
+     * is older than some of those packs, the first backup that knows them all is locked too.
      *
      * @param newest of the bucket's backups in the target
+     * @return false if a backup was pruned before its lock was set; the next call takes its successor
      */
-    synchronized void lock(Target target, AccountName account, Optional<Recorded> newest) throws CloudException {
+    synchronized boolean lock(Target target, AccountName account, Optional<Recorded> newest)
+            throws CloudException, ObjectStoreException, IOException {
+        if (keysDue) {
+            List<ExactRef> keys = new ArrayList<>(target.keys().copiesFor(account));
+            target.versions(TargetOwnership.MARKER).stream().findFirst().ifPresent(keys::add);
+            for (ExactRef key : keys) {
+                Outcome _ = locks.lock(target, key, until);
+            }
+            keysDue = false;
+        }
         boolean knowsAll = wanted.isPresent() && newest.filter(one -> one.sequence() >= wanted.getAsLong()).isPresent();
-        if (!incomplete && !knowsAll) {
-            return;
+        if (newest.isPresent() && (backupsDue || knowsAll)) {
+            if (locks.lock(target, target.exact(newest.get().object()), until) == Outcome.GONE
+                    || !lockNamespace(target)) {
+                return false;
+            }
+            backupsDue = false;
+            wanted = knowsAll ? OptionalLong.empty() : wanted;
         }
-        if (knowsAll || backup.isEmpty()) {
-            backup = newest.map(one -> target.exact(one.object()));
-        }
-        if (namespace.isEmpty()) {
-            namespace = newestOfNamespace(target);
-        }
-        List<ExactRef> all = new ArrayList<>(target.keys().copiesFor(account));
-        Stream.of(backup, namespace, target.versions(TargetOwnership.MARKER).stream().findFirst())
-                .forEach(one -> one.ifPresent(all::add));
-        for (ExactRef one : all) {
-            boolean _ = locks.lock(target, one, until);
-        }
-        incomplete = false;
-        wanted = knowsAll ? OptionalLong.empty() : wanted;
+        return true;
     }
 
-    private Optional<ExactRef> newestOfNamespace(Target target) throws CloudException {
-        TreeMap<BackupName, ExactRef> copies = new TreeMap<>();
-        for (Listing.Item item : target.store().list(BackupKeys.namespaceFolder(cluster), ListCursor.START, PAGE)
-                .items()) {
-            if (item instanceof Listing.Stored stored) {
-                BackupName.of(stored.key()).ifPresent(name -> copies.put(name, stored.ref()));
-            }
+    /** A backup that is in the target already may be older than the bucket or its account, so the set makes its own. */
+    private boolean lockNamespace(Target target) throws CloudException, ObjectStoreException, IOException {
+        Instant now = clock.instant();
+        if (namespace.filter(last -> last.made().plus(NAMESPACE_RENEWAL).isAfter(now)).isEmpty()) {
+            namespace = Optional.of(new NamespaceBackup(target.exact(backups.backUpNamespace(target).object()), now));
         }
-        return Optional.ofNullable(copies.lastEntry()).map(Map.Entry::getValue);
+        if (locks.lock(target, namespace.orElseThrow().ref(), until) == Outcome.GONE) {
+            namespace = Optional.empty();
+        }
+        return namespace.isPresent();
     }
 }

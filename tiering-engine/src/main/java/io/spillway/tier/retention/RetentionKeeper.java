@@ -1,5 +1,6 @@
 package io.spillway.tier.retention;
 
+import java.io.IOException;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -11,12 +12,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cloud.api.CloudRetention.ObjectLockSupport;
 import io.spillway.cluster.api.change.ContainerRef;
-import io.spillway.cluster.api.name.ClusterId;
+import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.format.FormatLevels;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.Candidates;
 import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
@@ -26,6 +29,7 @@ import io.spillway.cluster.api.transition.Intent;
 import io.spillway.cluster.api.transition.RemoteObjects;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 import io.spillway.tier.alarm.AlarmBook;
+import io.spillway.tier.backup.BackupMaker;
 import io.spillway.tier.target.Target;
 import io.spillway.tier.target.TargetCircuitBreaker;
 import io.spillway.tier.target.Targets;
@@ -45,11 +49,16 @@ public final class RetentionKeeper {
     private static final int CONTAINERS = 100;
     /** Versions of a pack are met again and again, so their retentions are gathered for this many packs before any is set. */
     private static final int GATHERED = 10_000;
+    /** Locked backups pile up, so a release must free this many times the size of the backup that it needs. */
+    private static final int LOCKED_BACKUP_WEIGHT = 16;
+    /** After so many, the credentials are at fault and not the packs; further requests would only cost money. */
+    private static final int REFUSALS_IN_A_ROW = 20;
     private static final Logger LOG = LoggerFactory.getLogger(RetentionKeeper.class);
 
     private final Directory directory;
     private final Targets targets;
-    private final ClusterId cluster;
+    private final BackupMaker backups;
+    private final InstantSource clock;
     private final TargetCircuitBreaker breaker;
     private final AlarmBook alarms;
     private final TargetLocks locks;
@@ -58,7 +67,8 @@ public final class RetentionKeeper {
     private long looks;
 
     /** What is read of the directory. */
-    public record Directory(Candidates candidates, RemoteObjects objects, ContainerBackups backups) {}
+    public record Directory(Candidates candidates, RemoteObjects objects, ContainerBackups backups,
+            FormatLevels levels) {}
 
     /** What a complete walk has covered. */
     private record Walked(long change, Set<String> targets) {}
@@ -66,19 +76,22 @@ public final class RetentionKeeper {
     private final class Bucket {
         /** By the target's fingerprint. */
         private final Map<String, RestoreSet> sets = new ConcurrentHashMap<>();
+        /** The targets that have refused a lock since the last walk began, by name. */
+        private final Set<String> refused = ConcurrentHashMap.newKeySet();
         private Optional<Walked> walked = Optional.empty();
         private long restsUntil = System.nanoTime();
 
         RestoreSet in(Target target) {
-            return sets.computeIfAbsent(target.fingerprint(), _ -> new RestoreSet(locks, cluster));
+            return sets.computeIfAbsent(target.fingerprint(), _ -> new RestoreSet(locks, backups, clock));
         }
     }
 
-    public RetentionKeeper(Directory directory, Targets targets, ClusterId cluster, TargetCircuitBreaker breaker,
+    public RetentionKeeper(Directory directory, Targets targets, BackupMaker backups, TargetCircuitBreaker breaker,
             AlarmBook alarms, InstantSource clock) {
         this.directory = directory;
         this.targets = targets;
-        this.cluster = cluster;
+        this.backups = backups;
+        this.clock = clock;
         this.breaker = breaker;
         this.alarms = alarms;
         this.locks = new TargetLocks(clock);
@@ -89,6 +102,29 @@ public final class RetentionKeeper {
         return new RetentionGaps(directory.objects(), targets, locks, this::locking);
     }
 
+    /** A lock cannot be taken back, so none is set while the way back to the previous release is open. */
+    private boolean isEnabled() {
+        return directory.levels().current().isAtLeast(FormatLevel.V24);
+    }
+
+    private List<Target> lockingMembers(ContainerRef container, Target target)
+            throws CloudException, ObjectStoreException {
+        List<Target> locking = new ArrayList<>();
+        if (isEnabled() && directory.objects().lastChangeIfLocking(container).isPresent()) {
+            for (Target member : target.members()) {
+                if (locks.support(member) == ObjectLockSupport.AVAILABLE) {
+                    locking.add(member);
+                }
+            }
+        }
+        return locking;
+    }
+
+    /** What a further backup of the bucket in this target costs, as a multiple of its size. */
+    public int backupWeight(ContainerRef container, Target target) throws CloudException, ObjectStoreException {
+        return lockingMembers(container, target).isEmpty() ? 1 : LOCKED_BACKUP_WEIGHT;
+    }
+
     /**
      * Locks what is about to be the only copy of these versions. The target has a backup that knows them.
      *
@@ -96,8 +132,9 @@ public final class RetentionKeeper {
      * @throws CloudException if the target does not answer; then the local bytes have to stay
      */
     public void protect(ContainerRef container, Target target, Map<RemoteObject, List<Intent>> packs)
-            throws CloudException, ObjectStoreException {
-        if (directory.objects().lastChangeIfLocking(container).isEmpty()) {
+            throws CloudException, ObjectStoreException, IOException {
+        List<Target> members = lockingMembers(container, target);
+        if (members.isEmpty()) {
             return;
         }
         Map<RemoteObject, Instant> retained = new HashMap<>();
@@ -105,18 +142,22 @@ public final class RetentionKeeper {
             directory.objects().retainedUntil(container, pack.getValue().stream().map(Intent::generation).toList())
                     .ifPresent(until -> retained.put(pack.getKey(), until));
         }
+        if (retained.isEmpty()) {
+            return;
+        }
         Bucket bucket = buckets.computeIfAbsent(container, _ -> new Bucket());
-        for (Target member : target.members()) {
-            if (!retained.isEmpty() && locks.support(member) == ObjectLockSupport.AVAILABLE) {
-                bucket.in(member).require(Collections.max(retained.values()),
-                        newestBackup(container, member).map(Recorded::sequence).orElse(0L));
-                boolean _ = lock(container, bucket, member, retained, 0);
-            }
+        for (Target member : members) {
+            bucket.in(member).cover(Collections.max(retained.values()));
+            bucket.in(member).require(0);
+            lock(container, bucket, member, retained, 0);
         }
     }
 
     /** Walks the buckets with object lock that have changed. For one thread. */
     public void look() throws ObjectStoreException {
+        if (!isEnabled()) {
+            return;
+        }
         if (looks++ % DISCOVER_EVERY == 0) {
             discover();
         }
@@ -141,6 +182,12 @@ public final class RetentionKeeper {
                         : locking().stream().map(ContainerEntry::ref).toList();
         buckets.keySet().retainAll(new HashSet<>(found));
         found.forEach(container -> buckets.computeIfAbsent(container, _ -> new Bucket()));
+        for (Bucket bucket : buckets.values()) {
+            bucket.sets.values().forEach(RestoreSet::recheckKeys);
+            if (!bucket.refused.isEmpty()) {
+                bucket.walked = Optional.empty();
+            }
+        }
     }
 
     private List<ContainerEntry> locking() throws ObjectStoreException {
@@ -179,6 +226,7 @@ public final class RetentionKeeper {
         long change = directory.objects().lastChangeIfLocking(container).orElse(0);
         long begun = System.nanoTime();
         if (!bucket.walked.equals(walked(change, lockable)) && begun - bucket.restsUntil >= 0) {
+            bucket.refused.clear();
             Map<RemoteObject, Instant> gathered = new HashMap<>();
             RemoteObjects.RetainedWalk walk = directory.objects().retained(container);
             for (var page = walk.next(); page.isPresent()
@@ -190,6 +238,9 @@ public final class RetentionKeeper {
                 }
             }
             lockInAll(container, bucket, lockable, gathered, change);
+            directory.candidates().container(container).ifPresent(entry -> lockable.stream()
+                    .filter(target -> !bucket.refused.contains(target.name()))
+                    .forEach(target -> alarms.clear(subject(entry, target))));
             bucket.walked = walked(change, lockable);
             bucket.restsUntil = System.nanoTime() + REST * (System.nanoTime() - begun);
         } else {
@@ -210,9 +261,10 @@ public final class RetentionKeeper {
                     // A lock cannot be taken back, so none is set in a target that was taken over.
                     target.ownership().prove();
                 }
-                if (!lock(container, bucket, target, retained, change)) {
-                    lockable.remove(target);
-                }
+                lock(container, bucket, target, retained, change);
+            } catch (IOException e) {
+                LOG.warn("Backups in target {} are not locked yet; retrying: {}", target.name(), e.getMessage());
+                lockable.remove(target);
             } catch (CloudException e) {
                 breaker.failed(target, e);
                 lockable.remove(target);
@@ -220,31 +272,48 @@ public final class RetentionKeeper {
         }
     }
 
-    /** Answers false if the target refuses. */
-    private boolean lock(ContainerRef container, Bucket bucket, Target target, Map<RemoteObject, Instant> retained,
-            long change) throws CloudException, ObjectStoreException {
+    /** A lock that the target refuses raises an alarm, and the others are still set. */
+    private void lock(ContainerRef container, Bucket bucket, Target target, Map<RemoteObject, Instant> retained,
+            long change) throws CloudException, ObjectStoreException, IOException {
         Optional<ContainerEntry> entry = directory.candidates().container(container);
         if (entry.isEmpty()) {
-            return true;
+            return;
         }
-        String subject = "object lock of bucket " + entry.get().name() + " in target " + target.name();
-        try {
-            for (Map.Entry<RemoteObject, Instant> pack : retained.entrySet()) {
-                Optional<RemoteObject> own = target.own(pack.getKey());
-                if (own.isPresent() && locks.lock(target, target.exact(own.get()), pack.getValue())) {
-                    bucket.in(target).require(pack.getValue(), change);
+        Consumer<CloudException> refused = reason -> {
+            bucket.refused.add(target.name());
+            alarms.raise(subject(entry.get(), target), "cannot be set, so the target's credentials can destroy objects"
+                    + " under compliance retention. docs/targets.md lists the permissions that it needs: "
+                    + reason.getMessage());
+        };
+        RestoreSet set = bucket.in(target);
+        int refusals = 0;
+        for (Map.Entry<RemoteObject, Instant> pack : retained.entrySet()) {
+            Optional<RemoteObject> own = target.own(pack.getKey());
+            if (own.isEmpty() || refusals == REFUSALS_IN_A_ROW) {
+                continue;
+            }
+            set.cover(pack.getValue());
+            try {
+                if (locks.lock(target, target.exact(own.get()), pack.getValue()) == TargetLocks.Outcome.NEW) {
+                    set.require(change);
                 }
+                refusals = 0;
+            } catch (CloudException.AccessDenied | CloudException.Refused e) {
+                refusals++;
+                refused.accept(e);
             }
-            bucket.in(target).lock(target, entry.get().account(), newestBackup(container, target));
-            if (!retained.isEmpty()) {
-                alarms.clear(subject);
-            }
-            return true;
-        } catch (CloudException.AccessDenied | CloudException.Refused e) {
-            alarms.raise(subject, "cannot be set, so the target's credentials can destroy objects under compliance"
-                    + " retention. docs/targets.md lists the permissions that it needs: " + e.getMessage());
-            return false;
         }
+        try {
+            if (!set.lock(target, entry.get().account(), newestBackup(container, target))) {
+                throw new IOException("a backup was replaced before it could be locked");
+            }
+        } catch (CloudException.AccessDenied | CloudException.Refused e) {
+            refused.accept(e);
+        }
+    }
+
+    private static String subject(ContainerEntry bucket, Target target) {
+        return "object lock of bucket " + bucket.name() + " in target " + target.name();
     }
 
     private Optional<Recorded> newestBackup(ContainerRef container, Target target) throws ObjectStoreException {

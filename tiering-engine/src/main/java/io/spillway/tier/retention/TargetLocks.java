@@ -47,23 +47,31 @@ final class TargetLocks {
         return answer;
     }
 
-    /** Makes sure that the object is locked so long, and answers whether that was not known before. */
-    boolean lock(Target target, ExactRef ref, Instant until) throws CloudException {
+    enum Outcome {
+        /** The lock was set or extended, or this process meets it for the first time. */
+        NEW, UNCHANGED,
+        /** The object was replaced meanwhile, or it is missing, which the audit reports. */
+        GONE
+    }
+
+    /** Makes sure that the object is locked until this instant. */
+    Outcome lock(Target target, ExactRef ref, Instant until) throws CloudException {
         long name = UUID.nameUUIDFromBytes((target.fingerprint() + ref).getBytes(UTF_8)).getLeastSignificantBits();
-        if (locked.getOrDefault(name, Long.MIN_VALUE) >= until.toEpochMilli()
-                || until.isBefore(clock.instant().plus(SHORTEST))) {
-            return false;
+        if (until.isBefore(clock.instant().plus(SHORTEST))
+                || locked.getOrDefault(name, Long.MIN_VALUE) >= until.toEpochMilli()) {
+            return Outcome.UNCHANGED;
         }
+        boolean changed;
         try {
-            target.store().retain(ref, until);
+            changed = target.store().retain(ref, until);
         } catch (CloudException.NotFound _) {
-            // It was replaced meanwhile, or it is missing, which is the audit's to report.
-            return false;
+            return Outcome.GONE;
         }
         if (locked.size() < REMEMBERED || locked.containsKey(name)) {
             locked.merge(name, until.toEpochMilli(), Math::max);
+            return Outcome.NEW;
         }
-        return true;
+        return changed ? Outcome.NEW : Outcome.UNCHANGED;
     }
 
     void forgetEnded() {

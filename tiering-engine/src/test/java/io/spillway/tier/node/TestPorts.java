@@ -27,7 +27,7 @@ final class TestPorts {
         var engine = node.directory();
         return new TieringPorts.Directory(engine.transitions(), engine.candidates(), engine.metachunks(),
                 engine.garbage(), engine.expiry(), engine.remoteObjects(), engine.backups(), engine.namespaceBackups(),
-                engine.texts(), engine::time);
+                engine.texts(), engine::time, engine.levels());
     }
 
     /**
@@ -46,7 +46,7 @@ final class TestPorts {
                 damaged(RemoteObjects.class, whole.objects(), damaged),
                 failing(ContainerBackups.class, whole.backups(), "copyTo", large,
                         _ -> new ObjectStoreException.InsufficientStorage("it needs 5 bytes, and 4 are left")),
-                whole.namespace(), whole.texts(), whole.time());
+                whole.namespace(), whole.texts(), whole.time(), whole.levels());
     }
 
     private static Transitions counted(Transitions whole, AtomicInteger reads) {

@@ -26,10 +26,11 @@ public interface CloudRetention {
      * undone.
      *
      * @param until in the future by the target's clock
+     * @return false if the object was locked for that long already
      * @throws CloudException.NotFound if there is no such object
      * @throws CloudException.Refused if the bucket has no object lock
      */
-    default void retain(ExactRef ref, Instant until) throws CloudException {
+    default boolean retain(ExactRef ref, Instant until) throws CloudException {
         throw new CloudException.Refused("locking \"" + ref.key() + "\"", "the target has no object lock");
     }
 }

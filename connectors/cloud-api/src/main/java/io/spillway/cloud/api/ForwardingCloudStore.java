@@ -100,8 +100,8 @@ public abstract class ForwardingCloudStore implements CloudStore {
     }
 
     @Override
-    public void retain(ExactRef ref, Instant until) throws CloudException {
-        store.retain(ref, until);
+    public boolean retain(ExactRef ref, Instant until) throws CloudException {
+        return store.retain(ref, until);
     }
 
     @Override

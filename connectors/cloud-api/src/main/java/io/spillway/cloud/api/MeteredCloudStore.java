@@ -148,11 +148,8 @@ public final class MeteredCloudStore extends ForwardingCloudStore {
     }
 
     @Override
-    public void retain(ExactRef ref, Instant until) throws CloudException {
-        count(CloudOperation.RETAIN, () -> {
-            super.retain(ref, until);
-            return ref;
-        });
+    public boolean retain(ExactRef ref, Instant until) throws CloudException {
+        return count(CloudOperation.RETAIN, () -> super.retain(ref, until));
     }
 
     private record MeteredContent(CloudContent content, Meter meter) implements CloudContent {

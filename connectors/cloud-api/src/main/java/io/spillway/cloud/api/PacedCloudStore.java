@@ -137,9 +137,9 @@ public final class PacedCloudStore extends ForwardingCloudStore {
     }
 
     @Override
-    public void retain(ExactRef ref, Instant until) throws CloudException {
+    public boolean retain(ExactRef ref, Instant until) throws CloudException {
         turn();
-        super.retain(ref, until);
+        return super.retain(ref, until);
     }
 
     @Override

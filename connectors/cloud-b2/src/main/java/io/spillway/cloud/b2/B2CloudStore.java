@@ -131,8 +131,8 @@ public final class B2CloudStore implements CloudStore {
     }
 
     @Override
-    public void retain(ExactRef ref, Instant until) throws CloudException {
-        retention.retain(ref, until);
+    public boolean retain(ExactRef ref, Instant until) throws CloudException {
+        return retention.retain(ref, until);
     }
 
     @Override

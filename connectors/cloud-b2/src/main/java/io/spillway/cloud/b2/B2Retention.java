@@ -40,7 +40,7 @@ final class B2Retention {
                 : ObjectLockSupport.NOT_PERMITTED;
     }
 
-    void retain(ExactRef ref, Instant until) throws CloudException {
+    boolean retain(ExactRef ref, Instant until) throws CloudException {
         String doing = place.doing("locking", ref.key());
         if (!(ref.generation() instanceof Generation.Version(String id))) {
             throw new CloudException.Refused(doing, "the bucket keeps versions; name one by its file id");
@@ -50,11 +50,12 @@ final class B2Retention {
                 () -> place.client().getFileInfo(id).getFileRetention());
         if (now != null && COMPLIANCE.equals(now.getMode()) && now.getRetainUntilTimestamp() != null
                 && now.getRetainUntilTimestamp() >= until.toEpochMilli()) {
-            return;
+            return false;
         }
         place.call(doing, B2Exceptions.Effect.NONE,
                 () -> place.client().updateFileRetention(B2UpdateFileRetentionRequest
                         .builder(place.file(ref.key()), id, new B2FileRetention(COMPLIANCE, until.toEpochMilli()))
                         .build()));
+        return true;
     }
 }

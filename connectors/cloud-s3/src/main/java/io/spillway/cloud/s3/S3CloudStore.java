@@ -168,8 +168,8 @@ public final class S3CloudStore implements CloudStore {
     }
 
     @Override
-    public void retain(ExactRef ref, Instant until) throws CloudException {
-        new S3Retention(bucket, reads).retain(ref, until);
+    public boolean retain(ExactRef ref, Instant until) throws CloudException {
+        return new S3Retention(bucket, reads).retain(ref, until);
     }
 
     @Override

@@ -33,11 +33,11 @@ record S3Retention(S3Bucket bucket, S3Reads reads) {
         }
     }
 
-    void retain(ExactRef ref, Instant until) throws CloudException {
+    boolean retain(ExactRef ref, Instant until) throws CloudException {
         HeadObjectResponse now = reads.head(ref.ref());
         if (now.objectLockMode() == ObjectLockMode.COMPLIANCE && now.objectLockRetainUntilDate() != null
                 && !now.objectLockRetainUntilDate().isBefore(until)) {
-            return;
+            return false;
         }
         // Some services keep whole seconds only.
         Instant end = until.plusNanos(999_999_999).truncatedTo(ChronoUnit.SECONDS);
@@ -45,5 +45,6 @@ record S3Retention(S3Bucket bucket, S3Reads reads) {
                 () -> bucket.client().putObjectRetention(put -> put.bucket(bucket.name()).key(bucket.key(ref.key()))
                         .versionId(bucket.version(now.versionId()).orElse(null))
                         .retention(lock -> lock.mode(ObjectLockRetentionMode.COMPLIANCE).retainUntilDate(end))));
+        return true;
     }
 }

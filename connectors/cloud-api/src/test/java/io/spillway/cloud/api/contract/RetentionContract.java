@@ -27,9 +27,10 @@ public interface RetentionContract extends ContractTarget {
         }
         Instant later = soon.plus(Duration.ofHours(1));
 
-        for (Instant until : List.of(soon, later, soon, later)) {
-            store().retain(stored.ref(), until);
-        }
+        assertThat(store().retain(stored.ref(), soon)).isTrue();
+        assertThat(store().retain(stored.ref(), later)).isTrue();
+        assertThat(store().retain(stored.ref(), soon)).isFalse();
+        assertThat(store().retain(stored.ref(), later)).isFalse();
 
         assertThat(store().recorded(stored.ref().ref()).lockedUntil()).contains(later);
         assertThat(store().delete(List.of(stored.ref()))).singleElement().isInstanceOfSatisfying(Removal.Failed.class,
