@@ -10,14 +10,17 @@ import java.util.Set;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.object.Containers.StoredLifecycle;
 import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
 import io.spillway.cluster.api.object.ObjectWriter.PutRequest;
 import io.spillway.cluster.api.object.ObjectWriter.WriteCondition;
 import io.spillway.cluster.api.object.SourceHistory;
+import io.spillway.cluster.directory.ContainerCommand;
 import io.spillway.cluster.directory.NamespaceCommand;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.namespace.NamespaceRefit;
+import io.spillway.policy.lifecycle.Lifecycle.SmallObjects;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -51,8 +54,7 @@ class FormatLevelsOfSitesTest extends TwoSites {
         awaitDocumentsAtB(Map.of());
     }
 
-    @Test
-    void aBucketWithDocumentsWaitsForASiteOfTheOlderLevel() throws Exception {
+    private void pairWithLevel23() throws Exception {
         b.close();
         Path directory = Files.createDirectories(folder.resolve("older/directory"));
         try (NamespaceRefit level23 = NamespaceRefit.open(directory.resolve("directory.db"))) {
@@ -63,7 +65,23 @@ class FormatLevelsOfSitesTest extends TwoSites {
         a.put(BUCKET, "plain", text("plain"));
         a.pairWith(b, "*");
         SiteOnDisk.awaitEqual(a, b, BUCKET);
+    }
 
+    @Test
+    void aLifecycleRuleThatNamesATargetWaitsForASiteOfTheOlderLevel() throws Exception {
+        pairWithLevel23();
+        a.node().directory().propose(new ContainerCommand.SetLifecycle(ref(a), Optional.of(new StoredLifecycle("""
+                <LifecycleConfiguration><Rule><ID>r</ID><Status>Enabled</Status><Filter/>
+                <Transition><Days>1</Days><StorageClass>cold</StorageClass></Transition></Rule></LifecycleConfiguration>
+                """, SmallObjects.STAY))));
+
+        SiteOnDisk.await("the reason", () -> a.pair().status().toString().contains("spillway upgrade finish"));
+        assertThat(b.store().lifecycle(SiteOnDisk.context(), new ContainerName(BUCKET))).isEmpty();
+    }
+
+    @Test
+    void aBucketWithDocumentsWaitsForASiteOfTheOlderLevel() throws Exception {
+        pairWithLevel23();
         a.node().directory().documents().setDocument(ref(a), "cors", Optional.of("<one/>"));
         SiteOnDisk.await("the reason", () -> a.pair().status().toString().contains("spillway upgrade finish"));
 

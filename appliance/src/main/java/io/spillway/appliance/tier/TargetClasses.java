@@ -26,6 +26,11 @@ public record TargetClasses(RegisteredPolicies policies, TieringEngine engine,
     }
 
     @Override
+    public boolean takesObjects(String storageClass) {
+        return policies.targetOf(storageClass).filter(engine::takesObjects).isPresent();
+    }
+
+    @Override
     public boolean isUsedByPolicy(AccountName account, ContainerName bucket, String target) {
         return policies.governing(account.value(), bucket.value()).stream()
                 .flatMap(version -> version.policy().rules().stream())

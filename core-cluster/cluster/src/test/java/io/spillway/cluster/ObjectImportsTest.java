@@ -92,6 +92,18 @@ class ObjectImportsTest {
     }
 
     @Test
+    void aMarkerDoesNotHideWhatAClientWroteMeanwhile() throws Exception {
+        String imported = importAt(OLD).etag();
+        node.store().put(CONTEXT, request(), BytesSource.of(new byte[20]));
+
+        for (WriteCondition stale : List.of(new WriteCondition.IfMatch(imported), WriteCondition.IF_ABSENT)) {
+            assertThatThrownBy(() -> node.imports().importMarker(CONTEXT, BUCKET, KEY, OLD, stale))
+                    .isInstanceOf(ObjectStoreException.PreconditionFailed.class);
+        }
+        assertThat(node.store().stat(CONTEXT, ObjectRef.current(BUCKET, KEY)).size()).isEqualTo(20);
+    }
+
+    @Test
     void partsThatDoNotAddUpStoreNothing() {
         assertThatThrownBy(() -> node.imports().importObject(CONTEXT, request(),
                 new SourceHistory(OLD, Optional.empty(), List.of(7L)), BytesSource.of(new byte[10])))
@@ -125,7 +137,7 @@ class ObjectImportsTest {
     void aVersionIsNoncurrentSinceItsSuccessorsTimeUnlessThatLiesBeforeItsOwn() throws Exception {
         Instant before = Instant.now().truncatedTo(ChronoUnit.MILLIS);
         VersionId first = importAt(OLD).ref().version().orElseThrow();
-        node.imports().importMarker(CONTEXT, BUCKET, KEY, OLD.plusSeconds(100));
+        node.imports().importMarker(CONTEXT, BUCKET, KEY, OLD.plusSeconds(100), WriteCondition.ALWAYS);
         VersionId newer = importAt(OLD.plusSeconds(300)).ref().version().orElseThrow();
         importAt(OLD.plusSeconds(200));
 

@@ -18,6 +18,7 @@ import software.amazon.awssdk.services.s3.model.ObjectVersion;
 import software.amazon.awssdk.services.s3.model.Transition;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** What clients ask of tiered and versioned buckets, through the AWS SDK. */
 class ClientWritesIT extends TierScenario {
@@ -59,6 +60,17 @@ class ClientWritesIT extends TierScenario {
         for (String key : List.of("put", "changed", "parts", "copy")) {
             assertThat(get(key)).isEqualTo(body);
         }
+    }
+
+    @Test
+    void aWriteToATargetThatIsBeingEvacuatedStoresNothing() throws Exception {
+        addTarget();
+        done(spillway("target", "add", "next", "--type", "directory", "--path", folder.resolve("next")));
+        done(spillway("target", "evacuate", "cold", "--to", "next", "--yes"));
+
+        assertThatThrownBy(() -> client.putObject(request -> request.bucket(BUCKET).key("late").storageClass("cold"),
+                RequestBody.fromString("text"))).hasMessageContaining("is being evacuated");
+        assertThat(client.listObjectsV2(request -> request.bucket(BUCKET)).contents()).isEmpty();
     }
 
     @Test

@@ -162,6 +162,33 @@ class FolderImportIT {
     }
 
     @Test
+    void anOlderSnapshotDoesNotReplaceANewerImport() throws Exception {
+        Files.writeString(share.resolve("report"), "today");
+        oldFile(out, "report", 100);
+        operator.ask("import", share, "snapshots", "--wait");
+
+        assertThat(operator.findings(operator.exits(4, "import", out, "snapshots", "--wait"))).contains("newer report");
+        assertThat(s3.getObjectAsBytes(request -> request.bucket("snapshots").key("report")).asUtf8String())
+                .isEqualTo("today");
+    }
+
+    @Test
+    void thePlanCountsVersionsThatExpireBecauseTheyAreReplaced() throws Exception {
+        s3.createBucket(request -> request.bucket("displaced"));
+        s3.putBucketVersioning(
+                request -> request.bucket("displaced").versioningConfiguration(it -> it.status("Enabled")));
+        LifecycleRule rule = LifecycleRule.builder().status("Enabled").filter(all -> all.prefix(""))
+                .noncurrentVersionExpiration(after -> after.noncurrentDays(30)).build();
+        s3.putBucketLifecycleConfiguration(
+                request -> request.bucket("displaced").lifecycleConfiguration(it -> it.rules(rule)));
+        Path file = oldFile(share, "report", 100);
+        operator.ask("import", share, "displaced", "--wait");
+        Files.setLastModifiedTime(file, FileTime.from(OLD.plusSeconds(60)));
+
+        assertThat(objects(operator.ask("import", share, "displaced", "--plan"), "/plan/expires")).isOne();
+    }
+
+    @Test
     void whatRcloneUploadedGetsItsAge() throws Exception {
         oldFile(share, "photo", 100);
         s3.createBucket(request -> request.bucket("uploaded"));

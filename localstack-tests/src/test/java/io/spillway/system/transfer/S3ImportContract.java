@@ -127,11 +127,15 @@ abstract class S3ImportContract {
                     .isEqualTo(3);
             put(source, "plain", "2019/a", "changed");
             put(copy, "plain", "old/b", "a client's");
+            Tag keep = Tag.builder().key("keep").value("true").build();
+            copy.putObjectTagging(request -> request.bucket("plain").key("old/c").tagging(tags -> tags.tagSet(keep)));
 
             JsonNode job = operator.exits(4, command("plain/2019", "plain/old", "--wait"));
 
             assertThat(objects(job, "/progress/copied")).isOne();
             assertThat(operator.findings(job)).containsExactly("newer b", "missing b");
+            assertThat(copy.getObjectTagging(request -> request.bucket("plain").key("old/c")).tagSet())
+                    .containsExactly(keep);
             assertThat(copy.getObjectAsBytes(request -> request.bucket("plain").key("old/a")).asUtf8String())
                     .isEqualTo("changed");
             assertThat(copy.getBucketVersioning(request -> request.bucket("plain")).status()).isNull();

@@ -210,6 +210,11 @@ public final class TieringEngine implements AutoCloseable {
         return parts.evacuator().plan() || moved;
     }
 
+    /** Whether a target is open, and is not being evacuated. */
+    public boolean takesObjects(String target) {
+        return ports.targets().find(target).isPresent() && ports.targets().evacuation(target).isEmpty();
+    }
+
     /** Where compliance retention is not carried into a target. */
     public RetentionGaps retentionGaps() {
         return parts.retention().gaps();

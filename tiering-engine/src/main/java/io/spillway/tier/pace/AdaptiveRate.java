@@ -133,7 +133,7 @@ public final class AdaptiveRate {
     /** Bytes of small objects that may move in a second; infinite at full speed. */
     public synchronized double perSecond() {
         long now = advance();
-        return now - lastRequest > BLIND ? Math.min(initial, rate) : rate >= FULL ? Double.POSITIVE_INFINITY : rate;
+        return now - lastRequest > BLIND ? initial : rate >= FULL ? Double.POSITIVE_INFINITY : rate;
     }
 
     /** Nanoseconds for which moves are to pause, so that the quiet latency is measured; 0 if they go on. */

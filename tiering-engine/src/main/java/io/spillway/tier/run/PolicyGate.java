@@ -77,27 +77,27 @@ public final class PolicyGate implements CommitGate {
     /** Whether a rule that is in force now holds or recalls an object whose local bytes are about to be deleted. */
     public Optional<Stay> stay(Intent moved) throws ObjectStoreException {
         Optional<ContainerEntry> container = candidates.container(moved.container());
-        Optional<PolicyVersion> version = container.isPresent() && moved.cause() instanceof Cause.ByRule cause
-                ? asking(container.get(), cause)
-                : Optional.empty();
+        Optional<PolicyVersion> version = container.flatMap(entry -> asking(entry, moved.cause()));
         Optional<Candidate> candidate = version.isPresent() ? current(moved) : Optional.empty();
-        return candidate.isEmpty()
-                ? Optional.empty()
-                : stay(version.orElseThrow(), verdict(version.get(), container.orElseThrow(), candidate.get(),
-                        (Cause.ByRule) moved.cause(), clock.instant()));
+        return candidate.flatMap(found -> stay(version.orElseThrow(), moved.cause() instanceof Cause.ByRule rule
+                ? verdict(version.get(), container.orElseThrow(), found, rule, clock.instant())
+                : Evaluator.evaluate(version.get(), ObjectFacts.of(container.orElseThrow(), found), clock.instant())));
     }
 
     /** Whether {@link #stay} is worth asking for what moved as this did. Most policies have no rule that keeps anything. */
     public boolean mayStay(Intent moved) throws ObjectStoreException {
-        Optional<ContainerEntry> container = candidates.container(moved.container());
-        return container.isPresent() && moved.cause() instanceof Cause.ByRule cause
-                && asking(container.get(), cause).isPresent();
+        return candidates.container(moved.container()).flatMap(entry -> asking(entry, moved.cause())).isPresent();
     }
 
     /** The policy that governs the object now, if it has a rule that keeps or brings back anything. */
-    private Optional<PolicyVersion> asking(ContainerEntry container, Cause.ByRule cause) {
-        return governing(container, cause)
-                .filter(version -> !version.policy().rules().stream().noneMatch(PolicyGate::mayKeep));
+    private Optional<PolicyVersion> asking(ContainerEntry container, Cause cause) {
+        Optional<PolicyVersion> governing = switch (cause) {
+            case Cause.ByRule rule -> governing(container, rule);
+            case Cause.ByRequest(String request, var _) when request.equals(RequestedMoves.REQUEST) ->
+                versions.governing(container.account().value(), container.name().value());
+            case Cause.ByRequest _ -> Optional.empty();
+        };
+        return governing.filter(version -> !version.policy().rules().stream().noneMatch(PolicyGate::mayKeep));
     }
 
     private Optional<Stay> stay(PolicyVersion version, Verdict verdict) {

@@ -25,12 +25,14 @@ import io.spillway.tier.target.Targets;
 public record RequestedMoves(Candidates candidates, Transitions transitions, IntentJournal journal, Targets targets,
         PolicyVersions policies) {
 
+    /** The request that stands as the cause of these moves. */
+    static final String REQUEST = "storage-class";
     private static final Duration RETRY = Duration.ofSeconds(30);
 
     /**
      * Plans the move of one version. As with lifecycle rules, a hold or a recall rule of the bucket's policy wins.
      *
-     * @throws ObjectStoreException.Unavailable if the target takes nothing now, or the version is on its way elsewhere
+     * @throws ObjectStoreException.Unavailable if the version is on its way elsewhere
      */
     public void plan(ContainerEntry container, ObjectKey key, VersionId version, String target, Instant now)
             throws ObjectStoreException {
@@ -48,12 +50,13 @@ public record RequestedMoves(Candidates candidates, Transitions transitions, Int
             throw new ObjectStoreException.Unavailable(
                     "the object is being moved, and can get another storage class when that is over", RETRY);
         }
-        Target open = targets.find(target).filter(_ -> targets.evacuation(target).isEmpty())
-                .orElseThrow(
-                        () -> new ObjectStoreException.Unavailable("the object is stored as STANDARD, because target "
-                                + target + " takes no objects now; see: spillway target list", RETRY));
+        Target open = targets.find(target).filter(_ -> targets.evacuation(target).isEmpty()).orElse(null);
+        if (open == null) {
+            // The target closed during the write. An error now would make the client store the object again.
+            return;
+        }
         // One cause for all writes of an hour: the engine packs and tracks intents by their cause.
-        Cause cause = new Cause.ByRequest("storage-class", now.truncatedTo(ChronoUnit.HOURS));
+        Cause cause = new Cause.ByRequest(REQUEST, now.truncatedTo(ChronoUnit.HOURS));
         journal.planAtOnce(container.ref(), candidate.generation(), cause,
                 new Movement.Tier(open.name(), open.fingerprint(), open.storageClass(), Duration.ZERO,
                         candidate.target()));

@@ -87,6 +87,11 @@ public final class GatewayFixture implements AutoCloseable {
     /** Targets that take nothing; the appliance's tests have real ones. */
     static final StorageClasses CLASSES = new StorageClasses() {
         @Override
+        public boolean takesObjects(String storageClass) {
+            return true;
+        }
+
+        @Override
         public Destination destination(AccountName account, String storageClass) {
             return switch (storageClass) {
                 case "GLACIER_IR", "GLACIER", "STANDARD_IA", "shelf" -> new Destination.Open();

@@ -132,4 +132,15 @@ public final class Bucket {
         return Facts.of(request.account().value(), name.value(), key.value()).withMetadata(metadata)
                 .withMtime(FileTimes.mtime(metadata).orElse(null));
     }
+
+    /** The facts of a current version once an imported one has replaced it; empty if the bucket keeps no versions. */
+    public Optional<Facts> displaced(ObjectStat current, Instant imported, Instant now) throws ObjectStoreException {
+        if (versioning() == Versioning.OFF) {
+            return Optional.empty();
+        }
+        return Optional.of(facts(current.ref().key(), current.attributes().metadata()).withSize(current.size())
+                .withCreated(current.modified()).withTags(current.tags().pairs())
+                .withLockedUntil(current.lock().until())
+                .withPlace(new Facts.Place(2, imported.isBefore(current.modified()) ? now : imported, false)));
+    }
 }

@@ -21,6 +21,7 @@ import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStore;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.object.ObjectWriter.PutRequest;
+import io.spillway.cluster.api.object.ObjectWriter.WriteCondition;
 import io.spillway.cluster.api.object.RequestContext;
 import io.spillway.cluster.api.object.RequestContext.Principal.AccountPrincipal;
 import io.spillway.cluster.api.object.SourceHistory;
@@ -53,7 +54,8 @@ public final class BucketWriter {
         this.store = store;
         this.imports = imports;
         this.name = request.bucket();
-        this.context = new RequestContext(new AccountPrincipal(request.account(), "import", KeyRights.ALL), job,
+        this.context = new RequestContext(
+                new AccountPrincipal(request.account(), ObjectImports.ACCESS_KEY, KeyRights.ALL), job,
                 Instant.MAX);
         this.space = space;
         this.throttle = throttle;
@@ -116,8 +118,8 @@ public final class BucketWriter {
         }
     }
 
-    public void putMarker(ObjectKey key, Instant modified) throws ObjectStoreException {
-        imports.importMarker(context, name, key, modified);
+    public void putMarker(ObjectKey key, Instant modified, WriteCondition condition) throws ObjectStoreException {
+        imports.importMarker(context, name, key, modified, condition);
     }
 
     public void tag(ObjectRef ref, Tags tags) throws ObjectStoreException {

@@ -173,6 +173,10 @@ public final class FolderImport implements Transfer {
             } else {
                 tally.add(object.isPresent() ? Count.CHANGED : Count.NEW, file.length());
                 forecast.count(facts(file), tally);
+                if (object.isPresent() && forecast.matters()) {
+                    bucket.displaced(object.get(), lastModified(file), forecast.clock().instant())
+                            .filter(forecast::expires).ifPresent(facts -> forecast.count(facts, tally));
+                }
             }
         }
 
@@ -265,15 +269,12 @@ public final class FolderImport implements Transfer {
                     || SourceFile.etag(entry.path(), file, object.partSizes(), throttle).equals(object.etag());
         }
 
-        /** Whether a client wrote the object after the file's last change, so that replacing it could lose data. */
+        /** Whether the object is newer than the file, so that replacing it could lose data. */
         private boolean isKept(ObjectStat object, FileStatus file) {
             Optional<Instant> recorded = metadata(object).modified();
-            boolean imported = object.attributes().metadata().containsKey("file-mtime")
-                    && recorded.filter(time -> !time.isBefore(object.modified())).isPresent();
             boolean sameFile = object.size() == file.length()
                     && recorded.filter(time -> time.getEpochSecond() == file.modified().getEpochSecond()).isPresent();
-            return !request.has(Option.OVERWRITE) && object.modified().isAfter(file.modified()) && !imported
-                    && !sameFile;
+            return !request.has(Option.OVERWRITE) && object.modified().isAfter(file.modified()) && !sameFile;
         }
 
         private FileMetadata metadata(ObjectStat object) {

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -89,6 +90,13 @@ record ImportedKey(String name, ObjectKey key, List<SourceVersion> versions, Tra
         VersionMatch match = match();
         reportKept(match, tally);
         int first = first(match);
+        if (forecast.matters() && first < versions.size() && match.latest().isPresent()) {
+            Optional<ObjectStat> current = stat(match.latest().get());
+            if (current.isPresent()) {
+                bucket.displaced(current.get(), versions.get(first).modified(), forecast.clock().instant())
+                        .filter(forecast::expires).ifPresent(facts -> forecast.count(facts, tally));
+            }
+        }
         for (int i = 0; i < versions.size(); i++) {
             SourceVersion version = versions.get(i);
             if (i >= first) {
@@ -160,7 +168,11 @@ record ImportedKey(String name, ObjectKey key, List<SourceVersion> versions, Tra
             throws TransferException, ObjectStoreException, ObjectFailure {
         awaitTime(version);
         if (version.marker()) {
-            writer.putMarker(key, version.modified());
+            try {
+                writer.putMarker(key, version.modified(), condition);
+            } catch (ObjectStoreException.PreconditionFailed | ObjectStoreException.NoSuchKey _) {
+                throw changedByClient();
+            }
             return WriteCondition.IF_ABSENT;
         }
         List<Long> parts = source.partSizes(version);
@@ -182,8 +194,12 @@ record ImportedKey(String name, ObjectKey key, List<SourceVersion> versions, Tra
         } catch (ObjectStoreException.RetentionTooLong | ObjectStoreException.NotLocking e) {
             throw new ObjectFailure(Kind.UNWRITABLE, String.valueOf(e.getMessage()));
         } catch (ObjectStoreException.PreconditionFailed | ObjectStoreException.NoSuchKey _) {
-            throw new ObjectFailure(Kind.NEWER, "a client changed the key in the bucket meanwhile");
+            throw changedByClient();
         }
+    }
+
+    private static ObjectFailure changedByClient() {
+        return new ObjectFailure(Kind.NEWER, "a client changed the key in the bucket meanwhile");
     }
 
     private static SourceHistory history(SourceVersion version, List<Long> parts) throws ObjectFailure {
@@ -212,7 +228,7 @@ record ImportedKey(String name, ObjectKey key, List<SourceVersion> versions, Tra
         boolean changed = found.filter(writer::wrote).isPresent();
         if (found.isPresent()) {
             ObjectStat stat = found.get();
-            Tags tags = source.tags(version);
+            Tags tags = tagsFor(version, stat);
             try {
                 if (!tags.equals(stat.tags())) {
                     writer.tag(stat.ref(), tags);
@@ -230,6 +246,13 @@ record ImportedKey(String name, ObjectKey key, List<SourceVersion> versions, Tra
             }
         }
         tally.add(changed ? Count.COPIED : Count.UNCHANGED, version.size());
+    }
+
+    /** Tags that only the copy has are kept, since a hold rule may depend on them. */
+    private Tags tagsFor(SourceVersion version, ObjectStat copy) throws TransferException, ObjectFailure {
+        Map<String, String> tags = new HashMap<>(request.has(Option.OVERWRITE) ? Map.of() : copy.tags().pairs());
+        tags.putAll(source.tags(version).pairs());
+        return new Tags(tags);
     }
 
     /** A listing leaves attributes out. Empty for a delete marker. */
@@ -294,7 +317,7 @@ record ImportedKey(String name, ObjectKey key, List<SourceVersion> versions, Tra
             if (!headers.attributes().equals(copy.get().attributes())) {
                 differences.add("metadata");
             }
-            if (!source.tags(version).equals(copy.get().tags())) {
+            if (!tagsFor(version, copy.get()).equals(copy.get().tags())) {
                 differences.add("tags");
             }
             if (!missing(headers.lock(), copy.get().lock()).isEmpty()) {

@@ -3,6 +3,7 @@ package io.spillway.cluster.account;
 import java.util.concurrent.TimeUnit;
 
 import io.spillway.cluster.api.object.Authoriser;
+import io.spillway.cluster.api.object.ObjectImports;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.object.RequestContext;
 import io.spillway.cluster.api.object.RequestContext.Principal;
@@ -22,7 +23,8 @@ public final class ClientUse implements Authoriser {
 
     @Override
     public void authorise(RequestContext context, Action action, Resource resource) throws ObjectStoreException {
-        if (context.principal() instanceof Principal.AccountPrincipal) {
+        if (context.principal() instanceof Principal.AccountPrincipal client
+                && !client.accessKeyId().equals(ObjectImports.ACCESS_KEY)) {
             last = System.nanoTime();
         }
         next.authorise(context, action, resource);

@@ -532,7 +532,7 @@ public sealed interface ContainerCommand extends Command {
 
     /** Makes a delete marker with the time that it had in another system. Answers {@link Outcome.Marked}. */
     record ImportMarker(ContainerRef container, ObjectKey key, VersionId marker, Instant modified,
-            Graces graces) implements ContainerCommand {
+            WriteCondition condition, Graces graces) implements ContainerCommand {
         @Override
         public FormatLevel minimumLevel() {
             return FormatLevel.V24;

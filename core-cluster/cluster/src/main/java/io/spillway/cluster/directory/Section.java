@@ -58,7 +58,7 @@ public record Section(List<Epoch> epochs, long from, long to, Instant complete, 
     public FormatLevel minimumLevel() {
         return settings.flatMap(Settings::documents).isPresent()
                 ? FormatLevel.V24
-                : FormatLevel.BASE;
+                : settings.flatMap(Settings::lifecycle).map(StoredLifecycle::minimumLevel).orElse(FormatLevel.BASE);
     }
 
     /** Which site has given the positions from {@code first} on. Where two lists differ, two sites have both written. */

@@ -240,12 +240,13 @@ public final class ClusterObjectStore extends ClusterContainers implements Objec
     }
 
     @Override
-    public VersionId importMarker(RequestContext context, ContainerName name, ObjectKey key, Instant lastModified)
+    public VersionId importMarker(RequestContext context, ContainerName name, ObjectKey key, Instant lastModified,
+            WriteCondition condition)
             throws ObjectStoreException {
         ContainerEntry container = access.enter(context, Action.DELETE_OBJECT, name, key);
         VersionId marker = node.newVersion();
         node.proposals().apply(context, new ContainerCommand.ImportMarker(container.ref(), key, marker,
-                importable(lastModified), node.settings().graces()), Subject.of(name, key, WriteCondition.ALWAYS));
+                importable(lastModified), condition, node.settings().graces()), Subject.of(name, key, condition));
         return marker;
     }
 

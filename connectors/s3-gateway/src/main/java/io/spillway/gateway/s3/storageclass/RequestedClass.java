@@ -42,7 +42,11 @@ public final class RequestedClass {
         String name = asked.get();
         boolean repeated = name.equalsIgnoreCase(sourceClass);
         return switch (classes.destination(call.account(), name)) {
-            case Destination.Open _ -> asked;
+            case Destination.Open _ when classes.takesObjects(name) -> asked;
+            case Destination.Open _ when repeated -> Optional.empty();
+            case Destination.Open _ -> throw new S3Exception(S3ErrorCode.INVALID_STORAGE_CLASS,
+                    "The target of this storage class is being evacuated or is out of service. Write the object as STANDARD")
+                    .detail("StorageClassRequested", name);
             // The account sees this class because the operator's policy moves its objects there, and so it will the new one.
             case Destination.Closed(String target) when repeated
                     || classes.isUsedByPolicy(call.account(), call.bucket(), target) ->

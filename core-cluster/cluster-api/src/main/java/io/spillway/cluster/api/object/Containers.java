@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 
 import io.spillway.cluster.api.event.NotificationRule;
+import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.StoragePolicyName;
@@ -106,6 +107,11 @@ public interface Containers {
                 throw new IllegalStateException("a lifecycle configuration was stored that cannot be read: "
                         + e.getMessage(), e);
             }
+        }
+
+        /** Format 23 reads only the storage classes of S3. */
+        public FormatLevel minimumLevel() {
+            return Lifecycle.STORAGE_CLASSES.containsAll(read().storageClasses()) ? FormatLevel.BASE : FormatLevel.V24;
         }
 
         /** What the rules will delete, and when. */

@@ -13,6 +13,9 @@ import io.spillway.cluster.api.name.VersionId;
  * those of {@link ObjectWriter}; both methods throw {@link ObjectStoreException.UpgradeUnfinished} below format level 24.
  */
 public interface ObjectImports {
+    /** Stands for the access key in an import's requests. Background work yields to clients, but not to imports. */
+    String ACCESS_KEY = "import";
+
     /**
      * Stores a new current version of up to {@link SourceHistory#MAX_BYTES}. Its lock may hold a retention that is over, and its
      * source needs no checksum.
@@ -28,6 +31,7 @@ public interface ObjectImports {
      * @return the id by which clients know the marker
      * @throws ObjectStoreException.WrongVersioning unless the container has versioning enabled
      */
-    VersionId importMarker(RequestContext context, ContainerName container, ObjectKey key, Instant lastModified)
+    VersionId importMarker(RequestContext context, ContainerName container, ObjectKey key, Instant lastModified,
+            ObjectWriter.WriteCondition condition)
             throws ObjectStoreException;
 }

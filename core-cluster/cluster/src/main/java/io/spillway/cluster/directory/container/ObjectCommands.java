@@ -128,7 +128,7 @@ final class ObjectCommands {
                     "bucket " + tx.header().name + " takes delete markers only with versioning enabled"));
         }
         return delete(tx.importing(command.modified()), new DeleteObject(command.container(), command.key(),
-                Optional.empty(), WriteCondition.ALWAYS, command.marker(), command.graces()));
+                Optional.empty(), command.condition(), command.marker(), command.graces()));
     }
 
     /** The version id stays: the bytes do, and pointers to them. */

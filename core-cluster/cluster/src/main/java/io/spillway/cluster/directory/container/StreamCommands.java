@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 import io.spillway.cluster.api.change.ChangeLog.Change;
 import io.spillway.cluster.api.change.ChangeLog.Mark;
 import io.spillway.cluster.api.event.NotificationRule;
+import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.transition.TransitionState.Released;
@@ -455,6 +456,10 @@ final class StreamCommands {
                     : new Outcome.Refused(new Refusal.NoSuchContainer());
         }
         header.state = Header.State.OPEN;
+        if (ContainerSchema.FORMAT.levelOf(tx.file()).isAtLeast(FormatLevel.V24)) {
+            // What the other site has imported is older than this site's last policy run, so the next run has to be a full one.
+            ReviewTable.forget(tx.file());
+        }
         ChangeTable.nextEpoch(tx.file(), new Epoch(Math.max(command.epoch(), epochs.getLast().number() + 1),
                 command.site(), header.lastChange + 1));
         Set<String> followers = NotificationTable.load(tx.file()).stream().map(NotificationRule::follower)
