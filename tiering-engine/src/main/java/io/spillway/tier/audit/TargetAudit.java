@@ -345,7 +345,7 @@ final class TargetAudit {
     private boolean isMarked(Stored stored) throws CloudException, CutShortException {
         budget.request();
         try {
-            return target.store().stat(stored.ref().ref()).mark().isPresent();
+            return target.store().recorded(stored.ref().ref()).mark().isPresent();
         } catch (CloudException.NotFound _) {
             return false;
         }

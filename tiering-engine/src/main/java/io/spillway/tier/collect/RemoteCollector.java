@@ -409,7 +409,7 @@ public final class RemoteCollector {
     /** What is absent is gone only where the target is known to be there. */
     private static boolean isGone(Target target, RemoteObject remote) {
         try {
-            StoredObject _ = target.store().stat(target.exact(remote).ref());
+            StoredObject _ = target.store().recorded(target.exact(remote).ref());
             return false;
         } catch (CloudException.NotFound _) {
             try {

@@ -154,7 +154,7 @@ public final class CopyMover {
     private static RemoteObject left(RemoteObject old, Target leaves) {
         RemoteObject own = leaves.own(old).orElseThrow();
         try {
-            StoredObject newest = leaves.store().stat(CloudRef.newest(leaves.cloudKey(own.key())));
+            StoredObject newest = leaves.store().recorded(CloudRef.newest(leaves.cloudKey(own.key())));
             return newest.length() == own.length() && newest.evidence().equals(leaves.evidence(old))
                     ? leaves.remote(newest, own.length(), own.crc32c())
                     : own;

@@ -270,8 +270,10 @@ final class Mover {
         if (!NativeName.is(key)) {
             return target.store().stat(CloudRef.newest(key));
         }
-        return target.marked(key, attempted.attempt().mark(intent.id())).stream().findFirst().orElseThrow(
-                () -> new CloudException.NotFound("no version of \"" + key + "\" is of this attempt"));
+        StoredObject marked = target.marked(key, attempted.attempt().mark(intent.id())).stream().findFirst()
+                .orElseThrow(
+                        () -> new CloudException.NotFound("no version of \"" + key + "\" is of this attempt"));
+        return target.store().stat(marked.ref().ref());
     }
 
     /** Whether the next write to its name leaves an object where it is. */

@@ -208,7 +208,7 @@ public final class Restore {
 
     /** Fetches a copy and compares it with what the target vouches for. */
     private RemoteObject fetch(Copy copy, Path file) throws RestoreException, CloudException, IOException {
-        StoredObject stored = target.store().stat(copy.ref().ref());
+        StoredObject stored = target.store().recorded(copy.ref().ref());
         try (CloudContent content = target.store().open(copy.ref().ref(), ReadRange.WHOLE);
                 OutputStream out = Files.newOutputStream(file)) {
             ByteBuffer buffer = ByteBuffer.allocate(BUFFER);

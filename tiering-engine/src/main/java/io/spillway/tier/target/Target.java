@@ -282,12 +282,12 @@ public record Target(String name, String storageClass, CloudStore store, Ownersh
         return marked(versions(key)).stream().filter(stored -> stored.mark().equals(Optional.of(mark))).toList();
     }
 
-    /** Those of the versions that have any mark. */
+    /** Those of the versions that have any mark. Their bytes are not verified, so damaged ones are included. */
     public List<StoredObject> marked(List<ExactRef> versions) throws CloudException {
         List<StoredObject> marked = new ArrayList<>();
         for (ExactRef version : versions) {
             try {
-                StoredObject stored = store.stat(version.ref());
+                StoredObject stored = store.recorded(version.ref());
                 if (stored.mark().isPresent()) {
                     marked.add(stored);
                 }

@@ -354,6 +354,11 @@ public final class TargetWatch {
             }
 
             @Override
+            public StoredObject recorded(CloudRef ref) throws CloudException {
+                return reader.recorded(ref);
+            }
+
+            @Override
             public Listing list(String prefix, ListCursor after, int limit) throws CloudException {
                 return reader.list(prefix, after, limit);
             }

@@ -190,6 +190,26 @@ class NativeLayoutTest extends EngineScenario {
     }
 
     @Test
+    void anUploadThatFailsItsReadBackIsReplacedAndRemoved() throws Exception {
+        var damaged = new AtomicReference<CloudRef>();
+        faults.onNextPut((store, key, source, condition, journal) -> {
+            damaged.set(store.put(key, source, condition, journal).ref().ref());
+            throw new CloudException.OutcomeUnknown("no answer");
+        });
+        faults.onStat((store, ref) -> {
+            if (ref.equals(damaged.get())) {
+                throw new CloudException.Corrupt("the read-back found other bytes");
+            }
+            return store.stat(ref);
+        });
+        release();
+        collectEverything();
+        faults.none();
+        assertThat(versions(K)).singleElement().extracting(kept -> kept.ref().ref()).isNotEqualTo(damaged.get());
+        assertThat(node.read("k")).isEqualTo(BYTES);
+    }
+
+    @Test
     void aTargetThatRefusesEverythingIsPaused() throws Exception {
         faults.onPut((_, _, _, _, _) -> {
             throw new CloudException.Refused("storing", "a cap is reached");

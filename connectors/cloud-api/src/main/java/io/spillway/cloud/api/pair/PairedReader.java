@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 import io.spillway.cloud.api.CloudException;
@@ -330,14 +331,23 @@ public final class PairedReader implements CloudReader {
     /** Asks both: a proof of one copy says nothing of the other. */
     @Override
     public StoredObject stat(CloudRef ref) throws CloudException {
+        return both(ref, member -> member.reader()::stat);
+    }
+
+    @Override
+    public StoredObject recorded(CloudRef ref) throws CloudException {
+        return both(ref, member -> member.reader()::recorded);
+    }
+
+    private StoredObject both(CloudRef ref, Function<Member, Question> request) throws CloudException {
         if (ref.generation() instanceof Generation.Newest) {
-            return joined(members.getFirst().reader().stat(ref), members.getLast().reader().stat(ref));
+            return joined(request.apply(members.getFirst()).ask(ref), request.apply(members.getLast()).ask(ref));
         }
         PairTag tag = tag(ref);
         Instant modified = Instant.MIN;
         for (Member member : members) {
             Half half = tag.halves().get(member.index()).orElseThrow(() -> notFound(ref.key()));
-            Instant last = copy(member.reader()::stat, ref.key(), tag.length(), half).modified();
+            Instant last = copy(request.apply(member), ref.key(), tag.length(), half).modified();
             modified = last.isAfter(modified) ? last : modified;
         }
         return new StoredObject(ref.key(), Optional.empty(), tag.toString(), tag.length(), tag.evidence(), modified);
@@ -436,10 +446,10 @@ public final class PairedReader implements CloudReader {
         return new Listing.Stored(new ExactRef(key, new Generation.Tagged(tag.toString())), length, modified);
     }
 
-    /** What is damaged or goes just now is named without its digest, and can be removed so. */
+    /** A copy whose metadata is damaged, or that is being removed, is named without its digest, and can be removed so. */
     private static Half half(Member member, Listing.Stored stored) throws CloudException {
         try {
-            return Half.of(member.reader().stat(stored.ref().ref()));
+            return Half.of(member.reader().recorded(stored.ref().ref()));
         } catch (CloudException.NotFound | CloudException.PreconditionFailed | CloudException.Corrupt _) {
             return new Half(stored.ref().generation(), Optional.empty());
         }

@@ -130,6 +130,11 @@ final class TimeLimitedCloudStore extends ForwardingCloudStore {
     }
 
     @Override
+    public StoredObject recorded(CloudRef ref) throws CloudException {
+        return limited(() -> super.recorded(ref));
+    }
+
+    @Override
     public Listing list(String prefix, ListCursor after, int limit) throws CloudException {
         return limited(() -> super.list(prefix, after, limit));
     }

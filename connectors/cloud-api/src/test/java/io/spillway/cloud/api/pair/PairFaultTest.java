@@ -86,6 +86,16 @@ final class PairFaultTest {
     }
 
     @Test
+    void listingAndDescribingVerifyNoBytes() throws Exception {
+        StoredObject stored = put(new PairedCloudStore(first, second), source);
+        CloudStore pair = new PairedCloudStore(new Damaged(first), second);
+        assertThat(pair.recorded(stored.ref().ref()).ref()).isEqualTo(stored.ref());
+        assertThat(pair.list("", ListCursor.START, 10).items()).singleElement()
+                .extracting(item -> ((Listing.Stored) item).ref()).isEqualTo(stored.ref());
+        assertThatThrownBy(() -> pair.stat(stored.ref().ref())).isInstanceOf(CloudException.Corrupt.class);
+    }
+
+    @Test
     void twoCopiesThatBreakAtOtherPlacesAreOneWholeObject() throws Exception {
         StoredObject stored = put(new PairedCloudStore(first, second), source);
         PairedCloudStore pair = new PairedCloudStore(
