@@ -189,7 +189,8 @@ public final class NodeRestore {
             TargetRecords records = SealedTargets.open(engine, engine::targets, master);
             String name = from.target().name();
             records.put(from.record(report.owner(), records.find(name).map(TargetRecord::settings)
-                    .orElse(report.rebuilt().dropped().targets().getOrDefault(name, Map.of()))));
+                    .orElse(report.rebuilt().dropped().targets().getOrDefault(name, Map.of())),
+                    engine.levels().current()));
             AccountKeys.open(data, master, random, clock).take(keys);
             return each(report.others()).filter(other -> records.find(other.name())
                     .filter(record -> record.fingerprint().equals(other.fingerprint())).isEmpty()).toList();

@@ -15,6 +15,7 @@ import io.spillway.cloud.api.CloudStore;
 import io.spillway.cloud.api.Listing.ListCursor;
 import io.spillway.cloud.api.owner.Owner;
 import io.spillway.cloud.api.owner.TargetOwnership;
+import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.registry.TargetRecords.TargetRecord;
 import io.spillway.tier.encryption.EncryptionKeys;
@@ -117,17 +118,28 @@ public final class LostTarget implements AutoCloseable {
     /**
      * How the restored node is to know it, now that it is its own.
      *
-     * @param former the lost node's settings of it. Those that cost money or hold moves back stay, unless the operator has named others
+     * @param former the lost node's settings of it. Those for costs, limits and the network stay, unless the operator has named others
+     * @param level of the restored appliance
      */
-    public TargetRecord record(Owner owner, Map<String, String> former) {
+    public TargetRecord record(Owner owner, Map<String, String> former, FormatLevel level) {
+        return new TargetRecord(request.name(), request.type(), store.identity().fingerprint(), owner.epoch(),
+                restored(request, settings, former, level), request.credentials());
+    }
+
+    static Map<String, String> restored(TargetRequest request, Map<String, String> settings, Map<String, String> former,
+            FormatLevel level) {
         Map<String, String> all = new HashMap<>(settings);
+        if (request.setting(TargetRequest.PROXY).isEmpty()
+                && (!former.isEmpty() || !level.isAtLeast(FormatLevel.V24))) {
+            // The default served only to fetch the backups.
+            all.remove(TargetRequest.PROXY);
+        }
         all.putAll(TargetPace.among(former));
         Stream.of(TargetRequest.CLASS, TargetRequest.COMPRESSION, TargetRequest.PACK_SIZE, TargetRequest.PACK_OBJECTS,
-                TargetRequest.ACCOUNTS, S3Connector.DIALECT)
+                TargetRequest.ACCOUNTS, TargetRequest.PROXY, TargetRequest.CA)
                 .filter(key -> former.containsKey(key) && request.setting(key).isEmpty())
                 .forEach(key -> all.put(key, former.get(key)));
-        return new TargetRecord(request.name(), request.type(), store.identity().fingerprint(), owner.epoch(), all,
-                request.credentials());
+        return all;
     }
 
     @Override

@@ -37,7 +37,7 @@ final class TargetDiscoveryTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"aws-chain,on", "aws-profile,archive", "proxy,http://127.0.0.1:3128"})
+    @CsvSource({"aws-chain,on", "proxy,none", "aws-profile,archive", "proxy,http://127.0.0.1:3128"})
     void aNewSettingWaitsForLevel24(String name, String value) throws Exception {
         assertThatThrownBy(() -> addAgain(FormatLevel.BASE, OF_FORMAT_23, Map.of(name, value)))
                 .hasMessageContaining("--" + name).hasMessageContaining("upgrade finish");
@@ -51,5 +51,31 @@ final class TargetDiscoveryTest {
 
         assertThatThrownBy(() -> addAgain(FormatLevel.BASE, garage, Map.of())).hasMessageContaining("differs from AWS");
         assertThat(addAgain(FormatLevel.V24, garage, Map.of())).isEqualTo(garage);
+    }
+
+    @ParameterizedTest
+    @CsvSource({",,", "none,,none", "http://127.0.0.1:3128,,http://127.0.0.1:3128", "none,environment,environment"})
+    void aRestoreKeepsTheFormerProxyUnlessOneIsGiven(String before, String given, String after) {
+        Map<String, String> former = new HashMap<>(OF_FORMAT_23);
+        former.compute("proxy", (_, _) -> before);
+        former.put("dialect", "no-trailers");
+
+        Map<String, String> restored = restored(given == null ? Map.of() : Map.of("proxy", given), former,
+                FormatLevel.V24);
+
+        assertThat(restored.get("proxy")).isEqualTo(after);
+        assertThat(restored).as("the marker outranks the backup").doesNotContainKey("dialect");
+    }
+
+    @Test
+    void aRestoreUnderANewNameTakesTheDefaultProxyOfItsLevel() {
+        assertThat(restored(Map.of(), Map.of(), FormatLevel.BASE)).isEqualTo(OF_FORMAT_23);
+        assertThat(restored(Map.of(), Map.of(), FormatLevel.V24)).containsEntry("proxy", "environment");
+    }
+
+    private static Map<String, String> restored(Map<String, String> given, Map<String, String> former,
+            FormatLevel level) {
+        return LostTarget.restored(new TargetRequest("cold", "s3", given, Map.of()),
+                TargetDiscovery.withDefaultProxy(OF_FORMAT_23), former, level);
     }
 }
