@@ -35,7 +35,7 @@ final class S3Connector implements TargetConnector {
     private static final String SESSION_TOKEN = "aws_session_token";
     private static final String STORED_CLASS = "stored-class";
     /** Absent for AWS, and for services that do all that it does. */
-    static final String DIALECT = "dialect";
+    private static final String DIALECT = "dialect";
     private static final String DEFAULT_REGION = "us-east-1";
 
     @Override
@@ -94,7 +94,7 @@ final class S3Connector implements TargetConnector {
             if (asked) {
                 throw new TierException("--detect writes to the target, which this site only reads; leave it out");
             }
-            return known.isPresent() ? with(settings, dialect(known.get())) : discoverExisting(request, settings);
+            return known.isPresent() ? withNotedDialect(request, settings) : discoverExisting(request, settings);
         }
         if (known.isPresent() && !asked) {
             return with(settings, dialect(known.get()));
@@ -115,8 +115,12 @@ final class S3Connector implements TargetConnector {
     @Override
     public Map<String, String> discoverExisting(TargetRequest request, Map<String, String> settings)
             throws TierException, CloudException {
-        Map<String, String> located = located(request, settings);
-        return settings.containsKey(TargetRequest.ENDPOINT)
+        return withNotedDialect(request, located(request, settings));
+    }
+
+    private static Map<String, String> withNotedDialect(TargetRequest request, Map<String, String> located)
+            throws TierException, CloudException {
+        return located.containsKey(TargetRequest.ENDPOINT)
                 ? with(located, S3Detection.noted(target(located), access(located, request::credentials)))
                 : located;
     }

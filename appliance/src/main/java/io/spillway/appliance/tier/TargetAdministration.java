@@ -151,8 +151,11 @@ public final class TargetAdministration {
                 .with(TargetPace.among(wanted.settings()));
         Layout layout = request.layout();
         Encryption encryption = request.encryption(connector.usualEncryption());
-        Map<String, String> settings = new HashMap<>(new TargetDiscovery(connector, levels).complete(request,
-                settings(connector, request), records.find(given.name())));
+        Map<String, String> place = settings(connector, request);
+        // Before discovery, which writes to the place.
+        Optional<TargetRecord> known = known(request, fingerprint(connector, request, place));
+        Map<String, String> settings = new HashMap<>(
+                new TargetDiscovery(connector, levels).complete(request, place, known));
         request.setting(TargetRequest.CLASS).ifPresent(shown -> settings.put(TargetRequest.CLASS, shown));
         settings.put(TargetRequest.ENCRYPTION, encryption.toString());
         settings.put(TargetRequest.COMPRESSION, request.compression());
@@ -165,16 +168,18 @@ public final class TargetAdministration {
         if (readOnly) {
             settings.put(TargetRequest.READ_ONLY, "on");
         }
-        records.find(given.name())
-                .ifPresent(known -> TargetEvacuation.put(settings, TargetEvacuation.of(known.settings())));
+        known.ifPresent(record -> TargetEvacuation.put(settings, TargetEvacuation.of(record.settings())));
         try (CloudStore store = connector.open(settings, request::credentials)) {
             String fingerprint = store.identity().fingerprint();
-            Optional<TargetRecord> known = known(request, fingerprint);
             refuseDangers(store);
             if (layout == Layout.NATIVE && store.capabilities().versions() == Versions.NONE) {
                 throw new TierException("--layout native needs a target that keeps versions; " + VERSIONS);
             }
             Owner owner = readOnly ? ownerOfOthers(store) : claim(store, known);
+            if (request.setting(TargetRequest.DETECT).isPresent()) {
+                // Restores and second sites read the dialect from the marker.
+                TargetOwnership.of(store).rewrite(owner);
+            }
             TargetRecord record = new TargetRecord(request.name(), connector.type(), fingerprint,
                     readOnly ? known.map(TargetRecord::ownerEpoch).orElse(0L) : owner.epoch(), settings,
                     request.credentials());
@@ -209,6 +214,15 @@ public final class TargetAdministration {
         } catch (TierException e) {
             Optional<String> path = Optional.ofNullable(known.get().settings().get(TargetRequest.PATH));
             throw request.setting(TargetRequest.PATH).equals(path) ? e : elsewhere(known.get());
+        }
+    }
+
+    private static String fingerprint(TargetConnector connector, TargetRequest request, Map<String, String> place)
+            throws TierException {
+        try (CloudStore store = connector.open(place, request::credentials)) {
+            return store.identity().fingerprint();
+        } catch (IllegalArgumentException | IllegalStateException e) {
+            throw new TierException("target " + request.name() + " was not added: " + e.getMessage(), e);
         }
     }
 

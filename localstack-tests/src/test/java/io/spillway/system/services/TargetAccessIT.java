@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.stream.Stream;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
@@ -18,6 +19,15 @@ import javax.net.ssl.SSLContext;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
 import io.spillway.cloud.api.network.Network;
+import io.spillway.cloud.api.owner.Owner;
+import io.spillway.cloud.api.owner.TargetOwnership;
+import io.spillway.cloud.s3.S3Access;
+import io.spillway.cloud.s3.S3CloudStore;
+import io.spillway.cloud.s3.S3CloudStore.S3Credentials;
+import io.spillway.cloud.s3.S3Detection;
+import io.spillway.cloud.s3.S3Dialect;
+import io.spillway.cloud.s3.S3Settings;
+import io.spillway.cloud.s3.S3Target;
 import io.spillway.system.appliance.ApplianceProcess;
 import io.spillway.system.appliance.Poll;
 import io.spillway.system.command.CommandProcess;
@@ -34,6 +44,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** How {@code target add} reaches a service: credentials that renew, the region, a proxy and a private CA. */
 final class TargetAccessIT {
     private static final char[] STORE_PASSWORD = "changeit".toCharArray();
+    private static final S3Access ACCESS = S3Access.withKeys(() -> new S3Credentials("id", "secret", Optional.empty()));
+    private static final S3Dialect OUTDATED = S3Dialect.parse("no-trailers,no-checksums,stray-version-ids");
 
     @TempDir
     static Path folder;
@@ -129,6 +141,46 @@ final class TargetAccessIT {
             assertThat(service.accessKeys()).containsOnly("key-of-the-test", "process-1");
             assertThat(done(add("changing", service, "--credentials", keys))).doesNotContain("profile")
                     .contains("composite-checksums");
+        }
+    }
+
+    @Test
+    void detectingAgainUpdatesTheMarkerAndTouchesNoOtherPlace() throws Exception {
+        try (ModelledService service = new ModelledService(ServiceModel.R2);
+                ModelledService other = new ModelledService(ServiceModel.R2)) {
+            done(add("upgraded", service, "--credentials", keys));
+            S3Target target = place(service, "upgraded");
+            S3Dialect detected = S3Detection.noted(target, ACCESS);
+            note(target, OUTDATED);
+            assertThat(S3Detection.noted(target, ACCESS)).isEqualTo(OUTDATED);
+
+            done(add("upgraded", service, "--detect"));
+
+            assertThat(S3Detection.noted(target, ACCESS)).isEqualTo(detected);
+            assertThat(refused(add("upgraded", other, "--detect"))).contains("never becomes another place");
+            assertThat(other.requests()).isEmpty();
+        }
+    }
+
+    @Test
+    void aSecondSiteReadsTheDialectAtEachAdd() throws Exception {
+        try (ModelledService service = new ModelledService(ServiceModel.R2)) {
+            note(place(service, "theirs"), OUTDATED);
+            assertThat(done(add("theirs", service, "--credentials", keys, "--read-only"))).contains("no-checksums");
+            note(place(service, "theirs"), S3Dialect.parse("no-trailers,composite-checksums,stray-version-ids"));
+            assertThat(done(add("theirs", service))).contains("composite-checksums");
+        }
+    }
+
+    private static S3Target place(ModelledService service, String name) {
+        return new S3Target(ModelledService.BUCKET, "us-east-1", Optional.of(service.endpoint()), name + "/");
+    }
+
+    /** Writes the marker with this dialect, for another cluster if the place is free. */
+    private static void note(S3Target target, S3Dialect dialect) throws Exception {
+        try (S3CloudStore store = new S3CloudStore(target, S3Settings.DEFAULT.with(dialect), ACCESS)) {
+            TargetOwnership ownership = TargetOwnership.of(store);
+            ownership.rewrite(ownership.claim(ownership.owner().map(Owner::cluster).orElseGet(UUID::randomUUID)));
         }
     }
 

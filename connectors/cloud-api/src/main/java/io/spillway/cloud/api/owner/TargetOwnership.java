@@ -83,6 +83,19 @@ public final class TargetOwnership {
         }
     }
 
+    /** Confirms the owner and writes its marker again in the same epoch, which updates the metadata that the store adds to it. */
+    public void rewrite(Owner expected) throws CloudException, IOException {
+        confirm(expected);
+        Owner owner = marker.write(expected, Optional.of(expected));
+        if (!owner.equals(expected)) {
+            if (marker instanceof EarliestMarker) {
+                // A take-over came between. As the newest version, our marker would hide it from confirm().
+                Owner _ = marker.write(owner, Optional.of(owner));
+            }
+            throw belongsTo(owner);
+        }
+    }
+
     private CloudException.Refused belongsTo(Owner owner) {
         return new CloudException.Refused("using " + store.identity(), "it belongs to cluster " + owner.cluster()
                 + " (epoch " + owner.epoch() + "); take another prefix, or, if that cluster is lost, take it over");

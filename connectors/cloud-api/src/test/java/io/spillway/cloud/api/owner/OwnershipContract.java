@@ -1,5 +1,6 @@
 package io.spillway.cloud.api.owner;
 
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -10,7 +11,12 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
 import io.spillway.cloud.api.CloudException;
+import io.spillway.cloud.api.CloudKey;
 import io.spillway.cloud.api.CloudRef;
+import io.spillway.cloud.api.CloudSource;
+import io.spillway.cloud.api.ForwardingCloudStore;
+import io.spillway.cloud.api.StoredObject;
+import io.spillway.cloud.api.UploadJournal;
 import io.spillway.cloud.api.contract.ContractTarget;
 import org.junit.jupiter.api.Test;
 
@@ -33,7 +39,26 @@ public interface OwnershipContract extends ContractTarget {
         Owner owner = ownership().claim(OURS);
         assertThat(owner).isEqualTo(new Owner(OURS, 1));
         assertThat(ownership().claim(OURS)).isEqualTo(owner);
+        ownership().rewrite(owner);
         ownership().confirm(owner);
+    }
+
+    @Test
+    default void aRewriteDoesNotUndoAConcurrentTakeOver() throws Exception {
+        Owner former = ownership().claim(OURS);
+        TargetOwnership overtaken = TargetOwnership.of(new ForwardingCloudStore(store()) {
+            @Override
+            public StoredObject put(CloudKey key, CloudSource source, PutCondition condition, UploadJournal journal)
+                    throws CloudException, IOException {
+                if (ownership().owner().orElseThrow().equals(former)) {
+                    ownership().takeOver(THEIRS);
+                }
+                return super.put(key, source, condition, journal);
+            }
+        });
+        assertThatThrownBy(() -> overtaken.rewrite(former)).hasMessageContaining(THEIRS.toString());
+        assertThatThrownBy(() -> ownership().confirm(former)).hasMessageContaining(THEIRS.toString());
+        ownership().confirm(new Owner(THEIRS, 2));
     }
 
     @Test
