@@ -20,8 +20,6 @@ import io.spillway.cloud.api.machine.RentedMachines;
 import io.spillway.cloud.api.network.Route;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.sync.RequestBody;
-import software.amazon.awssdk.http.apache5.Apache5HttpClient;
-import software.amazon.awssdk.http.apache5.ProxyConfiguration;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.ec2.Ec2Client;
 import software.amazon.awssdk.services.ec2.model.BlockDeviceMapping;
@@ -63,25 +61,15 @@ final class Ec2Machines implements RentedMachines {
 
     private final Region region;
     private final String owner;
+    private final RoutedHttpClient http = new RoutedHttpClient();
     private final Ec2Client ec2;
     private final S3Client s3;
 
     Ec2Machines(Region region, String owner) {
         this.region = region;
         this.owner = owner;
-        this.ec2 = Ec2Client.builder().region(region).httpClientBuilder(http()).build();
-        this.s3 = S3Client.builder().region(region).httpClientBuilder(http()).build();
-    }
-
-    /** By itself the SDK reads HTTP_PROXY only, also for requests over TLS. */
-    private static Apache5HttpClient.Builder http() {
-        Apache5HttpClient.Builder http = Apache5HttpClient.builder();
-        if (Route.fromEnvironment(OWN_ADDRESS) instanceof Route.Proxied proxy) {
-            ProxyConfiguration.Builder through = ProxyConfiguration.builder().endpoint(URI.create(proxy.toString()));
-            proxy.login().ifPresent(login -> through.username(login.user()).password(login.password()));
-            http.proxyConfiguration(through.build());
-        }
-        return http;
+        this.ec2 = Ec2Client.builder().region(region).httpClient(http).build();
+        this.s3 = S3Client.builder().region(region).httpClient(http).build();
     }
 
     @Override
@@ -402,5 +390,6 @@ final class Ec2Machines implements RentedMachines {
     public void close() {
         ec2.close();
         s3.close();
+        http.close();
     }
 }

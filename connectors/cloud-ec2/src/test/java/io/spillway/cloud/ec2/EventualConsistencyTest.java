@@ -3,6 +3,7 @@ package io.spillway.cloud.ec2;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
@@ -38,8 +39,12 @@ final class EventualConsistencyTest {
         HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/", this::answer);
         server.start();
+        // Answers 404 to everything, so the launch fails unless loopback is reached directly.
+        HttpServer proxy = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        proxy.start();
         Map<String, String> properties = Map.of("aws.endpointUrl", "http://127.0.0.1:" + server.getAddress().getPort(),
-                "aws.accessKeyId", "test", "aws.secretAccessKey", "test", "aws.disableEc2Metadata", "true");
+                "aws.accessKeyId", "test", "aws.secretAccessKey", "test", "aws.disableEc2Metadata", "true",
+                "https.proxyHost", "127.0.0.1", "https.proxyPort", Integer.toString(proxy.getAddress().getPort()));
         properties.forEach(System::setProperty);
         try (RentedMachines machines = new Ec2Cloud().machines(Optional.of("eusc-de-east-1"), "owner")) {
             Contents contents = new Contents(Files.writeString(folder.resolve("package"), "x"), "x86_64", "c0ffee",
@@ -53,7 +58,10 @@ final class EventualConsistencyTest {
                     "CreditSpecification.CpuCredits=standard");
             assertThat(bodies.get("PUT /spillway-42-eusc-de-east-1"))
                     .contains("<LocationConstraint>eusc-de-east-1</LocationConstraint>");
+            assertThat(RoutedHttpClient.route(URI.create("https://ec2.example")))
+                    .hasToString("http://127.0.0.1:" + proxy.getAddress().getPort());
         } finally {
+            proxy.stop(0);
             properties.keySet().forEach(System::clearProperty);
             server.stop(0);
         }
