@@ -33,6 +33,8 @@ final class SourcedCredentials implements AwsCredentialsProvider, SdkAutoCloseab
         try {
             return provider().resolveCredentials();
         } catch (RuntimeException e) {
+            // A provider never looks again for a file that was missing when it was made.
+            close();
             throw new UnavailableException(e);
         }
     }
@@ -62,5 +64,6 @@ final class SourcedCredentials implements AwsCredentialsProvider, SdkAutoCloseab
         if (provider instanceof SdkAutoCloseable closeable) {
             closeable.close();
         }
+        provider = null;
     }
 }

@@ -10,6 +10,7 @@ import io.spillway.cloud.api.CloudException;
 import io.spillway.cloud.api.CloudKey;
 import io.spillway.cloud.api.CloudRef;
 import io.spillway.cloud.api.CloudStore;
+import io.spillway.cloud.s3.S3Access.CredentialSource;
 import io.spillway.cloud.s3.S3CloudStore.S3Credentials;
 import io.spillway.cloud.s3.ScriptedServer.Answer;
 import org.junit.jupiter.api.AfterEach;
@@ -72,6 +73,20 @@ final class S3EnvironmentTest {
             assertThatThrownBy(() -> store.stat(CloudRef.newest(new CloudKey("key"))))
                     .isInstanceOf(CloudException.NotFound.class);
             assertThat(server.requests()).containsExactly("HEAD /bucket/key", "HEAD /bucket");
+        }
+    }
+
+    @Test
+    void aProfileThatAppearsLaterIsUsed(@TempDir Path folder) throws Exception {
+        Path file = folder.resolve("credentials");
+        System.setProperty("aws.sharedCredentialsFile", file.toString());
+        try (SourcedCredentials credentials = new SourcedCredentials(new CredentialSource.Profile("late"))) {
+            assertThatThrownBy(credentials::resolveCredentials)
+                    .isInstanceOf(SourcedCredentials.UnavailableException.class);
+            Files.writeString(file, "[late]\naws_access_key_id = id\naws_secret_access_key = secret\n");
+            assertThat(credentials.resolveCredentials().accessKeyId()).isEqualTo("id");
+        } finally {
+            System.clearProperty("aws.sharedCredentialsFile");
         }
     }
 
