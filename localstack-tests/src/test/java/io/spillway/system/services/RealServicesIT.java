@@ -66,7 +66,7 @@ final class RealServicesIT {
     @Nested
     final class Garage extends OnAServer {
         Garage() {
-            super("garage", false, "no-conditions,no-trailers,stray-version-ids");
+            super("garage", false, "no-conditions,no-trailers,stray-version-ids,no-upload-paging");
         }
     }
 

@@ -37,8 +37,8 @@ import software.amazon.awssdk.services.s3.model.S3Exception;
  */
 public final class S3Detection {
     private static final int SMALL_BYTES = 4096;
-    /** So many are in order by chance once in 720 times. */
-    private static final int UPLOADS = 6;
+    /** Garage sorts each page by random upload ids. A page of all but one is in order by chance once in 40,320 times. */
+    private static final int UPLOADS = 9;
     private static final int PAGE = 100;
     /** The CRC-32C of no bytes, and so not of those that go with it. */
     private static final String WRONG_CRC = "AAAAAA==";
@@ -240,7 +240,7 @@ public final class S3Detection {
         List<CloudKey> listed = new ArrayList<>();
         Optional<ListCursor> at = Optional.of(ListCursor.START);
         for (int page = 0; page < UPLOADS && at.isPresent(); page++) {
-            var some = new S3Listings(bucket).uploads(below + "/", at.get(), UPLOADS / 2);
+            var some = new S3Listings(bucket).uploads(below + "/", at.get(), UPLOADS - 1);
             some.uploads().forEach(open -> listed.add(open.upload().key()));
             at = some.next();
         }

@@ -192,7 +192,7 @@ final class S3Listings {
         }
     }
 
-    /** MinIO lists the uploads of one whole key, or else those of the whole bucket. It and SeaweedFS keep no order. */
+    /** MinIO lists the uploads of one whole key, or else those of the whole bucket. It, SeaweedFS and Garage keep no order. */
     private UploadListing uploadsAmongAll(String prefix, ListCursor after, int limit) throws CloudException {
         ListMultipartUploadsRequest.Builder ask = ListMultipartUploadsRequest.builder().bucket(bucket.name());
         Comparator<UploadId> order = Comparator.comparing(UploadId::key).thenComparing(UploadId::id);
