@@ -166,9 +166,12 @@ final class TargetAccessIT {
     void aSecondSiteReadsTheDialectAtEachAdd() throws Exception {
         try (ModelledService service = new ModelledService(ServiceModel.R2)) {
             note(place(service, "theirs"), OUTDATED);
-            assertThat(done(add("theirs", service, "--credentials", keys, "--read-only"))).contains("no-checksums");
+            String outdated = OUTDATED.toString().replace(",", ", ");
+            done(add("theirs", service, "--credentials", keys, "--read-only"));
+            assertThat(done(spillway("target", "list", "--json"))).contains(outdated);
             note(place(service, "theirs"), S3Dialect.parse("no-trailers,composite-checksums,stray-version-ids"));
-            assertThat(done(add("theirs", service))).contains("composite-checksums");
+            done(add("theirs", service));
+            assertThat(done(spillway("target", "list", "--json"))).doesNotContain(outdated);
         }
     }
 
