@@ -64,6 +64,8 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
+          <!-- With it, each call of the AWS CLI would compile all of its modules again. -->
+          <excludedEnvironmentVariables>PYTHONDONTWRITEBYTECODE</excludedEnvironmentVariables>
           <systemPropertyVariables>
             <spillway.lib>${maven.multiModuleProjectDirectory}/appliance/target/spillway/lib</spillway.lib>
             <spillway.faults>${faults}</spillway.faults>

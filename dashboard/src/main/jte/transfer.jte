@@ -7,7 +7,7 @@
 !{var job = shown.job(); var plan = job.plan(); var busy = TransferPages.Shown.isBusy(job);}
 @template.layout(visit = visit, title = Words.sentence(job.kind()), command = "spillway transfers show " + job.transfer(), content = @`
 <div id="now" hx-get="/transfers/${job.transfer()}?refresh" hx-trigger="every ${busy ? "2s" : "300s"}" hx-select="#now" hx-swap="outerHTML">
-<h1>The ${job.kind()} is ${job.state().equals("failed") ? "stopped by an error" : job.state()}.</h1>
+<h1>The ${job.kind()} is ${job.state().equals("failed") ? "stopped by an error" : job.state().replace("ready", "ready to start")}.</h1>
 <p class="key">From <code>${job.source()}</code> to <code>${job.destination()}</code></p>
 @if(job.problem() != null)
 <p class="alarm">${Words.sentence(job.problem())}.</p>
@@ -53,7 +53,7 @@
 <div><dt>Unchanged</dt><dd>${plan.unchanged().toString()}</dd></div>
 <div><dt>Time</dt><dd>about ${Words.duration(Duration.ofSeconds(plan.seconds()))}, ${plan.assumption()}</dd></div>
 @for(var rule : plan.rules())
-<div><dt>On arrival</dt><dd>Rule ${rule.policy()}/${rule.rule()} ${rule.action()}s ${Words.count(rule.objects(), "object")} (${Words.size(rule.bytes())})${rule.target() == null ? "" : " to " + rule.target()}</dd></div>
+<div><dt>At the next policy run</dt><dd>Rule ${rule.policy()}/${rule.rule()} ${rule.action()}s ${Words.count(rule.objects(), "object")} (${Words.size(rule.bytes())})${rule.target() == null ? "" : " to " + rule.target()}</dd></div>
 @endfor
 </dl>
 @for(var note : plan.notes())
@@ -65,9 +65,10 @@
 <h2>Findings</h2>
 @for(var count : job.findings())
 !{var names = shown.of(count);}
-<p class="${count.problem() ? "alarm" : null}">${Words.count(count.count())} × ${count.outcome()}</p>
-@if(!names.isEmpty())
-<details><summary>${names.size() < count.count() ? "The first " + names.size() : "Names"}<span class="unseen"> ${count.kind()}</span></summary>
+@if(names.isEmpty())
+<p class="${count.problem() ? "alarm" : null}">${Words.sentence(count.outcome())} (${Words.count(count.count())})</p>
+@else
+<details><summary class="${count.problem() ? "alarm" : null}">${Words.sentence(count.outcome())} (${names.size() < count.count() ? "the first " + names.size() + " of " : ""}${Words.count(count.count())})</summary>
 <ul>
 @for(var finding : names)
 <li class="key"><code>${finding.name()}</code> ${finding.detail()}</li>
@@ -78,12 +79,12 @@
 @endfor
 </section>
 @endif
-</div>
 @if(visit.may("operator") && !job.isOver())
-<form class="fields" hx-post="/transfers/${job.transfer()}/rate" hx-target="#answer">
+<form id="rate" hx-preserve class="fields" hx-post="/transfers/${job.transfer()}/rate" hx-target="#answer">
 <label>Rate limit per second <input name="rate" autocomplete="off" value="${job.rate() == 0 ? "" : job.rate() + "B"}" placeholder="none, or 50MB"></label>
 <div><button>Set the limit</button></div>
 </form>
 @endif
+</div>
 <div class="answer" id="answer" aria-live="polite"></div>
 `)

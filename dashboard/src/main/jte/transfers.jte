@@ -25,6 +25,7 @@
 <form class="fields" hx-post="/transfers/import" hx-target="next .answer" hx-disabled-elt="find button">
 <label>Folder <input name="source" required autocomplete="off" placeholder="/mnt/share"></label>
 @template.part.transferfields()
+<label class="check"><input type="checkbox" name="allFolders" value="yes"> Keep attributes of all folders</label>
 <div>@template.part.deed(visit = visit, needs = "operator", label = "Plan the folder import", look = "main")</div>
 </form>
 <p class="muted"><small>The setting <code>import.folders</code> must allow the folder. Nothing is copied until you have seen the plan.</small></p>
@@ -38,7 +39,8 @@
 <label>Region <input name="region" autocomplete="off" placeholder="us-east-1"></label>
 <label>Access key <input name="aws_access_key_id" required autocomplete="off"></label>
 <label>Secret key <input name="aws_secret_access_key" type="password" required autocomplete="new-password"></label>
-@template.part.transferfields()
+<label>Private CA <textarea name="sourceCa" rows="1" placeholder="none, or PEM"></textarea></label>
+@template.part.transferfields(files = false)
 <div>@template.part.deed(visit = visit, needs = "operator", label = "Plan the S3 import")</div>
 </form>
 <div class="answer" aria-live="polite"></div>
@@ -47,7 +49,7 @@
 <h2>Export to a folder</h2>
 <form class="fields" hx-post="/transfers/export" hx-target="next .answer" hx-disabled-elt="find button">
 <label>Folder <input name="folder" required autocomplete="off" placeholder="/mnt/restored"></label>
-@template.part.transferfields()
+@template.part.transferfields(side = "Source")
 <div>@template.part.deed(visit = visit, needs = "operator", label = "Plan the export")</div>
 </form>
 <p class="muted"><small>The setting <code>export.folders</code> must allow the folder.</small></p>

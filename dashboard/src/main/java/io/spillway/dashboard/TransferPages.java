@@ -3,6 +3,7 @@ package io.spillway.dashboard;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 import gg.jte.generated.precompiled.JtetransferGenerated;
 import gg.jte.generated.precompiled.JtetransfersGenerated;
@@ -57,7 +58,7 @@ public class TransferPages {
     @Post("/import")
     HttpResponse<String> planImport(HttpRequest<?> request, @Body Map<String, String> form)
             throws UnreachableException, RefusedException {
-        Map<String, Object> wanted = wanted(form, "source", "bucket", "prefix", "endpoint", "region");
+        Map<String, Object> wanted = wanted(form, "source", "bucket", "prefix", "endpoint", "region", "sourceCa");
         wanted.put("credentials", Visit.given(form, "aws_access_key_id", "aws_secret_access_key"));
         return go(PageAccess.visit(request).post("/v1/imports", wanted, TransferAnswer.class));
     }
@@ -98,6 +99,9 @@ public class TransferPages {
 
     private static Map<String, Object> wanted(Map<String, String> form, String... names) throws RefusedException {
         Map<String, Object> wanted = new HashMap<>(Visit.given(form, names));
+        Visit.given(form, "overwrite", "checksum", "allFolders").keySet().forEach(option -> wanted.put(option, true));
+        Visit.given(form, "exclude").forEach((name, patterns) -> wanted.put(name,
+                Stream.of(patterns.split(",", -1)).map(String::strip).filter(pattern -> !pattern.isEmpty()).toList()));
         try {
             wanted.put("rate", DataSize.parse(Visit.given(form, "rate").getOrDefault("rate", "0")).bytes());
         } catch (IllegalArgumentException e) {

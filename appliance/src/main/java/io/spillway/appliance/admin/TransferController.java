@@ -98,6 +98,9 @@ public class TransferController {
     @Post("/transfers/{id}/rate")
     @Needs(Role.OPERATOR)
     TransferAnswer rate(@PathVariable String id, @Body WantedRate wanted) throws Refused, ObjectStoreException {
+        if (wanted.rate() == null) {
+            throw new Refused("the request needs a \"rate\" in bytes a second; 0 removes the limit");
+        }
         return TransferAnswers.of(requests.jobs().limit(find(id).transfer(), TransferRequests.rate(wanted.rate())));
     }
 

@@ -35,11 +35,15 @@ public final class TransferText {
         rowIfAny(text, "changed", plan.changed());
         rowIfAny(text, "unchanged", plan.unchanged());
         row(text, "time", "about " + time(plan.seconds()) + ", " + plan.assumption());
-        plan.rules().forEach(rule -> row(text, "on arrival", "rule %s/%s %s %s%s".formatted(rule.policy(), rule.rule(),
-                rule.target() == null ? "EXPIRES" : "moves", new Volume(rule.objects(), rule.bytes()),
-                rule.target() == null ? "" : " to " + rule.target())));
+        plan.rules()
+                .forEach(rule -> row(text, "next run", "rule \"%s/%s\" %s %s%s".formatted(rule.policy(), rule.rule(),
+                        rule.target() == null ? "EXPIRES" : "moves", new Volume(rule.objects(), rule.bytes()),
+                        rule.target() == null ? "" : " to " + rule.target())));
         if (plan.rules().isEmpty() && job.kind().equals("import")) {
-            row(text, "on arrival", "no rule in force moves or expires anything");
+            row(text, "next run", "no rule in force moves or expires anything");
+        }
+        if (!plan.rules().isEmpty()) {
+            text.append("Rules act at their next run; spillway policy run NAME starts one at once.\n");
         }
         plan.notes().forEach(note -> text.append(Paragraph.of(note)));
         plan.warnings().forEach(warning -> text.append(Paragraph.of("Warning: " + warning)));
@@ -63,7 +67,8 @@ public final class TransferText {
 
     /** The progress of an open job, or the report of a finished one. */
     public static String result(TransferAnswer job) {
-        StringBuilder text = new StringBuilder("The %s is %s%s.%n".formatted(job.kind(), job.state(),
+        StringBuilder text = new StringBuilder("The %s is %s%s.%n".formatted(job.kind(),
+                job.state().replace("ready", "ready to start"),
                 !job.state().equals("done")
                         ? ""
                         : job.problems() > 0 ? ", but the copy is incomplete" : ", and the copy matches the source"));

@@ -462,7 +462,8 @@ public final class PolicyRuns implements AutoCloseable {
 
     /** Works for at most {@code limit} towards the end of all that is open and due; for this policy, due at the run's instant. */
     public boolean settle(PolicyRunRecord run, Duration limit) throws ObjectStoreException, InterruptedException {
-        return engine.settle(run.policy(), run.instant(), limit);
+        // A run that is still scanning has not planned all of its moves.
+        return engine.settle(run.policy(), run.instant(), limit) && !run.state().isOpen();
     }
 
     /** Where all intents stand that the policy's rules have brought about. */

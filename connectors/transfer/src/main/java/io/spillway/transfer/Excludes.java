@@ -1,20 +1,36 @@
 package io.spillway.transfer;
 
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Patterns of names that a transfer leaves out. {@code *} matches any characters but a slash, and {@code ?} matches one. A pattern
  * without a slash matches a file or folder at any depth; one with a slash matches from the root. An excluded folder excludes its
- * contents.
+ * contents. For one thread.
  */
 public final class Excludes {
     private final List<Pattern> patterns;
 
-    private record Pattern(List<String> segments, boolean anchored) {}
+    private final Set<Pattern> matched = new HashSet<>();
+
+    private record Pattern(String given, List<String> segments, boolean anchored) {
+        static Pattern of(String given) {
+            String text = given.replaceFirst("/+(\\*\\*)?$", "").replaceFirst("^\\*\\*/(?=[^/]+$)", "");
+            return new Pattern(given, List.of(text.replaceFirst("^\\.?/", "").split("/", -1)), text.contains("/"));
+        }
+    }
 
     public Excludes(List<String> patterns) {
-        this.patterns = patterns.stream().map(text -> text.replaceAll("/+$", ""))
-                .map(text -> new Pattern(List.of(text.replaceFirst("^\\.?/", "").split("/", -1)), text.contains("/")))
+        this.patterns = patterns.stream().map(Pattern::of).toList();
+    }
+
+    /** A notice for each pattern that has matched no name so far. */
+    public List<Transfer.Notice> unmatched() {
+        return patterns.stream().filter(pattern -> !matched.contains(pattern))
+                .map(pattern -> new Transfer.Notice("The exclude pattern \"" + pattern.given()
+                        + "\" matches nothing. Paths are relative to the source, and the wildcards are * and ?.",
+                        false))
                 .toList();
     }
 
@@ -24,9 +40,11 @@ public final class Excludes {
             return false;
         }
         List<String> segments = List.of(name.split("/", -1));
-        return patterns.stream().anyMatch(pattern -> pattern.anchored()
+        List<Pattern> matching = patterns.stream().filter(pattern -> pattern.anchored()
                 ? startsWith(segments, pattern.segments())
-                : segments.stream().anyMatch(segment -> matches(pattern.segments().getFirst(), segment)));
+                : segments.stream().anyMatch(segment -> matches(pattern.segments().getFirst(), segment))).toList();
+        matched.addAll(matching);
+        return !matching.isEmpty();
     }
 
     private static boolean startsWith(List<String> segments, List<String> patterns) {

@@ -24,7 +24,7 @@ public interface Transfer extends AutoCloseable {
      *
      * @param after the {@link Item#name} to continue behind, which need not exist any more; empty for the beginning
      */
-    Items items(String after) throws TransferException, ObjectStoreException;
+    Items items(String after, Excludes excludes) throws TransferException, ObjectStoreException;
 
     /** Adds to a finished comparison what its items cannot tell. */
     void conclude(Tally compared) throws ObjectStoreException;

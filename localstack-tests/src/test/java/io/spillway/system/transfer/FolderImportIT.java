@@ -33,6 +33,7 @@ import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.Bucket;
 import software.amazon.awssdk.services.s3.model.LifecycleRule;
 import software.amazon.awssdk.services.s3.model.S3Object;
+import software.amazon.awssdk.services.s3.model.Tag;
 
 import static io.spillway.system.transfer.Operator.OLD;
 import static io.spillway.system.transfer.Operator.bytes;
@@ -143,6 +144,8 @@ class FolderImportIT {
             oldFile(share, name, 100);
         }
         operator.ask("import", share, "again", "--exclude", "*.tmp", "--wait");
+        Tag keep = Tag.builder().key("keep").value("yes").build();
+        s3.putObjectTagging(request -> request.bucket("again").key("chmod").tagging(tags -> tags.tagSet(keep)));
         sh(share, "echo more >> edited; chmod 700 chmod; rm deleted; echo new > new");
         Files.setLastModifiedTime(Files.write(share.resolve("rotten"), bytes("other", 100)), FileTime.from(OLD));
         s3.putObject(request -> request.bucket("again").key("client"), RequestBody.fromString("newer"));
@@ -154,6 +157,7 @@ class FolderImportIT {
         assertThat(objects(job, "/report/different")).isOne();
         assertThat(objects(job, "/report/extra")).isOne();
         assertThat(operator.findings(job)).containsExactly("newer client", "different client");
+        assertThat(s3.getObjectTagging(request -> request.bucket("again").key("chmod")).tagSet()).containsExactly(keep);
         assertThat(s3.getObjectAsBytes(request -> request.bucket("again").key("client")).asUtf8String())
                 .isEqualTo("newer");
         assertThat(objects(
@@ -186,6 +190,30 @@ class FolderImportIT {
         Files.setLastModifiedTime(file, FileTime.from(OLD.plusSeconds(60)));
 
         assertThat(objects(operator.ask("import", share, "displaced", "--plan"), "/plan/expires")).isOne();
+    }
+
+    @Test
+    void aPrivateFolderStaysPrivate() throws Exception {
+        sh(share, "mkdir -m 755 open; mkdir -m 700 private; echo 1 | tee open/a private/b; chmod 755 . " + out);
+        assertThat(objects(operator.ask("import", share, "modes", "--wait"), "/progress/copied")).isEqualTo(3);
+
+        operator.ask("export", "modes", out, "--wait");
+
+        assertThat(sh(out, "stat -c %a open private").lines()).containsExactly("755", "700");
+    }
+
+    @Test
+    void aMistypedPrefixOrPatternIsNamed() throws Exception {
+        assertThat(operator.refusal("import", share, "typos", "--wait")).contains("Is the share mounted?");
+        oldFile(share, "cache/a", 1);
+        oldFile(share, "b", 1);
+
+        JsonNode job = operator.ask("import", share, "typos/share", "--exclude", "**/cache/**", "--exclude", "[b]",
+                "--wait");
+
+        assertThat(objects(job, "/progress/copied")).isOne();
+        assertThat(job.at("/plan/notes").toString()).containsOnlyOnce("matches nothing").contains("[b]");
+        assertThat(operator.refusal("export", "typos/shrae", out, "--wait")).contains("has no objects");
     }
 
     @Test
@@ -315,7 +343,8 @@ class FolderImportIT {
             page(browser, loginLink());
             String proof = page(browser, "/transfers").replaceAll("(?s).*\"X-Spillway-Proof\":\"([^\"]+)\".*", "$1");
 
-            String job = post(browser, proof, "/transfers/import", "bucket=pages&prefix=&rate=1MB&source=" + allowed)
+            String job = post(browser, proof, "/transfers/import",
+                    "bucket=pages&prefix=&rate=1MB&checksum=yes&exclude=*.tmp,+typo&source=" + allowed)
                     .headers()
                     .firstValue("HX-Redirect").orElseThrow();
             Poll.awaitThat("the plan", Operator.SOON, () -> page(browser, job).contains(">Start<"));
@@ -323,7 +352,8 @@ class FolderImportIT {
             Poll.awaitThat("the report", Operator.SOON,
                     () -> page(browser, job).contains("The copy matches the source."));
 
-            assertThat(page(browser, job)).contains("&lt;img src=x&gt;").doesNotContain("<img src=x");
+            assertThat(page(browser, job)).contains("&lt;img src=x&gt;", "typo", "matches nothing")
+                    .doesNotContain("<img src=x");
             assertThat(page(browser, "/transfers")).contains(job);
             assertThat(post(browser, proof, "/transfers/export", "bucket=pages&folder=" + out).body())
                     .contains("export.folders");

@@ -47,12 +47,16 @@ public final class FolderExport implements Transfer {
     }
 
     @Override
-    public List<Notice> check() throws TransferException {
+    public List<Notice> check() throws TransferException, ObjectStoreException {
         if (!Files.isWritable(allowed.open(folder))) {
             throw new TransferException.Refused("the appliance cannot write to " + folder.path()
                     + "; give the user of the service write access, and under systemd add the folder to ReadWritePaths");
         }
-        return List.of();
+        return bucket.list("").objects().isEmpty()
+                ? List.of(new Notice(
+                        request.source() + " has no objects. Check the name; a prefix names a folder, not an object.",
+                        true))
+                : List.of();
     }
 
     /** The free space of the destination. */
@@ -72,7 +76,7 @@ public final class FolderExport implements Transfer {
     public void prepare() {}
 
     @Override
-    public Items items(String after) throws TransferException {
+    public Items items(String after, Excludes excludes) throws TransferException {
         Path root = allowed.open(folder);
         Destination destination;
         try {
@@ -80,10 +84,9 @@ public final class FolderExport implements Transfer {
         } catch (IOException e) {
             throw unreachable(e);
         }
-        Excludes excludes = new Excludes(request.excludes());
         return new Items() {
             private final Deque<Item> page = new ArrayDeque<>();
-            /** The object whose key is the prefix itself stands for the export's folder, and is passed over. */
+            // The object whose key is the prefix itself stands for the export's folder, and is passed over.
             private Optional<String> next = Optional.of(request.prefix() + after);
 
             @Override

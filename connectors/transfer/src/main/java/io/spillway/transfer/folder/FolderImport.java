@@ -15,12 +15,14 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.object.ObjectLock;
 import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.object.ObjectWriter.PutRequest;
 import io.spillway.cluster.api.object.ObjectWriter.WriteCondition;
 import io.spillway.cluster.api.object.SourceHistory;
+import io.spillway.cluster.api.object.Tags;
 import io.spillway.policy.fact.Facts;
 import io.spillway.transfer.Excludes;
 import io.spillway.transfer.Finding.Kind;
@@ -41,6 +43,8 @@ import io.spillway.transfer.folder.FolderWalk.Entry;
 public final class FolderImport implements Transfer {
     /** A file that changes during so many reads in a row is in use. */
     private static final int ATTEMPTS = 3;
+    /** Read and search for group and others. A folder that denies more of these than the root is kept, or an export would open it. */
+    private static final int SHARED = 0055;
 
     private final TransferRequest request;
     private final Folder folder;
@@ -66,10 +70,10 @@ public final class FolderImport implements Transfer {
         List<Notice> notices = new ArrayList<>();
         try (Stream<Path> entries = Files.list(allowed.open(folder))) {
             if (entries.findAny().isEmpty()) {
-                notices.add(new Notice(folder.path() + " is empty. Is the share mounted?", false));
+                notices.add(new Notice(folder.path() + " is empty. Is the share mounted?", true));
             } else if (!request.has(Option.ALL_FOLDERS)) {
                 notices.add(
-                        new Notice("To keep the owners, modes and times of folders too, add --all-folders.", false));
+                        new Notice("To keep the owners, modes and times of all folders, add --all-folders.", false));
             }
         } catch (IOException e) {
             throw new TransferException.Refused(unreadable(e));
@@ -88,10 +92,12 @@ public final class FolderImport implements Transfer {
     }
 
     @Override
-    public Items items(String after) throws TransferException {
+    public Items items(String after, Excludes excludes) throws TransferException {
         FolderWalk walk;
+        int rootMode;
         try {
-            walk = new FolderWalk(allowed.open(folder), after, new Excludes(request.excludes()), allowed.ownFolders(),
+            rootMode = FileStatus.of(allowed.open(folder)).mode();
+            walk = new FolderWalk(allowed.open(folder), after, excludes, allowed.ownFolders(),
                     FolderWalk.BATCH);
         } catch (IOException e) {
             throw new TransferException.Unreachable(unreadable(e));
@@ -99,7 +105,7 @@ public final class FolderImport implements Transfer {
         return () -> {
             for (Optional<Entry> entry = walk.next(); entry.isPresent(); entry = walk.next()) {
                 throttle.check();
-                Optional<Item> item = item(entry.get());
+                Optional<Item> item = item(entry.get(), rootMode);
                 if (item.isPresent()) {
                     return item;
                 }
@@ -114,14 +120,14 @@ public final class FolderImport implements Transfer {
         Path _ = allowed.open(folder);
     }
 
-    private Optional<Item> item(Entry entry) throws TransferException {
+    private Optional<Item> item(Entry entry, int rootMode) throws TransferException {
         return switch (entry) {
             case Entry.LeftOut(String name, Kind kind, String detail) -> {
                 requireMounted();
                 yield Optional.of(new Skipped(name, kind, detail));
             }
             case Entry.Found found when found.status().type() == FileStatus.FOLDER && !found.emptyFolder()
-                    && !request.has(Option.ALL_FOLDERS) ->
+                    && !request.has(Option.ALL_FOLDERS) && (rootMode & ~found.status().mode() & SHARED) == 0 ->
                 Optional.empty();
             case Entry.Found found -> Optional.of(bucket.key(found.name())
                     .<Item>map(key -> writer.tooLarge(found.status().length())
@@ -172,7 +178,7 @@ public final class FolderImport implements Transfer {
                 reportKept(tally, object.get());
             } else {
                 tally.add(object.isPresent() ? Count.CHANGED : Count.NEW, file.length());
-                forecast.count(facts(file), tally);
+                forecast.count(facts(file).withTags(tags(object).pairs()), tally);
                 if (object.isPresent() && forecast.matters()) {
                     bucket.displaced(object.get(), lastModified(file), forecast.clock().instant())
                             .filter(forecast::expires).ifPresent(facts -> forecast.count(facts, tally));
@@ -215,8 +221,9 @@ public final class FolderImport implements Transfer {
             } else {
                 WriteCondition unchanged = object.<WriteCondition>map(stat -> new WriteCondition.IfMatch(stat.etag()))
                         .orElse(WriteCondition.IF_ABSENT);
-                PutRequest put = new PutRequest(writer.name(), key, attributes(file), Set.of(), Optional.empty(),
-                        unchanged);
+                PutRequest put = new PutRequest(writer.name(), key, attributes(file), tags(object), Set.of(),
+                        Optional.empty(),
+                        unchanged, ObjectLock.NONE);
                 try (BucketWriter.Write write = writer.begin(file.length());
                         SourceFile source = SourceFile.open(entry.path(), file)) {
                     tally.add(Count.COPIED, write.put(put, SourceHistory.of(file.modified()), source).size());
@@ -275,6 +282,11 @@ public final class FolderImport implements Transfer {
             boolean sameFile = object.size() == file.length()
                     && recorded.filter(time -> time.getEpochSecond() == file.modified().getEpochSecond()).isPresent();
             return !request.has(Option.OVERWRITE) && object.modified().isAfter(file.modified()) && !sameFile;
+        }
+
+        /** A file has no tags, and a hold rule may depend on those of the object that it replaces. */
+        private static Tags tags(Optional<ObjectStat> replaced) {
+            return replaced.map(ObjectStat::tags).orElse(Tags.NONE);
         }
 
         private FileMetadata metadata(ObjectStat object) {

@@ -10,6 +10,7 @@ import java.util.concurrent.CancellationException;
 
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.policy.Policy.PolicyVersion;
+import io.spillway.transfer.Excludes;
 import io.spillway.transfer.Finding;
 import io.spillway.transfer.Tally;
 import io.spillway.transfer.Throttle;
@@ -42,6 +43,7 @@ final class JobRunner implements Runnable {
     private final TransferJobs jobs;
     private final JobStore store;
     private final Transfers transfers;
+    private final Excludes excludes;
     private final Throttle throttle = new Throttle();
     /** Findings that no checkpoint counts yet. */
     private final List<Finding> unsaved = new ArrayList<>();
@@ -55,6 +57,7 @@ final class JobRunner implements Runnable {
         this.store = store;
         this.transfers = transfers;
         this.progress = job.progress();
+        this.excludes = new Excludes(job.request().excludes());
         throttle.limit(job.rate());
     }
 
@@ -141,6 +144,10 @@ final class JobRunner implements Runnable {
         if (progress.phase() == Phase.PLAN) {
             progress = progress.with(transfers.survey(transfer));
             pass(transfer, Item::plan);
+            // After a restart this runner has not seen all names.
+            if (job.progress().cursor().isEmpty()) {
+                progress = progress.with(progress.survey().and(excludes.unmatched()));
+            }
             jobs.planned(job.id(), progress.begin(Phase.COPY));
             return;
         }
@@ -159,7 +166,7 @@ final class JobRunner implements Runnable {
     /** Takes the items of the current phase from the cursor to the end. */
     private void pass(Transfer transfer, OrderedPool.Step step)
             throws TransferException, ObjectStoreException, InterruptedException {
-        Transfer.Items items = transfer.items(progress.cursor());
+        Transfer.Items items = transfer.items(progress.cursor(), excludes);
         Pass pass = new Pass();
         try (OrderedPool pool = new OrderedPool(transfers.threads(), (item, tally) -> {
             throttle.check();

@@ -6,6 +6,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 import io.spillway.transfer.Finding;
 import io.spillway.transfer.Tally;
@@ -55,7 +56,11 @@ public record TransferJob(String id, TransferRequest request, Instant created, S
      * @param free bytes that the destination can take
      * @param headroom bytes of the local disks that an import leaves to clients
      */
-    public record Survey(List<Notice> notices, long free, long headroom) {}
+    public record Survey(List<Notice> notices, long free, long headroom) {
+        Survey and(List<Notice> more) {
+            return new Survey(Stream.concat(notices.stream(), more.stream()).toList(), free, headroom);
+        }
+    }
 
     /**
      * A checkpoint. Its tallies are never changed.

@@ -47,7 +47,9 @@ public final class S3Import implements Transfer {
         VersionPages listing = source.list(versioned, "");
         List<Notice> notices = new ArrayList<>();
         if (listing.peek().isEmpty()) {
-            notices.add(new Notice(request.source() + " has no objects.", false));
+            notices.add(new Notice(
+                    request.source() + " has no objects. Check the name; a prefix names a folder, not an object.",
+                    true));
         }
         while (listing.peek().filter(SourceVersion::marker).isPresent()) {
             throttle.check();
@@ -98,10 +100,9 @@ public final class S3Import implements Transfer {
     }
 
     @Override
-    public Items items(String after) throws TransferException {
+    public Items items(String after, Excludes excludes) throws TransferException {
         String prefix = source.where().prefix();
         VersionPages listing = source.list(source.isVersioned(), after.isEmpty() ? "" : prefix + after);
-        Excludes excludes = new Excludes(request.excludes());
         return () -> {
             while (listing.peek().isPresent()) {
                 throttle.check();

@@ -94,7 +94,7 @@ final class FullProbe {
         } else {
             step(Action.RESTORE, this::restore);
         }
-        step(Action.LOCK, this::lock);
+        whyNoLock().ifPresentOrElse(why -> run.skip(Action.LOCK, why), () -> step(Action.LOCK, this::lock));
         step(Action.DELETE_MANY, this::deleteAll);
     }
 
@@ -186,13 +186,21 @@ final class FullProbe {
         return "the restore has begun; the probe does not wait for its end";
     }
 
-    private String lock() throws CloudException {
-        ObjectLockSupport support = store.objectLock();
-        if (support != ObjectLockSupport.AVAILABLE) {
-            return support == ObjectLockSupport.NOT_ENABLED
-                    ? "not tried: the target has no object lock"
-                    : "not tried: the credentials may not use object lock";
+    private Optional<String> whyNoLock() {
+        try {
+            return switch (store.objectLock()) {
+                case AVAILABLE -> Optional.empty();
+                case NOT_ENABLED -> Optional.of("the target has no object lock");
+                case NOT_PERMITTED -> Optional.of("the credentials may not use object lock");
+            };
+        } catch (CloudException _) {
+            // The step asks again, and reports the failure.
+            return Optional.empty();
         }
+    }
+
+    private String lock() throws CloudException {
+        ObjectLockSupport _ = store.objectLock();
         StoredObject stored = put("locked", ProbeSource.of(1), PutCondition.ALWAYS);
         store.retain(stored.ref(), store.recorded(stored.ref().ref()).modified().plus(LOCKED_FOR));
         require(!isRemoved(stored.ref()), "the target removed an object under compliance retention");
