@@ -30,6 +30,7 @@ import io.spillway.appliance.inventory.Inventory.DateOrder;
 import io.spillway.appliance.inventory.Inventory.Hints;
 import io.spillway.appliance.inventory.Inventory.InventoryException;
 import io.spillway.appliance.inventory.Inventory.Item;
+import io.spillway.appliance.text.Plural;
 import io.spillway.appliance.text.TextFile;
 import io.spillway.appliance.tier.BillRequest;
 import io.spillway.policy.Policy;
@@ -143,12 +144,14 @@ final class BillOptions {
         Inventory.Left left = simulate(list, policy, simulation);
         List<String> warnings = new ArrayList<>();
         if (left.unread() > 0) {
-            err.println("%,d rows could not be read and are not in the bill:".formatted(left.unread()));
+            err.println(Plural.count(left.unread(), "row", "could not be read and is", "could not be read and are")
+                    + " not in the bill:");
             left.reasons().forEach(reason -> err.println("  " + reason));
             left.reasons().forEach(reason -> warnings.add("a row could not be read and is not in the bill: " + reason));
         }
         if (left.older() > 0) {
-            warnings.add("%,d older versions and delete markers are not in the bill".formatted(left.older()));
+            warnings.add(Plural.count(left.older(), "older version", "or delete marker is", "and delete markers are")
+                    + " not in the bill");
             err.println(warnings.getLast());
         }
         err.flush();
@@ -157,6 +160,11 @@ final class BillOptions {
             warnings.add(
                     "object.age counts from the inventory's times here. If those are times of files, only spillway import"
                             + " keeps them; after rclone or another S3 client, object.age counts from the upload, and rules need object.fileAge");
+        }
+        if (left.uploads() && policy.rules().stream().anyMatch(rule -> rule.when().asksForMtime())) {
+            warnings.add(
+                    "an S3 listing has upload times, not the file times that object.fileAge and object.mtime ask for;"
+                            + " list with rclone lsjson -R, which reads them from the metadata, or list the original files");
         }
         if (policy.rules().stream().flatMap(rule -> rule.when().timed())
                 .anyMatch(time -> time.fact() == ElapsedFact.IDLE)) {
@@ -244,7 +252,7 @@ final class BillOptions {
         public DateOrder convert(String text) {
             return Stream.of(DateOrder.values()).filter(order -> order.name().equalsIgnoreCase(text)).findFirst()
                     .orElseThrow(() -> new TypeConversionException(
-                            "\"" + text + "\" is no order of a date; write dmy or mdy"));
+                            "\"" + text + "\" is no order of a date; write dmy, mdy or ymd"));
         }
     }
 

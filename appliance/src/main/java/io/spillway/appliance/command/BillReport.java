@@ -14,6 +14,7 @@ import io.spillway.admin.BillAnswer.Unread;
 import io.spillway.admin.BillAnswer.Volume;
 import io.spillway.admin.DataSize;
 import io.spillway.appliance.text.Paragraph;
+import io.spillway.appliance.text.Plural;
 import io.spillway.appliance.text.TextTable;
 import io.spillway.policy.price.Money;
 
@@ -59,8 +60,8 @@ record BillReport(BillAnswer bill) {
         String some = total.objects() > bill.objects() ? " and those that are expected" : "";
         Volume moved = bill.moved();
         Volume deleted = bill.deleted();
-        return "Of %,d objects (%s)%s, %,d (%s) move%s within a year from %s on. That costs %s once and %s in the first year."
-                .formatted(bill.objects(), new DataSize(bill.bytes()), some, moved.objects(),
+        return "Of %s (%s)%s, %,d (%s) move%s within a year from %s on. That costs %s once and %s in the first year."
+                .formatted(Plural.count(bill.objects(), "object"), new DataSize(bill.bytes()), some, moved.objects(),
                         new DataSize(moved.bytes()),
                         deleted.objects() == 0
                                 ? ""

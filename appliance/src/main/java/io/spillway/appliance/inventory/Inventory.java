@@ -60,9 +60,9 @@ public final class Inventory {
     public record Item(String bucket, String key, long size, Instant modified, @Nullable Map<String, String> tags,
             @Nullable Instant mtime) {}
 
-    /** Whether 3/4/2019 is in April or in March. */
+    /** Whether 3/4/2019 is in April or in March, and whether 26-12-01 begins with the year. */
     public enum DateOrder {
-        DMY, MDY
+        DMY, MDY, YMD
     }
 
     /**
@@ -80,8 +80,10 @@ public final class Inventory {
      * @param unread rows, with the first {@code reasons}
      * @param older versions and delete markers
      * @param files whether the times may be those of files, which an upload does not keep
+     * @param uploads whether some objects have only the time of their upload
      */
-    public record Left(long unread, List<String> reasons, long older, List<String> notes, boolean files) {
+    public record Left(long unread, List<String> reasons, long older, List<String> notes, boolean files,
+            boolean uploads) {
         public Left {
             reasons = List.copyOf(reasons);
             notes = List.copyOf(notes);

@@ -4,7 +4,9 @@ import java.io.IOException;
 import java.io.Reader;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -27,6 +29,7 @@ final class JsonListing {
     private static final int DEEPEST = 4;
     /** Fields that are kept of one object; listings have a dozen. */
     private static final int MOST_FIELDS = 200;
+    private static final int MOST_FOLDERS = 10_000;
     private static final Set<String> NEXT_PAGE = Set.of("NextToken", "NextContinuationToken", "NextMarker",
             "NextKeyMarker");
 
@@ -34,10 +37,14 @@ final class JsonListing {
     private final JsonParser json;
     private final Rows rows;
     private final List<String> files = new ArrayList<>();
+    /** Folders in which no entry has been seen, with their lines. */
+    private final Map<String, Long> folders = new LinkedHashMap<>();
+    private boolean recursive;
     private String schema = "";
     /** Objects of one listing have the same fields, so those of the last one are looked up once. */
     private List<String> names = List.of();
     private Columns columns = Columns.named(List.of());
+    private Columns noted = columns;
 
     /** The files that make up an S3 Inventory, and their columns. */
     record Manifest(List<String> columns, List<String> files) {}
@@ -56,6 +63,7 @@ final class JsonListing {
             while (json.nextToken() != null) {
                 listing.value("", 0);
             }
+            listing.leaveUnlistedFolders();
             if (listing.schema.isEmpty() != listing.files.isEmpty()) {
                 throw new InventoryException(
                         file + " is no manifest of an S3 inventory: it names no fileSchema or no files");
@@ -169,22 +177,49 @@ final class JsonListing {
         }
     }
 
+    /** rclone lists empty folders when it recurses; mc, whose folders end with a slash, lists none then. */
+    private void leaveUnlistedFolders() {
+        folders.forEach((folder, line) -> {
+            if (!recursive || folder.endsWith("/")) {
+                rows.leave(file, line, "it is a folder whose objects are not listed; list with --recursive"
+                        + (folder.endsWith("/") ? "" : " --files-only"));
+            }
+        });
+    }
+
     private void entry(String within, long line, List<String> row) throws InventoryException {
+        Columns fitted = columns.fittedTo(List.of(row));
+        String key = fitted.keyOf(row);
+        for (int slash = key.indexOf('/'); slash >= 0
+                && slash < key.length() - 1; slash = key.indexOf('/', slash + 1)) {
+            recursive = true;
+            folders.remove(key.substring(0, slash + 1));
+        }
+        recursive |= key.contains("\\");
         if (columns.isFolder(row)) {
+            // A folder with an ETag is a directory marker, which recursive listings have too.
+            if (folders.size() < MOST_FOLDERS && Columns.cell(row, names.indexOf("etag")).isEmpty()) {
+                folders.put(key, line);
+            }
             return;
         }
         if (within.equals("files") && columns.modified() < 0 && names.contains("key")) {
             files.add(row.get(columns.key()));
-        } else if (within.equals("DeleteMarkers") || columns.isOlder(row)) {
+        } else if (within.equals("DeleteMarkers") || names.contains("versionOrdinal") && rows.repeats(key)
+                || columns.isOlder(row)) {
             rows.older();
         } else if (within.equals("CommonPrefixes")) {
             rows.leave(file, line, "it is a folder whose objects are not listed; list without --delimiter");
         } else if (!columns.missing().isEmpty()) {
             rows.leave(file, line, "it has no field for " + String.join(" and ", columns.missing()));
         } else {
+            if (!fitted.equals(noted)) {
+                noted = fitted;
+                fitted.noteAssumptions(names, rows::note);
+            }
             boolean ofS3 = names.contains("Key") || names.contains("etag");
             rows.add(new Row(new Source(file, !ofS3, columns.unit()), line, Columns.cell(row, columns.bucket()),
-                    columns.keyOf(row), row.get(columns.size()), row.get(columns.modified()),
+                    key, columns.sizeOf(row, rows::note), row.get(columns.modified()),
                     Columns.cell(row, columns.mtime()), null));
         }
     }

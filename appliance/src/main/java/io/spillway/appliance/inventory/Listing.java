@@ -35,6 +35,8 @@ record Listing(Pattern line, Keys keys) {
             + " \\d{4}|\\d\\d?[./]\\d\\d?[./]\\d{4}(?: " + CLOCK + "(?: [AP]M)?)?+)\"?";
     private static final String SIZE = "\"?(?<size>\\d+)\"?";
     private static final String ROUNDED = "(?<size>\\d+(?:\\.\\d+)? ?(?:Bytes?|[KMGTP]iB|B)|\\d+)";
+    /** A plain size ends in column 30, so a word behind it belongs to the key even if it looks like a unit. */
+    private static final String AWS_SIZE = "(?<size>\\d+(?<=^.{30})|\\d{1,4}(?:\\.\\d+)? ?(?:Bytes?|[KMGTP]iB)|\\d+B?)";
     private static final String KEY = "(?<key>.+)";
 
     /** The forms of known commands come first, and win where another form fits as well. */
@@ -42,12 +44,13 @@ record Listing(Pattern line, Keys keys) {
             // s3cmd ls
             of("(?<time>" + DATE + ") +" + SIZE + " +(?<key>s3://.+)", Keys.PATHS),
             // aws s3 ls
-            of("(?<time>\\d{4}-\\d\\d-\\d\\d \\d\\d:\\d\\d:\\d\\d) +" + ROUNDED + " (?<key>(?!\\.?/).+)", Keys.S3),
+            of("(?<time>\\d{4}-\\d\\d-\\d\\d \\d\\d:\\d\\d:\\d\\d) +" + AWS_SIZE + " (?<key>(?!\\.?/).+)", Keys.S3),
             // aws s3api list-objects-v2 --output text
             of("CONTENTS\t(?:[A-Z_]+\t)?\"[^\t]*\"\t" + KEY + "\t" + TIME + "\t" + SIZE + "(?:\t.*)?", Keys.S3),
-            // mc ls
+            // mc ls, also with --versions
             of("\\[(?<time>[^]]{19,30})] +" + ROUNDED
                     + " (?:(?:STANDARD|GLACIER|DEEP_ARCHIVE|REDUCED|ONEZONE|INTELLIGENT)[A-Z_]* )?"
+                    + "(?:(?:[A-Z_]+ )? *\\S+ v\\d+ (?<version>PUT|DEL) )?"
                     + KEY, Keys.S3),
             // find -exec ls -l
             of("-\\S{9,10} +\\d+ \\S+ +\\S+ +" + SIZE + " (?<time>(?>" + DATE + ")|\\w{3} +\\d\\d? +(?:\\d{4}|" + CLOCK
@@ -159,7 +162,10 @@ record Listing(Pattern line, Keys keys) {
         } else if (text.endsWith("/") && NOT_RECURSIVE.matcher(text).matches()) {
             rows.leave(source.file(), number, "it is a folder whose objects are not listed; list with --recursive");
         } else if (found.matches()) {
-            if (!line.namedGroups().containsKey("type") || found.group("type").equals("f")) {
+            String version = line.namedGroups().containsKey("version") ? found.group("version") : null;
+            if (version != null && (rows.repeats(found.group("key")) || version.equals("DEL"))) {
+                rows.older();
+            } else if (!line.namedGroups().containsKey("type") || found.group("type").equals("f")) {
                 rows.add(new Row(source, number, key(found.group("key")), found.group("size"), found.group("time")));
             }
         } else if (!NO_OBJECT.matcher(text).matches() && !(number == 1 && text.chars().noneMatch(Character::isDigit))) {

@@ -43,6 +43,10 @@ final class Rows {
     private long unread;
     private long older;
     private boolean files;
+    private boolean uploads;
+    private long outsidePrefix;
+    private String firstOutside = "";
+    private String lastVersioned = "";
 
     /**
      * What all rows of a file have in common.
@@ -96,6 +100,10 @@ final class Rows {
                     row.mtime().isBlank() ? null : times.read(row.mtime())));
             read++;
             files |= row.source().paths() && !addressed && row.mtime().isBlank();
+            uploads |= (!row.source().paths() || addressed) && row.mtime().isBlank();
+            if (!key.startsWith(prefix) && !prefix.equals(key + "/") && outsidePrefix++ == 0) {
+                firstOutside = row.key();
+            }
             if (!Normalizer.isNormalized(key, Normalizer.Form.NFC)) {
                 notes.add("some keys have accents as separate characters (Unicode NFD, as macOS writes them); keys are"
                         + " compared byte by byte, so a rule with an accent that was typed does not match them");
@@ -139,6 +147,13 @@ final class Rows {
         return reason.length() > LONGEST_REASON ? reason.substring(0, LONGEST_REASON) + "..." : reason;
     }
 
+    /** Whether the last call had the same key: mc lists the versions of a key together, newest first. */
+    boolean repeats(String key) {
+        boolean same = key.equals(lastVersioned);
+        lastVersioned = key;
+        return same;
+    }
+
     /** Counts a version that is not current, or a delete marker. */
     void older() {
         older++;
@@ -159,6 +174,15 @@ final class Rows {
                     ? "the inventory " + file + " lists no objects"
                     : "no row of the inventory %s can be read:%n  %s".formatted(file, String.join("\n  ", reasons)));
         }
-        return new Left(unread, reasons, older, List.copyOf(notes), files);
+        if (outsidePrefix > 0) {
+            notes.add(PrintableWriter.line(
+                    "--strip-prefix fits %s, so keys such as \"%.200s\" keep their folders; give whole folders, spelt as there"
+                            .formatted(
+                                    outsidePrefix == read
+                                            ? "no row"
+                                            : "only %,d of %,d rows".formatted(read - outsidePrefix, read),
+                                    firstOutside)));
+        }
+        return new Left(unread, reasons, older, List.copyOf(notes), files, uploads);
     }
 }

@@ -16,7 +16,7 @@ import io.spillway.appliance.inventory.CellException.Kind;
 final class Sizes {
 
     private static final Pattern SIZE = Pattern.compile("\\+?(\\d[\\d.,]{0,40})([eE][+-]?\\d\\d?)?([A-Za-z]*)");
-    private static final Pattern UNIT = Pattern.compile("(?i)(?:([kmgtp])(i)?)?(b|bytes?|o)?");
+    private static final Pattern UNIT = Pattern.compile("(?i)(?:([kmgtp])(?:(i)|ilo|ega|iga|era|eta)?)?(b|bytes?|o)?");
     private static final Pattern GAPS = Pattern.compile("[\\s'\u2019_]");
     private static final Pattern GROUPED = Pattern.compile("[1-9]\\d{0,2}(?:([.,])\\d{2,3}(?=\\1))*[.,]\\d{3}");
 

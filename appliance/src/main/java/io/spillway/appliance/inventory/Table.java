@@ -23,6 +23,7 @@ import de.siegmar.fastcsv.reader.FieldMismatchStrategy;
 import io.spillway.appliance.inventory.Inventory.InventoryException;
 import io.spillway.appliance.inventory.Rows.Row;
 import io.spillway.appliance.inventory.Rows.Source;
+import io.spillway.appliance.text.Plural;
 
 /**
  * An inventory with separated values: a table with a header, or one of the files of an S3 Inventory.
@@ -37,6 +38,7 @@ record Table(char separator, Columns columns, List<String> header, int skipped) 
     private static final int MOST_TITLES = 50;
     /** S3's own files may begin with so many delete markers, which have no size. */
     private static final int MOST_MARKERS = 1_000;
+    private static final int SAMPLE = 300;
 
     private static final Pattern RULER = Pattern.compile("[\\s:=+`\\x1a-]*");
     private static final Pattern TOTAL = Pattern.compile("(?i)\\W*(grand total|total|totals|sum)\\W*");
@@ -48,7 +50,18 @@ record Table(char separator, Columns columns, List<String> header, int skipped) 
                     List<String> names = cells(lines.get(line), (char) separator);
                     return new Table((char) separator, Columns.named(names), names, line + 1);
                 })).filter(table -> table.columns.missing().size() < 2)
-                .min(Comparator.comparingInt(table -> table.columns.missing().size()));
+                .min(Comparator.comparingInt(table -> table.columns.missing().size()))
+                .map(table -> table.fittedTo(lines));
+    }
+
+    private Table fittedTo(List<String> lines) {
+        return new Table(separator, columns.fittedTo(lines.stream().skip(skipped).limit(SAMPLE)
+                .map(line -> cells(line, separator)).filter(this::hasSizeAndTime).toList()), header, skipped);
+    }
+
+    private boolean hasSizeAndTime(List<String> row) {
+        return IntStream.of(columns.size(), columns.modified())
+                .allMatch(column -> Columns.cell(row, column).chars().anyMatch(Character::isDigit));
     }
 
     /** A file of an S3 Inventory without its manifest. Every row there begins with the same bucket. */
@@ -83,6 +96,7 @@ record Table(char separator, Columns columns, List<String> header, int skipped) 
             String _ = text.readLine();
         }
         Source source = new Source(file, !header.isEmpty() && columns.bucket() < 0, columns.unit());
+        columns.noteAssumptions(header, rows::note);
         // Blanks around a key are part of it, unless the header shows that this file pads its cells.
         boolean padded = header.stream().anyMatch(name -> !name.equals(name.strip()));
         try (CsvReader<CsvRecord> records = reader(text, separator)) {
@@ -106,11 +120,15 @@ record Table(char separator, Columns columns, List<String> header, int skipped) 
         if (row.size() <= columns.last() && row.getLast().indexOf('\n') >= 0) {
             throw new CsvParseException("the quote in line " + line + " is never closed");
         }
+        if (spansRows(cells)) {
+            throw new CsvParseException("the quote in line " + line + " runs on into the next rows; put a value that"
+                    + " holds a quote in quotes, and double its own, as in \"disk 5\"\".img\"");
+        }
         if (isDecoration(row) || columns.isFolder(row)) {
             return;
         }
         if (row.size() <= columns.last() || isShifted(row)) {
-            rows.leave(source.file(), line, "it has " + row.size() + " columns"
+            rows.leave(source.file(), line, "it has " + Plural.count(row.size(), "column")
                     + (row.size() > columns.last() ? "; put values that hold the separator in quotes" : ""));
         } else if (columns.isOlder(row)) {
             rows.older();
@@ -119,13 +137,25 @@ record Table(char separator, Columns columns, List<String> header, int skipped) 
                 String key = columns.keyOf(row);
                 rows.add(new Row(source, line, Columns.cell(row, columns.bucket()),
                         header.isEmpty() ? URLDecoder.decode(key, StandardCharsets.UTF_8) : key,
-                        row.get(columns.size()),
+                        columns.sizeOf(row, rows::note),
                         row.get(columns.modified()), Columns.cell(row, columns.mtime()),
                         columns.tags() < 0 ? null : tags(Columns.cell(row, columns.tags()))));
             } catch (IllegalArgumentException _) {
                 rows.leave(source.file(), line, "its key or its tags are not written as S3 writes them");
             }
         }
+    }
+
+    /** A quoted value may hold line breaks, but only one line of a row has its size and time. */
+    private boolean spansRows(List<String> row) {
+        for (String cell : row) {
+            if (cell.indexOf('\n') >= 0 || cell.indexOf('\r') >= 0) {
+                return String.join(String.valueOf(separator), row).replace("\"", "").lines()
+                        .filter(line -> !line.isBlank())
+                        .map(line -> rejoined(cells(line, separator))).filter(this::hasSizeAndTime).count() > 1;
+            }
+        }
+        return false;
     }
 
     /** Empty rows, rulers, comments, totals and the header once more. None of them has a digit where the time belongs. */

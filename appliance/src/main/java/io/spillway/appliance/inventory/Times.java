@@ -25,8 +25,9 @@ final class Times {
                     + "(?:\\s?([aApP])\\.?[mM]\\.?)?\\s?(?:(?:UTC|GMT)?([+-])(\\d\\d?)(?::?(\\d\\d))?)?\\s?(?:Z|\\(?(?:UTC|[A-Z]{1,3}T)\\)?)?");
     private static final Pattern COMPACT = Pattern
             .compile(
-                    "((?:19|20)\\d\\d)(0[1-9]|1[0-2])([0-3]\\d)(?:[T_ -]?([0-2]\\d)([0-5]\\d)([0-5]\\d)(Z|[+-]\\d{4})?)?");
+                    "((?:19|20)\\d\\d)(0[1-9]|1[0-2])([0-3]\\d)(?:[T_ -]?([0-2]\\d)([0-5]\\d)(?:([0-5]\\d)(?:\\.\\d+|\\d{3})?)?(Z|[+-]\\d{4})?)?");
     private static final Pattern NUMBER = Pattern.compile("(?:@|/Date\\()?(-?\\d{1,19}(?:[.,]\\d{1,12})?)(?:\\)/)?");
+    private static final Pattern SHORT_DATE = Pattern.compile("(\\d\\d)([-/])(0[1-9]|1[0-2])\\2(0[1-9]|[12]\\d|3[01])");
     private static final Pattern WEEKDAY = Pattern.compile("(?i)^(mon|tue|wed|thu|fri|sat|sun)[a-z]*[.,]*\\s+");
     private static final Pattern BETWEEN = Pattern
             .compile("(?<=\\d)(?:st|nd|rd|th)\\b[\\s,]*|[\\s,./\u5e74\u6708\u65e5-]+");
@@ -36,12 +37,17 @@ final class Times {
     private static final long DAY = 86_400;
     /** Seconds since 1970 stay below this until the year 5138, so a larger number counts something finer. */
     private static final double MOST_SECONDS = 1e11;
+    /** Windows counts in steps of 100 ns: a FILETIME since the year 1601, and .NET's ticks since the year 1. */
+    private static final List<Integer> WINDOWS_EPOCHS = List.of(1601, 1);
+    private static final long YEAR_1980 = LocalDate.of(1980, 1, 1).toEpochDay() * DAY;
     private static final long SPREADSHEET_EPOCH = LocalDate.of(1899, 12, 30).toEpochDay();
 
     private final boolean told;
     private final LocalDate today;
     private final Consumer<String> notes;
     private Optional<DateOrder> order;
+    /** Whether a row has shown that this inventory counts nanoseconds since 1970. */
+    private boolean nanoseconds;
 
     /** @param today completes dates that have two digits of the year, or none */
     Times(Optional<DateOrder> order, LocalDate today, Consumer<String> notes) {
@@ -84,7 +90,9 @@ final class Times {
     private Instant unusual(String text) throws CellException {
         Matcher compact = COMPACT.matcher(text);
         if (compact.matches()) {
-            return unusual(compact.replaceFirst(compact.group(4) == null ? "$1-$2-$3" : "$1-$2-$3T$4:$5:$6$7"));
+            return unusual(compact.replaceFirst(compact.group(4) == null
+                    ? "$1-$2-$3"
+                    : compact.group(6) == null ? "$1-$2-$3T$4:$5$7" : "$1-$2-$3T$4:$5:$6$7"));
         }
         Matcher count = NUMBER.matcher(text);
         if (count.matches()) {
@@ -116,9 +124,22 @@ final class Times {
         if (count != 0 && count != 1 && Math.abs(count) < DAY) {
             throw new DateTimeException("a year, or the end of a number that a separator cut in two");
         }
+        long nextYear = today.plusYears(1).toEpochDay() * DAY;
+        nanoseconds |= count >= 1e18 && count / 1e9 < nextYear;
+        for (int epoch : WINDOWS_EPOCHS) {
+            long time = Math.round(count / 1e7) + LocalDate.of(epoch, 1, 1).toEpochDay() * DAY;
+            if (!nanoseconds && time >= 0 && time < nextYear) {
+                notes.accept("the inventory has times of 18 digits; they were read as Windows FILETIME or .NET ticks");
+                return Instant.ofEpochSecond(time);
+            }
+        }
         double seconds = count;
         while (Math.abs(seconds) > MOST_SECONDS) {
             seconds /= 1_000;
+        }
+        if (seconds < YEAR_1980 - DAY || seconds > nextYear) {
+            notes.accept("the inventory has numbers as times that, counted from 1970, lie before 1980 or in the future;"
+                    + " if they mean something else, write them as in 2026-12-24T18:00:00Z");
         }
         return Instant.ofEpochSecond((long) seconds);
     }
@@ -136,7 +157,8 @@ final class Times {
         if (parts.size() != 3) {
             throw new DateTimeException(text);
         }
-        boolean yearFirst = parts.getFirst().length() == 4 && named != 0;
+        boolean yearFirst = named != 0
+                && (parts.getFirst().length() == 4 || parts.getLast().length() <= 2 && hasShortYearFirst(written));
         int year = year(yearFirst ? parts.removeFirst() : parts.removeLast());
         if (named >= 0) {
             int month = month(parts.getFirst()) > 0 ? 0 : 1;
@@ -148,7 +170,30 @@ final class Times {
         return monthFirst ? LocalDate.of(year, first, second) : LocalDate.of(year, second, first);
     }
 
+    private boolean hasShortYearFirst(String written) throws CellException {
+        Matcher date = SHORT_DATE.matcher(written);
+        if (order.isPresent() || !date.matches()) {
+            return order.equals(Optional.of(DateOrder.YMD));
+        }
+        if (group(date, 1) > 31) {
+            order = Optional.of(DateOrder.YMD);
+            return true;
+        }
+        if (2000 + group(date, 1) <= today.getYear()) {
+            if (date.group(2).equals("-")) {
+                throw new CellException(Kind.AMBIGUOUS, "\"" + written
+                        + "\" may have the year first or last; say which with --date-order ymd, dmy or mdy");
+            }
+            notes.accept("dates such as 24/03/19 were read with the year last; if it is first, add --date-order ymd");
+        }
+        return false;
+    }
+
     private DateOrder order(String written, int year, int first, int second) throws CellException {
+        if (order.equals(Optional.of(DateOrder.YMD))) {
+            throw new CellException(Kind.CONTRADICTING,
+                    "\"" + written + "\" does not have the year first; write all dates in one way");
+        }
         if (told) {
             return order.orElseThrow();
         }

@@ -332,6 +332,26 @@ class BillCommandsTest {
         }
     }
 
+    @Test
+    void anS3ListingHasNoFileTimes() throws Exception {
+        Files.writeString(policy, POLICY.replace("object.age", "object.fileAge"));
+        Files.writeString(inventory, "2019-03-24 10:20:30          5 a\n");
+
+        assertThat(warnings()).anyMatch(warning -> warning.contains("upload times, not the file times"));
+        assertThat(simulate().out()).contains("Of 1 object (");
+    }
+
+    @Test
+    void theCheckPointsAtTheMistake() throws Exception {
+        assertThat(CommandRun.of("prices", "check", book("USD", "amazon", "us-east-1", "STANDARD")).out())
+                .contains("prices: amazon");
+        assertThat(CommandRun.of("prices", "check", book("USD", "aws", "us-east1", "STANDARD")).out())
+                .contains("  us-east1:");
+        Path book = Path.of(book("USD", "aws", "us-east-1", "STANDARD"));
+        Files.writeString(book, Files.readString(book).replace("0.001", "23"));
+        assertThat(CommandRun.of("prices", "check", book).out()).contains("warning: ", "not that of a TB");
+    }
+
     private List<String> warnings(String... more) throws Exception {
         return AdminClient
                 .read(simulate(Stream.concat(Stream.of("--json"), Stream.of(more)).toArray(String[]::new)).out(),

@@ -39,6 +39,16 @@ class InventoryFormsTest {
             "key,size,modified\nVerträge/a, b.pdf,1234567.0,1553422830.0608732700\nkey,size,modified\n",
             "#TYPE System.IO.FileInfo\n\"Mode\",\"Name\",\"FullName\",\"Length\",\"LastWriteTime\"\n\"d-----\",\"x\",\"D:\\x\",,\"3/4/2019\"\n"
                     + "\"-a----\",\"a, b.pdf\",\"D:\\Verträge\\a, b.pdf\",\"1234567\",\"Sunday, March 24, 2019 10:20:30 AM\"\n",
+            "Path;Size;Created;Modified On\nVerträge/a, b.pdf;1234567;2001-01-01;1553422830\n",
+            "Name;Path;Size;Modified\na, b.pdf;Verträge;1234567;1553422830\n",
+            "Name;Path;Size;Unit;Modified\nContract;Verträge/a, b.pdf;1234567;Legal;1553422830\n",
+            "key;size;unit;modified;note\nVerträge/a, b.pdf;1.234567;MB;1553422830;\"two\nlines\"\n",
+            """
+                    [2019-03-24 10:20:30 UTC] 1234567B STANDARD 3dda-c0 v2 PUT Verträge/a, b.pdf
+                    [2018-03-24 10:20:30 UTC] 5B STANDARD null v1 PUT Verträge/a, b.pdf
+                    [2019-03-24 10:20:30 UTC] 0B 4dda-c0 v2 DEL gone
+                    [2018-03-24 10:20:30 UTC] 5B STANDARD 5dda-c0 v1 PUT gone
+                    """,
             "name,bytes,mtime\n\"\\\\server\\share\\Verträge\\a, b.pdf\",1.234567E+6,1553422830000\n",
             "2019-03-24 10:20:30    1234567 Verträge/a, b.pdf\n\nTotal Objects: 1\n   Total Size: 1234567\n",
             "CONTENTS\t\"\"\"e1\"\"\"\tVerträge/a, b.pdf\t2019-03-24T10:20:30+00:00\t1234567\tSTANDARD\n",
@@ -112,7 +122,7 @@ class InventoryFormsTest {
     @ValueSource(strings = {"2019/03/24 10:20:30", "20190324T102030Z", "24-Mar-2019 10:20:30",
             "Sun, 24 Mar 2019 10:20:30 GMT",
             "24/03/19 10:20:30", "43548.4309028", "2019-03-24T05:20:30.123-05:00", "2019-03-24 10:20:30 UTC",
-            "1553422830123456789"})
+            "1553422830123456789", "131978964300000000", "636890196300000000", "20190324102030123"})
     void timesAreReadAsWritten(String time) throws Exception {
         read("key;size;modified\na;5;" + time + "\n");
 
@@ -132,6 +142,8 @@ class InventoryFormsTest {
             key,size,modified\\na,5,3/4/2019 10:20             | --date-order dmy
             key,size,modified\\na,5,24/3/2019\\nb,5,3/24/2019  | another order than earlier rows
             key;size;modified\\na;1,234 KB;2019-03-24          | thousands or decimals
+            key,size,modified\\na,5,24-12-01                   | --date-order ymd
+            key,size,modified\\n"a,5,2019-03-24\\nb"c,5,2019-03-24 | runs on into the next rows
             key;size\\na;5                                     | lacks the column modified
             key,size,modified\\na,n/a,2019-03-24               | no row of the inventory
             key,size,modified\\na,1,234,567,2019-03-24         | put values that hold the separator in quotes
@@ -149,10 +161,29 @@ class InventoryFormsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"                           PRE films/\n2019-03-24 10:20:30          5 a\n",
+            "[{\"Path\":\"d\",\"IsDir\":true},{\"Path\":\"a\",\"Size\":5,\"ModTime\":\"2019-03-24\"}]",
+            "{\"key\":\"d/\",\"type\":\"folder\"}{\"key\":\"a\",\"size\":5,\"lastModified\":\"2019-03-24\"}",
             "{\"Contents\": [{\"Key\": \"a\", \"Size\": 5, \"LastModified\": \"2019-03-24\"}], \"NextToken\": \"x\"}"})
     void aListingThatIsNotWholeSaysSo(String text) throws Exception {
         assertThat(read(text).unread()).isOne();
         assertThat(items).hasSize(1);
+    }
+
+    @Test
+    void aKeyMayBeginLikeAUnit() throws Exception {
+        read("2019-03-24 10:20:30 2000000000 B plan\n2019-03-24 10:20:30          5 Bytes x\n2019-03-24 10:20:30    5 Bytes y\n");
+
+        assertThat(items).extracting(Item::key).containsExactly("B plan", "Bytes x", "y");
+    }
+
+    @Test
+    void aFallbackColumnAndAnUnusedPrefixAreNamed() throws Exception {
+        Left left = read(
+                "key,size,Created\n/mnt/a,5,24-12-01\n/mnt/b,5,202412010000\n".getBytes(StandardCharsets.UTF_8),
+                new Hints(Optional.empty(), Optional.of(DateOrder.YMD), Optional.of("/srv")));
+
+        assertThat(left.notes().toString()).contains("column \"Created\"", "--strip-prefix fits no row");
+        assertThat(items).hasSize(2).extracting(Item::modified).containsOnly(Instant.parse("2024-12-01T00:00:00Z"));
     }
 
     private Left read(String text) throws Exception {

@@ -65,7 +65,7 @@ class InventoryTest {
 
         List<Item> listed = new ArrayList<>();
         assertThat(Inventory.read(manifest, Hints.NONE, listed::add))
-                .isEqualTo(new Inventory.Left(0, List.of(), 2, List.of(), false));
+                .isEqualTo(new Inventory.Left(0, List.of(), 2, List.of(), false, true));
         assertThat(listed).containsExactly(film);
         assertThat(items(rows)).containsExactly(film);
     }
@@ -101,7 +101,7 @@ class InventoryTest {
         assertThat(left.unread()).isEqualTo(6);
         assertThat(left.reasons()).hasSize(5).startsWith("list.csv, line 3: \"many\" is no size in bytes",
                 "list.csv, line 4: \"yesterday\" is no time, as in 2026-12-24T18:00:00Z",
-                "list.csv, line 5: it has 1 columns");
+                "list.csv, line 5: it has 1 column");
     }
 
     @Test

@@ -58,8 +58,9 @@ record Traps(String rule, Line line, Terms terms, Months months, Sum sum) {
     private void smallObjects(Tariff prices, Stock all, Money month, List<String> found) {
         if (prices.least().size() > 0 && all.small() > 0) {
             Stock exact = new Stock(all.objects(), all.bytes(), 0, 0, all.unread());
-            found.add("%,d objects are smaller than %d KiB, and %s bills each as if it were as large: %s of %s a month"
-                    .formatted(Math.round(all.small()), prices.least().size() >> 10, prices.place(),
+            found.add("%,d %s smaller than %d KiB, and %s bills each as if it were as large: %s of %s a month"
+                    .formatted(Math.round(all.small()), Math.round(all.small()) == 1 ? "object is" : "objects are",
+                            prices.least().size() >> 10, prices.place(),
                             money(month.minus(prices.storage(exact, already(), MONTH))), money(month)));
         }
     }

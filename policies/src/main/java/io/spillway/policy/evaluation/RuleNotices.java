@@ -127,8 +127,10 @@ public final class RuleNotices {
     }
 
     private String unmatched(Count count) {
-        return String.format(Locale.ROOT, "rule \"%s\" matched nothing: none of %,.0f objects, now or in a year%s; %s",
-                count.rule.name(), objects, count.rule.isHold() ? ", so it holds nothing" : "",
+        return String.format(Locale.ROOT, "rule \"%s\" matched nothing: %s, now or in a year%s; %s",
+                count.rule.name(),
+                objects == 1 ? "not the only object" : String.format(Locale.ROOT, "none of %,.0f objects", objects),
+                count.rule.isHold() ? ", so it holds nothing" : "",
                 count.unknown
                         ? "it reads a fact that they lack, such as a tag"
                         : "if it should, compare its condition with the keys, sizes and times");

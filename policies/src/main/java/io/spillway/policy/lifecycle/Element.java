@@ -82,7 +82,7 @@ record Element(String name, String text, List<Element> children) {
                 throw malformed("unknown element " + child.name + " in " + name);
             }
             if (once.contains(child.name) && seen.contains(child.name)) {
-                throw malformed("there is more than one " + child.name + " in a " + name);
+                throw malformed("there is more than one " + child.name + " in " + name);
             }
             seen.add(child.name);
         }

@@ -84,13 +84,13 @@ final class PriceBookReader {
         fields.required("regions", "write each region with its classes").ifPresent(node -> {
             if (provider.isPresent() && currency.isPresent() && source.isPresent() && date.isPresent()) {
                 Book book = new Book(provider.get(), currency.get(), source.get(), date.get(), gigabyte, month);
-                entries("\"regions\"", node).forEach(region -> region(book, region, classes));
+                entries("\"regions\"", node).forEach(region -> region(book, fields.at("prices"), region, classes));
             }
         });
         return classes;
     }
 
-    private void region(Book book, Yaml.Entry region, List<Tariff> classes) {
+    private void region(Book book, Yaml.Position provider, Yaml.Entry region, List<Tariff> classes) {
         requireName("a region", region);
         Fields.of("a region", region.value(), Set.of("download", "classes"), Set.of(), problems).ifPresent(fields -> {
             Optional<Download> download = fields.optional("download").flatMap(this::download);
@@ -98,9 +98,13 @@ final class PriceBookReader {
                     .ifPresent(node -> entries("\"classes\"", node).forEach(entry -> {
                         requireName("a storage class", entry);
                         Place place = new Place(book.provider(), region.key(), entry.key());
-                        notice(place, book, entry);
-                        Fields.of("a storage class", entry.value(), CLASS, Set.of(), problems).ifPresent(
-                                prices -> classes.add(tariff(place, book, prices, download)));
+                        notice(place, book, provider, region.at(), entry);
+                        Fields.of("a storage class", entry.value(), CLASS, Set.of(), problems).ifPresent(prices -> {
+                            classes.add(tariff(place, book, prices, download));
+                            prices.optional("storage")
+                                    .flatMap(price -> PriceNotice.ofStorage(classes.getLast(), price.at(), known))
+                                    .ifPresent(notices::add);
+                        });
                     }));
         });
     }
@@ -125,10 +129,10 @@ final class PriceBookReader {
                 download.or(() -> former.map(Tariff::download)).orElse(Download.UNKNOWN));
     }
 
-    private void notice(Place place, Book book, Yaml.Entry entry) {
+    private void notice(Place place, Book book, Yaml.Position provider, Yaml.Position region, Yaml.Entry entry) {
         Optional<Tariff> former = known.find(place);
         if (former.isEmpty()) {
-            PriceNotice.ofNew(place, entry.at().line(), entry.at().column(), known).ifPresent(notices::add);
+            PriceNotice.ofNew(place, provider, region, entry.at(), known).ifPresent(notices::add);
         } else if (!isSameCurrency(former.get(), book)) {
             notices.add(new PriceNotice(new Problem(entry.at().line(), entry.at().column(),
                     "the known prices of %s are in %s, so those that this book leaves out are unknown".formatted(place,

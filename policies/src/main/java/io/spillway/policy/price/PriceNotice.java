@@ -10,6 +10,7 @@ import java.util.regex.Pattern;
 
 import io.spillway.policy.language.Suggestion;
 import io.spillway.policy.yaml.Problem;
+import io.spillway.policy.yaml.Yaml.Position;
 
 /**
  * Something in a valid price book that its author may not have meant.
@@ -29,8 +30,31 @@ public record PriceNotice(Problem problem, Place place, Optional<Place> meant, b
             "ONEZONE_IA",
             "GLACIER_IR", "GLACIER", "DEEP_ARCHIVE", "REDUCED_REDUNDANCY", "EXPRESS_ONEZONE", "OUTPOSTS");
 
+    /** Currencies in which cheap storage costs about {@link #USUAL_PRICE} a GB and month. */
+    private static final Set<String> LIKE_USD = Set.of("USD", "EUR", "GBP", "CHF", "CAD", "AUD");
+    private static final double USUAL_PRICE = 0.005;
+
+    /** For a storage price so high that it is probably that of a TB. */
+    static Optional<PriceNotice> ofStorage(Tariff tariff, Position at, PriceBooks known) {
+        String currency = tariff.book().currency();
+        return known.find(tariff.place()).filter(former -> former.book().currency().equals(currency))
+                .map(PriceNotice::highestPrice).filter(usual -> usual > 0)
+                .or(() -> Optional.of(USUAL_PRICE).filter(_ -> LIKE_USD.contains(currency)))
+                .filter(usual -> highestPrice(tariff) > 100 * usual)
+                .map(_ -> new PriceNotice(new Problem(at.line(), at.column(),
+                        "the storage price of " + tariff.place() + " is over 100 times the usual one",
+                        "give the price of a GB and month, not that of a TB"), tariff.place(),
+                        Optional.of(tariff.place()), false));
+    }
+
+    private static double highestPrice(Tariff tariff) {
+        return tariff.storage().stream().mapToDouble(step -> step.price().amount()).max().orElse(0) * 1e9
+                / tariff.book().gigabyte();
+    }
+
     /** For a place that had no prices before. Empty if it is like no known one. */
-    static Optional<PriceNotice> ofNew(Place place, int line, int column, PriceBooks known) {
+    static Optional<PriceNotice> ofNew(Place place, Position provider, Position region, Position storageClass,
+            PriceBooks known) {
         List<Place> places = known.all().stream().map(Tariff::place).toList();
         Optional<Place> same = places.stream().filter(other -> letters(other).equals(letters(place))).findFirst();
         boolean misspelt = same.isPresent() || place.provider().equalsIgnoreCase("aws")
@@ -46,7 +70,13 @@ public record PriceNotice(Problem problem, Place place, Optional<Place> meant, b
         }
         String remedy = meant.map(near -> "did you mean " + near + "?")
                 .orElse("write region and class as AWS does, such as us-east-1 and GLACIER_IR");
-        return Optional.of(new PriceNotice(new Problem(line, column,
+        boolean wrongRegion = misspelt && same.isEmpty()
+                ? !AWS_REGION.matcher(place.region().toLowerCase(Locale.ROOT)).matches()
+                : !meant.orElse(place).region().equalsIgnoreCase(place.region());
+        Position at = !meant.orElse(place).provider().equalsIgnoreCase(place.provider())
+                ? provider
+                : wrongRegion ? region : storageClass;
+        return Optional.of(new PriceNotice(new Problem(at.line(), at.column(),
                 place + (misspelt ? " is misspelt, so it" : " is a new place, so it") + " changes no known price",
                 remedy),
                 place, meant, misspelt));

@@ -79,14 +79,14 @@ public final class YamlReader {
     private void requireDepth(Event event, int depth) throws MalformedYamlException {
         if (depth > MAX_DEPTH) {
             throw fault(event, "nested more than " + MAX_DEPTH + " levels deep",
-                    "a policy needs six levels, and other files need no more");
+                    "check the indentation, and close every [ and {");
         }
     }
 
     private static <T> T parse(String text, Pass<T> pass) throws MalformedYamlException {
         if (text.length() > 2 * MAX_LENGTH || text.codePointCount(0, text.length()) > MAX_LENGTH) {
             throw new MalformedYamlException(new Position(1, 1), "the file is longer than " + MAX_LENGTH
-                    + " characters", "shorten it; a policy can be split into several");
+                    + " characters", "check that it is the right file, or shorten it");
         }
         YamlReader reader = new YamlReader(text);
         try {
