@@ -84,6 +84,7 @@
     <!-- The long fault matrices: named by the profile "faults", left out of a plain run. -->
     <excluded.test.groups>faults,packages,releases,s3-services</excluded.test.groups>
     <faults>false</faults>
+    <javac.on-warning>-Werror</javac.on-warning>
     <!-- They take a third of the time to compile: the profile "faults" looks at them. -->
     <error-prone.warnings>-XepDisableAllWarnings</error-prone.warnings>
     <!-- The test classes that Error Prone reads, as A|B; .ci/run names the new ones. All would take two minutes of each build. -->
@@ -226,7 +227,7 @@
             </annotationProcessorPaths>
             <compilerArgs>
               <arg>-Xlint:${lint}</arg>
-              <arg>-Werror</arg>
+              <arg>${javac.on-warning}</arg>
               <arg>-XDcompilePolicy=simple</arg>
               <arg>--should-stop=ifError=FLOW</arg>
             </compilerArgs>
@@ -381,6 +382,8 @@
       <properties>
         <excluded.test.groups>packages,releases,s3-services</excluded.test.groups>
         <faults>true</faults>
+        <!-- Files that predate the check have such warnings, so here they are listed and do not fail the build. -->
+        <javac.on-warning>-Xdiags:compact</javac.on-warning>
         <!-- All but those that are a matter of taste. -->
         <error-prone.warnings>-Xep:MissingSummary:OFF -Xep:OperatorPrecedence:OFF -Xep:EnumOrdinal:OFF -Xep:LongDoubleConversion:OFF -Xep:StringSplitter:OFF</error-prone.warnings>
       </properties>

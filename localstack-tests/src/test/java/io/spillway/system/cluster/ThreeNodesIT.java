@@ -200,6 +200,7 @@ class ThreeNodesIT {
     }
 
     @Test
+    @Tag("faults")
     void whatWasOnOneNodeIsSoonOnTwo() throws Exception {
         byte[] bytes = new byte[3_000_000];
         random.nextBytes(bytes);

@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 
 import io.spillway.system.appliance.ApplianceCredentials;
 import io.spillway.system.appliance.Bucket;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -40,6 +41,7 @@ class PrivateFilesIT {
     }
 
     @Test
+    @Tag("faults")
     void anOperatorMayLetTheGroupRead() throws Exception {
         use("export SPILLWAY_UMASK=027;");
         assertThat(Files.getPosixFilePermissions(folder.resolve("made/target")))

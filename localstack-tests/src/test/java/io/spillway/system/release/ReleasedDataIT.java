@@ -12,6 +12,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.spillway.system.appliance.ApplianceCredentials;
 import io.spillway.system.appliance.ApplianceProcess;
 import io.spillway.system.command.CommandProcess;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -136,6 +137,7 @@ class ReleasedDataIT {
 
     /** The states that a crash leaves: a half-built directory, one between the two renames, and one whose identity is still old. */
     @Test
+    @Tag("faults")
     void theConversionOfFormat1ResumesAfterACrashAtEachStep() throws Exception {
         unpack(Release.FORMAT_1);
         Release.run(folder, "sh", "-ec", """

@@ -20,6 +20,7 @@ import io.spillway.system.cloud.B2Buckets;
 import io.spillway.system.command.CommandProcess;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import software.amazon.awssdk.core.sync.RequestBody;
@@ -101,6 +102,7 @@ class B2TierIT extends TierContract {
     }
 
     @Test
+    @Tag("faults")
     void aBucketWhoseRulesDeleteFilesIsRefused() throws Exception {
         buckets.setRules(bucket, B2LifecycleRule.builder("").setDaysFromHidingToDeleting(1).build());
         assertThat(add().err()).contains("not fit", "deletes files 1 day after they were hidden",
@@ -129,6 +131,7 @@ class B2TierIT extends TierContract {
     }
 
     @Test
+    @Tag("faults")
     void aCapThatIsReachedPausesTheTargetWithTheReasonAndNothingIsLost() throws Exception {
         byte[] film = random(MIB, 1);
         put("film.mov", film);
@@ -190,6 +193,7 @@ class B2TierIT extends TierContract {
     }
 
     @Test
+    @Tag("faults")
     void aFileThatIsHiddenIsStillReadAndAGoneOneIsSaid() throws Exception {
         byte[] film = random(MIB, 3);
         put("film.mov", film);
@@ -223,6 +227,7 @@ class B2TierIT extends TierContract {
     }
 
     @Test
+    @Tag("faults")
     void whereTheKeyMayNotRemoveOtherObjectsGoOnMoving() throws Exception {
         put("film.mov", random(MIB, 5));
         addTarget();

@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.util.List;
 
 import io.spillway.system.command.CommandProcess;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.services.s3.model.BucketVersioningStatus;
 
@@ -43,6 +44,7 @@ class ExpiryIT extends TierScenario {
     }
 
     @Test
+    @Tag("faults")
     void whatExpiredSurvivesAKillAndComesBack() throws Exception {
         put("keep/a", export(0));
         for (int i = 0; i < EXPORTS; i++) {

@@ -25,6 +25,7 @@ import io.spillway.system.localstack.WithLocalStack;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import software.amazon.awssdk.core.sync.RequestBody;
@@ -199,6 +200,7 @@ final class RetentionTierIT {
 
     @Nested
     @ExtendWith(WithB2Simulator.class)
+    @Tag("faults")
     final class OnB2 extends Scenario {
         @AutoClose
         private B2Buckets cloud;

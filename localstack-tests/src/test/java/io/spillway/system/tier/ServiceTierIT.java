@@ -13,6 +13,7 @@ import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.S3Object;
 
 /** One model for each of the two weaker verifications, and the real servers. */
+@Tag("s3-services")
 final class ServiceTierIT {
     @Nested
     final class CloudflareR2 extends OnAModel {
@@ -29,7 +30,6 @@ final class ServiceTierIT {
     }
 
     @Nested
-    @Tag("s3-services")
     final class Minio extends OnAServer {
         Minio() throws IOException {
             super("minio", "CRC-32C");
@@ -37,7 +37,6 @@ final class ServiceTierIT {
     }
 
     @Nested
-    @Tag("s3-services")
     final class SeaweedFs extends OnAServer {
         SeaweedFs() throws IOException {
             super("seaweedfs", "Content-MD5 and a read-back");
@@ -45,7 +44,6 @@ final class ServiceTierIT {
     }
 
     @Nested
-    @Tag("s3-services")
     final class Garage extends OnAServer {
         Garage() throws IOException {
             super("garage", "CRC-32C");
