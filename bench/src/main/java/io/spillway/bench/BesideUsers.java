@@ -164,13 +164,11 @@ record BesideUsers(Bed bed, long objects, Duration quiet) implements Scenario {
     private static final class Users {
         private static final int STORED = 1000;
 
-        private final Appliance appliance;
         private final S3Load s3;
         private final Body body = new Body(SMALL.bytes());
         private long written = STORED;
 
         Users(Appliance appliance) throws IOException, InterruptedException {
-            this.appliance = appliance;
             this.s3 = appliance.load("users");
             s3.createBucket();
             Measurement _ = new Load("to be read", USERS, STORED, LONGEST, OptionalLong.empty())

@@ -132,7 +132,7 @@ record ArchiveTour(Narration narration, CommandText commands, DemoFolder folder,
     private void show(Object... words) throws DemoException {
         narration.command(commands.spillway(withData(words).toArray()));
         execute(new StringWriter() {
-            /** A command flushes its plan before it starts to copy. */
+            // A command flushes its plan before it starts to copy.
             @Override
             public void flush() {
                 narration.line(toString());

@@ -62,7 +62,7 @@ final class BillOptions {
     @Option(names = "--encoding", paramLabel = "NAME", description = "Of the inventory, if it is neither Unicode nor Windows-1252, such as Shift_JIS.")
     private Optional<Charset> encoding = Optional.empty();
 
-    @Option(names = "--date-order", paramLabel = "dmy|mdy", converter = OrderConverter.class, description = "Whether 3/4/2019 in the inventory has the day or the month first, if no row shows it.")
+    @Option(names = "--date-order", paramLabel = "dmy|mdy|ymd", converter = OrderConverter.class, description = "Whether 3/4/2019 in the inventory has the day or the month first, if no row shows it.")
     private Optional<DateOrder> dateOrder = Optional.empty();
 
     @Option(names = "--strip-prefix", paramLabel = "FOLDER", description = "The folder of the inventory's paths that will be the top of the bucket, such as /mnt/share.")

@@ -95,8 +95,10 @@ final class ImportCommand implements Callable<Integer> {
             if (source.isEmpty() || !Files.isDirectory(folder)) {
                 throw new RefusedException("there is no folder " + source + "; name a folder, or s3://BUCKET");
             }
-            Files.newDirectoryStream(folder).close();
-            transfer.nameLocalFolder(request, "source", folder);
+            // Opening it shows that the caller may read it.
+            try (var _ = Files.newDirectoryStream(folder)) {
+                transfer.nameLocalFolder(request, "source", folder);
+            }
         } catch (IOException | InvalidPathException e) {
             throw new RefusedException("the folder " + source + " cannot be read: " + e);
         }

@@ -58,9 +58,9 @@ public final class TransferText {
                 ? "planning: " + new Volume(plan.objects(), plan.bytes())
                 : report != null
                         ? "comparing: %,d of %,d objects".formatted(report.source().objects(), plan.objects())
-                        : "%,d of %,d objects, %s of %s, about %s left".formatted(job.progress().done().objects(),
+                        : "%,d of %,d objects, %s of %s%s".formatted(job.progress().done().objects(),
                                 plan.objects(), new DataSize(job.progress().done().bytes()), new DataSize(plan.bytes()),
-                                time(job.progress().secondsLeft()));
+                                job.problem() == null ? ", about " + time(job.progress().secondsLeft()) + " left" : "");
         return (job.state().equals("paused") ? "paused: " : "") + done
                 + (job.problem() == null || job.isOver() ? "" : "; waiting: " + job.problem());
     }

@@ -56,6 +56,7 @@ import io.spillway.cluster.directory.SealedSite;
 import io.spillway.cluster.directory.engine.DirectoryEngine;
 import io.spillway.cluster.placement.StoragePolicies;
 import io.spillway.cluster.registry.SealedWebhooks;
+import io.spillway.cluster.upkeep.LostVersions;
 import io.spillway.policy.fact.PoolUse;
 import io.spillway.policy.price.PriceBooks;
 import io.spillway.replication.OwnTargets;
@@ -190,7 +191,9 @@ final class TierStart {
                 new EncryptionChanges(registry.keys(), targets, registry.targets(), registry.masterKey(),
                         directory::lockedObject),
                 webhooks, transfers(cluster, registry, alarms,
-                        new EngineTiering(policies, runs, engine, directory, () -> capacity(cluster), clock))),
+                        new EngineTiering(policies, runs, engine, directory,
+                                new LostVersions(directory, cluster.conscience()),
+                                () -> capacity(cluster), clock))),
                 new RegisteredTargets(registry.targets(), registry.keys(),
                         new CloudRemoteChunks(name -> atPace.get().find(name)), engine));
     }

@@ -4,6 +4,7 @@ import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 
 import io.spillway.appliance.tier.BucketLifecycles;
@@ -15,13 +16,14 @@ import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.Candidates;
 import io.spillway.cluster.directory.ContainerEntries;
+import io.spillway.cluster.upkeep.LostVersions;
 import io.spillway.policy.Policy.PolicyVersion;
 import io.spillway.tier.engine.TieringEngine;
 import io.spillway.transfer.bucket.Tiering;
 
 /** The policies and the tiering engine, as imports use them. */
 public record EngineTiering(RegisteredPolicies policies, PolicyRuns runs, TieringEngine engine,
-        ContainerEntries containers, Supplier<Capacity> disks, Clock clock) implements Tiering {
+        ContainerEntries containers, LostVersions lost, Supplier<Capacity> disks, Clock clock) implements Tiering {
     @Override
     public List<PolicyVersion> governing(AccountName account, ContainerName bucket) throws ObjectStoreException {
         List<PolicyVersion> governing = new ArrayList<>();
@@ -60,5 +62,17 @@ public record EngineTiering(RegisteredPolicies policies, PolicyRuns runs, Tierin
     @Override
     public Capacity capacity() {
         return disks.get();
+    }
+
+    @Override
+    public Optional<String> targetAlarm() {
+        return engine.alarms().stream().filter(alarm -> alarm.subject().startsWith("target "))
+                .map(alarm -> alarm.subject() + ": " + alarm.message()).findFirst();
+    }
+
+    @Override
+    public Losses losses() throws ObjectStoreException {
+        Set<String> damaged = lost.damaged();
+        return object -> lost.isLost(object, damaged);
     }
 }

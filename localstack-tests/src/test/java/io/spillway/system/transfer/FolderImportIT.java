@@ -217,6 +217,33 @@ class FolderImportIT {
     }
 
     @Test
+    void anImportBringsBackWhatARestoreHasLost() throws Exception {
+        oldFile(share, "inline", 100);
+        oldFile(share, "chunked", 100_000);
+        operator.ask("import", share, "burnt", "--wait");
+        Launch first = Launch.on(out.resolve("first"));
+        Object[] fromS3 = {"import", "s3://burnt", "from-s3", "--endpoint", appliance.s3(), "--credentials",
+                launch.data().resolve("credentials"), "--wait"};
+        try (ApplianceProcess _ = ApplianceProcess.start(first)) {
+            Operator before = new Operator(first.data());
+            before.ask("target", "add", "safe", "--type", "directory", "--path", out.resolve("safe"));
+            before.ask("import", share, "from-share", "--wait");
+            before.ask(fromS3);
+            before.ask("backup", "--to", "safe");
+        }
+        Operator after = new Operator(out.resolve("second"));
+        CommandProcess restore = CommandProcess.run("restore", "--from", "safe", "--type", "directory", "--path",
+                out.resolve("safe"), "--yes", "--data", after.data());
+        assertThat(restore.code()).as(restore.err()).isEqualTo(4);
+
+        try (ApplianceProcess _ = ApplianceProcess.start(Launch.on(after.data()))) {
+            assertThat(objects(after.ask("import", share, "from-share", "--wait"), "/progress/copied")).isEqualTo(2);
+            assertThat(objects(after.ask(fromS3), "/progress/copied")).isEqualTo(2);
+            assertThat(after.run("lost").out()).contains("no object is lost");
+        }
+    }
+
+    @Test
     void whatRcloneUploadedGetsItsAge() throws Exception {
         oldFile(share, "photo", 100);
         s3.createBucket(request -> request.bucket("uploaded"));

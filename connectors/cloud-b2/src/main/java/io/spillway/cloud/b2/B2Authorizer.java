@@ -32,6 +32,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
  * the {@code b2} tool makes only such keys. A token of v4 is valid for the calls of v2. The key of the moment is used, as long as it
  * belongs to the same account.
  */
+@SuppressWarnings("UnusedMethod") // B2Json calls the constructors by reflection.
 final class B2Authorizer implements B2AccountAuthorizer {
     private static final String BACKBLAZE = "https://api.backblazeb2.com";
     /** Far more than a key's list of buckets takes. */

@@ -37,8 +37,10 @@ public final class Bucket {
     private final ObjectStore store;
     private final TransferRequest request;
     private final ContainerName name;
+    private final Tiering.Losses losses;
 
-    public Bucket(ObjectStore store, TransferRequest request) {
+    public Bucket(ObjectStore store, TransferRequest request, Tiering.Losses losses) {
+        this.losses = losses;
         this.store = store;
         this.request = request;
         this.name = request.bucket();
@@ -82,6 +84,11 @@ public final class Bucket {
                 | ObjectStoreException.NoSuchContainer _) {
             return Optional.empty();
         }
+    }
+
+    /** Whether the object's bytes are gone, as after a restore; then it is no copy of anything. */
+    public boolean isLost(ObjectStat object) throws ObjectStoreException {
+        return losses.include(object);
     }
 
     public ObjectContent open(ObjectKey key) throws ObjectStoreException {

@@ -5,6 +5,7 @@ import java.util.Optional;
 
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.policy.Policy.PolicyVersion;
 
@@ -21,6 +22,17 @@ public interface Tiering {
 
     /** The local disks, as of the last second. */
     Capacity capacity();
+
+    /** The alarm of a target, which may be why no space is freed. */
+    Optional<String> targetAlarm();
+
+    /** For one attempt of a job. */
+    Losses losses() throws ObjectStoreException;
+
+    /** Knows the objects that are still listed, but whose bytes are gone. It reads only metadata. */
+    interface Losses {
+        boolean include(ObjectStat object) throws ObjectStoreException;
+    }
 
     /** In bytes of objects: an object with two copies counts once. */
     record Capacity(long total, long free) {}

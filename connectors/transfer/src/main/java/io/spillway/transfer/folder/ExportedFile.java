@@ -23,6 +23,7 @@ import io.spillway.transfer.Throttle;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
+import static java.time.temporal.ChronoField.NANO_OF_SECOND;
 
 /**
  * The file, link or folder that an object becomes. Keys and metadata come from clients, so nothing is written through a symbolic
@@ -122,7 +123,8 @@ final class ExportedFile {
     private boolean hasTime(FileStatus file) {
         return file.modified().getEpochSecond() == modified.getEpochSecond()
                 && IntStream.of(1, 100, 1000, 1_000_000, 1_000_000_000)
-                        .anyMatch(step -> file.modified().getNano() == modified.getNano() / step * step);
+                        .anyMatch(step -> file.modified().get(NANO_OF_SECOND) == modified.get(NANO_OF_SECOND) / step
+                                * step);
     }
 
     boolean isOlderThan(FileStatus file) {

@@ -262,7 +262,10 @@ public final class FolderImport implements Transfer {
         }
 
         /** An object that another tool uploaded differs in its age, even if all else is the same. */
-        private Optional<String> difference(ObjectStat object, FileStatus file) {
+        private Optional<String> difference(ObjectStat object, FileStatus file) throws ObjectStoreException {
+            if (bucket.isLost(object)) {
+                return Optional.of("its bytes are lost; run the import again");
+            }
             if (file.type() != FileStatus.LINK && object.size() != file.length()) {
                 return Optional.of("size");
             }

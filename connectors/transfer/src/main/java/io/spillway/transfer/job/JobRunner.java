@@ -95,6 +95,8 @@ final class JobRunner implements Runnable {
     /** Returns whether the runner's work is over. */
     private boolean attempt() throws InterruptedException {
         throttle.check();
+        // A job that was planned on nearly full disks leaves clients more as space is freed.
+        progress = progress.with(progress.survey().leaving(FreeSpace.headroom(transfers.tiering().capacity())));
         FreeSpace space = new FreeSpace(transfers.tiering(), progress.survey().headroom());
         try {
             try (Transfer transfer = transfers.open(job, store.credentials(job.id()), space, throttle)) {
@@ -290,7 +292,8 @@ final class JobRunner implements Runnable {
             transfers.tiering().releaseEarly(request.bucket(), request.prefix());
             return "the local disks are full, and " + (policies.isEmpty()
                     ? "no policy moves objects of bucket " + request.bucket() + "; apply one, or add a volume"
-                    : refusal.orElse("the import continues as the bucket's policy moves objects to their target"));
+                    : refusal.or(() -> transfers.tiering().targetAlarm().map(alarm -> "there is an alarm on " + alarm))
+                            .orElse("the import continues as the bucket's policy moves objects; if none is due, add a volume"));
         }
     }
 }

@@ -57,6 +57,10 @@ public record TransferJob(String id, TransferRequest request, Instant created, S
      * @param headroom bytes of the local disks that an import leaves to clients
      */
     public record Survey(List<Notice> notices, long free, long headroom) {
+        Survey leaving(long atLeast) {
+            return new Survey(notices, free, Math.max(headroom, atLeast));
+        }
+
         Survey and(List<Notice> more) {
             return new Survey(Stream.concat(notices.stream(), more.stream()).toList(), free, headroom);
         }

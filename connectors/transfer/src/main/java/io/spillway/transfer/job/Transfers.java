@@ -37,7 +37,7 @@ public record Transfers(ObjectStore store, ObjectImports imports, Tiering tierin
     Transfer open(TransferJob job, Map<String, String> credentials, FreeSpace space, Throttle throttle)
             throws TransferException, ObjectStoreException {
         TransferRequest request = job.request();
-        Bucket bucket = new Bucket(store, request);
+        Bucket bucket = new Bucket(store, request, tiering.losses());
         BucketWriter writer = new BucketWriter(store, imports, request, job.id(), job.created(), space, throttle);
         Forecast forecast = new Forecast(tiering.governing(request.account(), request.bucket()), clock);
         return switch (request.route()) {

@@ -5,9 +5,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.ObjectLock;
@@ -54,7 +56,14 @@ record ImportedKey(String name, ObjectKey key, List<SourceVersion> versions, Tra
     }
 
     private VersionMatch match() throws ObjectStoreException {
-        return new VersionMatch(versions, bucket.versions(key, 2 * S3Import.MAX_VERSIONS));
+        List<Entry> entries = bucket.versions(key, 2 * S3Import.MAX_VERSIONS);
+        Set<Entry> lost = new HashSet<>();
+        for (Entry entry : entries) {
+            if (entry instanceof Version version && bucket.isLost(version.stat())) {
+                lost.add(entry);
+            }
+        }
+        return new VersionMatch(versions, entries, lost);
     }
 
     private boolean isKept(VersionMatch match) {

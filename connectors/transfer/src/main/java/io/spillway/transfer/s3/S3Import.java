@@ -3,6 +3,7 @@ package io.spillway.transfer.s3;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.Containers.Versioning;
@@ -80,8 +81,8 @@ public final class S3Import implements Transfer {
         String prefix = source.where().prefix();
         if (source.where().bucket().equals(request.bucket().value()) && request.prefix().startsWith(prefix)
                 && !request.prefix().equals(prefix)
-                && new VersionMatch(List.of(sample), bucket.versions(new ObjectKey(sample.key()), MAX_VERSIONS))
-                        .next() > 0) {
+                && new VersionMatch(List.of(sample), bucket.versions(new ObjectKey(sample.key()), MAX_VERSIONS),
+                        Set.of()).next() > 0) {
             throw new TransferException.Refused(request.destination() + " seems to be inside " + request.source()
                     + "; import into another bucket");
         }

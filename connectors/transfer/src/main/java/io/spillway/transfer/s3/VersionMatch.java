@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 import io.spillway.cluster.api.object.ObjectReader.VersionListing.Entry;
 import io.spillway.cluster.api.object.ObjectReader.VersionListing.Marker;
@@ -38,12 +39,15 @@ final class VersionMatch {
         }
     }
 
-    VersionMatch(List<SourceVersion> source, List<Entry> bucket) {
+    /** @param lost entries of the bucket whose bytes are gone; they pair with nothing */
+    VersionMatch(List<SourceVersion> source, List<Entry> bucket, Set<Entry> lost) {
         this.source = source;
         this.bucket = bucket;
         Map<Identity, Deque<Integer>> places = new HashMap<>();
         for (int i = 0; i < bucket.size(); i++) {
-            places.computeIfAbsent(Identity.of(bucket.get(i)), _ -> new ArrayDeque<>(1)).add(i);
+            if (!lost.contains(bucket.get(i))) {
+                places.computeIfAbsent(Identity.of(bucket.get(i)), _ -> new ArrayDeque<>(1)).add(i);
+            }
         }
         int last = -1;
         for (SourceVersion version : source) {
@@ -81,7 +85,7 @@ final class VersionMatch {
             return false;
         }
         Identity latest = Identity.of(bucket.getLast());
-        if (next > 0 && latest.equals(Identity.of(source.get(next - 1)))) {
+        if (source.stream().skip(Math.max(0, next - 1)).map(Identity::of).anyMatch(latest::equals)) {
             return false;
         }
         // The same bytes that another tool uploaded are replaced, so that they get their age.

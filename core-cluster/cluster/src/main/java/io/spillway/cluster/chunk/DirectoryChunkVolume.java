@@ -306,7 +306,8 @@ public final class DirectoryChunkVolume implements ChunkVolume {
                 throw new ChunkException.VolumeRefused(
                         "the file system of " + root + " (" + Files.getFileStore(root).type()
                                 + ") does not keep user extended attributes of " + value.length
-                                + " bytes, which chunks need; use ext4, XFS, Btrfs or ZFS with xattr=sa (" + e + ")",
+                                + " bytes, which chunks need; use ext4, XFS, Btrfs or ZFS with xattr=sa;"
+                                + " a small ext4 needs mkfs.ext4 -b 4096 (" + e + ")",
                         e);
             } finally {
                 disk.delete(file);

@@ -8,12 +8,15 @@ import java.util.Optional;
 import java.util.Set;
 
 import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.location.Location;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
+import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.conscience.Conscience;
 import io.spillway.cluster.directory.ContainerRows.Copies;
+import io.spillway.cluster.directory.Metachunk;
 import io.spillway.cluster.directory.engine.DirectoryEngine;
 
 /** Names the objects of which some bytes have no good copy left on any volume, and are in no target. */
@@ -65,6 +68,34 @@ public final class LostVersions {
         return new Page(versions(container, lost, damaged), Optional
                 .of(new Place(container, last.owner(),
                         lost.contains(last.owner()) ? Integer.MAX_VALUE : last.index())));
+    }
+
+    /** The versions whose last copy a scrub has found damaged, for {@link #isLost}. */
+    public Set<String> damaged() throws ObjectStoreException {
+        return Verification.damagedOwners(directory);
+    }
+
+    /** Whether the metadata knows that bytes of this version are gone: with a volume, a restored node, or from a target. */
+    public boolean isLost(ObjectStat object, Set<String> damaged) throws ObjectStoreException {
+        ContainerRef container = directory.findContainer(object.ref().container())
+                .orElseThrow(() -> new ObjectStoreException.NoSuchContainer(object.ref().container())).ref();
+        long offset = 0;
+        while (offset < object.size()) {
+            List<Metachunk> page = directory.metachunks(container, object.version(), offset, LOOKED_AT);
+            for (Metachunk metachunk : page) {
+                Location location = metachunk.location();
+                if (location instanceof Location.Remote) {
+                    return directory.remoteObjects().holding(container, object.version())
+                            .flatMap(pack -> pack.proof().doubt()).isPresent();
+                }
+                if (conscience.isLost(location) || location instanceof Location.Local(var replicas)
+                        && (conscience.areAllLost(replicas) || damaged.contains(object.version().value()))) {
+                    return true;
+                }
+            }
+            offset = page.isEmpty() ? object.size() : page.getLast().offset() + page.getLast().length();
+        }
+        return false;
     }
 
     private Optional<Place> behind(Optional<ContainerRef> container) {

@@ -1,8 +1,8 @@
 package io.spillway.cloud.api.contract;
 
-import io.spillway.cloud.api.CloudRetention.ObjectLockSupport;
 import java.util.List;
 
+import io.spillway.cloud.api.CloudRetention.ObjectLockSupport;
 import io.spillway.cloud.api.CloudStore.PutCondition;
 import io.spillway.cloud.api.Listing.ListCursor;
 import io.spillway.cloud.api.StoredObject;
@@ -45,8 +45,11 @@ public interface ProbeContract extends ContractTarget {
         assertThat(report.steps()).filteredOn(step -> !(step.outcome() instanceof ProbeStep.Done))
                 .allSatisfy(step -> assertThat(step.action()).as("%s", step)
                         .isIn(Action.CONDITION, Action.REPLACE, Action.RESTORE, Action.LOCK));
-        assertThat(report.steps()).filteredOn(step -> step.action() == Action.LOCK).singleElement().extracting(ProbeStep::outcome)
-                .isInstanceOf(store().objectLock() == ObjectLockSupport.AVAILABLE ? ProbeStep.Done.class : ProbeStep.Skipped.class);
+        assertThat(report.steps()).filteredOn(step -> step.action() == Action.LOCK).singleElement()
+                .extracting(ProbeStep::outcome)
+                .isInstanceOf(store().objectLock() == ObjectLockSupport.AVAILABLE
+                        ? ProbeStep.Done.class
+                        : ProbeStep.Skipped.class);
         assertThat(report.usable()).as("%s", report).isTrue();
         assertThat(report.left()).isEmpty();
         assertThat(keys("", 1000)).isEmpty();
