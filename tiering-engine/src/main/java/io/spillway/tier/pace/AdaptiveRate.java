@@ -159,6 +159,11 @@ public final class AdaptiveRate {
             overdrawn |= tracked.settle();
             inDebt |= tracked.credit < 0;
         }
+        if (now - lastWanted > BLIND) {
+            // The next moves meet another load. Like TCP after an idle time, they find their rate by doubling.
+            rate = Math.max(rate, initial);
+            rise = 2;
+        }
         if (now - lastRequest > BLIND || lastWork - windowBegin < 0) {
             return;
         }

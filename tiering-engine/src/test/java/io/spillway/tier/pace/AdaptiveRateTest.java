@@ -88,4 +88,16 @@ class AdaptiveRateTest {
 
         assertThat(rate.perSecond()).isEqualTo(2.0 * MIB);
     }
+
+    @Test
+    void movesAfterAnIdleTimeDoNotInheritACollapsedRate() {
+        run(10, 400, 1, false);
+        run(10, 400, -1, true);
+        assertThat(rate.perSecond()).isEqualTo(1.0 * MIB);
+        run(15, 400, 1, false);
+
+        run(8, 400, 1, true);
+
+        assertThat(rate.perSecond()).isGreaterThan(FULL / 2);
+    }
 }
