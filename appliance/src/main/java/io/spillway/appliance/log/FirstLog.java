@@ -25,6 +25,8 @@ public final class FirstLog extends ContextAwareBase implements Configurator {
         logs.getLogger("org.apache.ratis.util.JvmPauseMonitor").setLevel(Level.ERROR);
         // While a node is away, the others say so several times a second. The command "spillway cluster status" does too.
         logs.getLogger("org.apache.ratis.grpc").setLevel(Level.ERROR);
+        // The log interrupts its own writer to stop quickly, and may do so a moment before the writer expects it.
+        logs.getLogger("org.apache.ratis.server.raftlog.segmented.SegmentedRaftLogWorker").setLevel(Level.ERROR);
         return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
     }
 }

@@ -21,6 +21,7 @@ import io.spillway.cloud.s3.S3Settings;
 import io.spillway.cloud.s3.S3Target;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -38,6 +39,7 @@ final class ModelledServicesIT {
     }
 
     @Nested
+    @Tag("s3-services")
     final class GoogleCloudStorage extends OnAModel {
         GoogleCloudStorage() {
             super(ServiceModel.GCS, "no-conditions,no-trailers,no-checksums");
@@ -45,6 +47,7 @@ final class ModelledServicesIT {
     }
 
     @Nested
+    @Tag("s3-services")
     final class BackblazeB2 extends OnAModel {
         BackblazeB2() {
             super(ServiceModel.B2, "no-conditions,no-trailers,no-checksums");

@@ -173,6 +173,7 @@ final class RetentionTierIT {
         }
 
         @Test
+        @Tag("faults")
         void governanceRetentionStaysHereSinceItMayBeLifted() throws Exception {
             addTarget();
             putRetained(ObjectLockMode.GOVERNANCE);

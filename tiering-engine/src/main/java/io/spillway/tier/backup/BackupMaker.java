@@ -150,6 +150,11 @@ public final class BackupMaker {
         });
     }
 
+    /** Grants the backups that releases wait for, however few they are. */
+    public void expedite() {
+        due.expedite();
+    }
+
     private static Instant made(RemoteObject backup) {
         return BackupName.of(new CloudKey(backup.key())).orElseThrow().made();
     }

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 import io.spillway.cluster.api.change.ContainerRef;
@@ -21,6 +22,7 @@ final class DueReleases {
 
     /** At most one for each large bucket and target. */
     private final Map<Place, Waiting> waiting = new ConcurrentHashMap<>();
+    private final Set<Place> expedited = ConcurrentHashMap.newKeySet();
 
     private record Place(ContainerRef container, String target) {}
 
@@ -39,7 +41,7 @@ final class DueReleases {
      */
     boolean areWorth(ContainerRef container, String target, List<Intent> due, long former, Instant made, Instant now) {
         var place = new Place(container, target);
-        if (former > SMALL && made.plus(LONGEST_WAIT).isAfter(now)) {
+        if (!expedited.remove(place) && former > SMALL && made.plus(LONGEST_WAIT).isAfter(now)) {
             Waiting met = waiting.compute(place, (_, before) -> new Waiting(due.getLast().id(),
                     bytes(due) + (before != null && isBehind(before.last, due) ? before.bytes : 0)));
             if (met.bytes < former) {
@@ -48,6 +50,11 @@ final class DueReleases {
         }
         waiting.remove(place);
         return true;
+    }
+
+    /** Grants one backup to each bucket whose releases wait for one. */
+    void expedite() {
+        expedited.addAll(waiting.keySet());
     }
 
     private static boolean isBehind(IntentId last, List<Intent> due) {

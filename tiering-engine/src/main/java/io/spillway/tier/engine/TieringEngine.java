@@ -210,6 +210,11 @@ public final class TieringEngine implements AutoCloseable {
         return parts.evacuator().plan() || moved;
     }
 
+    /** Lets the next pass release what waits for a large bucket's next backup. */
+    public void expediteReleases() {
+        parts.backups().expedite();
+    }
+
     /** Whether a target is open, and is not being evacuated. */
     public boolean takesObjects(String target) {
         return ports.targets().find(target).isPresent() && ports.targets().evacuation(target).isEmpty();

@@ -29,6 +29,7 @@ import io.spillway.tier.node.Policies;
 import io.spillway.tier.node.TestNode;
 import io.spillway.tier.node.TestTarget;
 import io.spillway.tier.run.RunRequest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -213,6 +214,7 @@ public abstract class PackCrashMatrix extends CrashMatrix {
 
     @ParameterizedTest
     @MethodSource("stepsOfPacks")
+    @Tag("faults")
     void aProcessThatEndsInThePacksLifeLosesAndLeavesNothing(Chapter chapter, Step step, Side side) throws Exception {
         end(step, side, Halting.class, before -> begin(chapter, before), chapter.name());
         try (TestNode node = TestNode.open(folder, setup(target))) {

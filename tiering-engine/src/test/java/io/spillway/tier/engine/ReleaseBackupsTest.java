@@ -78,6 +78,20 @@ class ReleaseBackupsTest extends EngineScenario {
         assertThat(sent).hasValue(2);
     }
 
+    @Test
+    void anOperatorWhoWaitsForARunGetsALargeBackupAtOnce() throws Exception {
+        node.engine().backUp("cold", _ -> {});
+        pretendThatTheBackupHas(17 << 20);
+        tier();
+        assertThat(node.settle(monthAhead())).isTrue();
+        assertThat(node.candidate("k").local()).isTrue();
+
+        node.engine().expediteReleases();
+
+        assertThat(node.settle(monthAhead())).isTrue();
+        assertThat(node.candidate("k").local()).isFalse();
+    }
+
     private void pretendThatTheBackupHas(long length) throws Exception {
         var backups = node.directory().backups();
         Recorded last = backups.recorded(node.bucket().ref()).getFirst();

@@ -56,9 +56,8 @@ public record Section(List<Epoch> epochs, long from, long to, Instant complete, 
 
     /** The lowest format level at which a site can store all of it. */
     public FormatLevel minimumLevel() {
-        return settings.flatMap(Settings::documents).isPresent()
-                ? FormatLevel.V24
-                : settings.flatMap(Settings::lifecycle).map(StoredLifecycle::minimumLevel).orElse(FormatLevel.BASE);
+        boolean namesTarget = settings.flatMap(Settings::lifecycle).filter(StoredLifecycle::namesTarget).isPresent();
+        return namesTarget || settings.flatMap(Settings::documents).isPresent() ? FormatLevel.V24 : FormatLevel.BASE;
     }
 
     /** Which site has given the positions from {@code first} on. Where two lists differ, two sites have both written. */

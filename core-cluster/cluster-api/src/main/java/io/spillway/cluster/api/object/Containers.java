@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Optional;
 
 import io.spillway.cluster.api.event.NotificationRule;
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.StoragePolicyName;
@@ -109,9 +108,9 @@ public interface Containers {
             }
         }
 
-        /** Format 23 reads only the storage classes of S3. */
-        public FormatLevel minimumLevel() {
-            return Lifecycle.STORAGE_CLASSES.containsAll(read().storageClasses()) ? FormatLevel.BASE : FormatLevel.V24;
+        /** Whether a rule has a storage class that S3 lacks, which format 23 cannot read. */
+        public boolean namesTarget() {
+            return !Lifecycle.STORAGE_CLASSES.containsAll(read().storageClasses());
         }
 
         /** What the rules will delete, and when. */
