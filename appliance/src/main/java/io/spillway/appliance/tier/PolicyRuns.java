@@ -462,14 +462,13 @@ public final class PolicyRuns implements AutoCloseable {
 
     /** Works for at most {@code limit} towards the end of all that is open and due; for this policy, due at the run's instant. */
     public boolean settle(PolicyRunRecord run, Duration limit) throws ObjectStoreException, InterruptedException {
-        long begun = System.nanoTime();
         // A run that is still scanning has not planned all of its moves.
         if (!engine.settle(run.policy(), run.instant(), limit) || run.state().isOpen()) {
             return false;
         }
         // An operator is waiting, so the last releases do not wait for tomorrow's backup.
         engine.expediteReleases();
-        return engine.settle(run.policy(), run.instant(), limit.minusNanos(System.nanoTime() - begun));
+        return engine.settle(run.policy(), run.instant(), limit);
     }
 
     /** Where all intents stand that the policy's rules have brought about. */
