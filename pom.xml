@@ -22,7 +22,9 @@
     <module>connectors</module>
     <module>tiering-engine</module>
     <module>replication</module>
-    <module>appliance/admin-api</module>
+    <module>tiering-service</module>
+    <module>notifications</module>
+    <module>admin-api</module>
     <module>dashboard</module>
     <module>appliance</module>
     <module>appliance/demo</module>
@@ -85,8 +87,8 @@
     <excluded.test.groups>faults,packages,releases,s3-services</excluded.test.groups>
     <faults>false</faults>
     <javac.on-warning>-Werror</javac.on-warning>
-    <!-- They take a third of the time to compile: the profile "faults" looks at them. -->
-    <error-prone.warnings>-XepDisableAllWarnings</error-prone.warnings>
+    <!-- Every warning fails the build, except these, which are a matter of taste. -->
+    <error-prone.warnings>-Xep:MissingSummary:OFF -Xep:OperatorPrecedence:OFF -Xep:EnumOrdinal:OFF -Xep:LongDoubleConversion:OFF -Xep:StringSplitter:OFF</error-prone.warnings>
     <!-- The test classes that Error Prone reads, as A|B; .ci/run names the new ones. All would take two minutes of each build. -->
     <error-prone.tests>none</error-prone.tests>
   </properties>
@@ -109,6 +111,9 @@
       <dependency><groupId>io.spillway</groupId><artifactId>tiering-engine</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.spillway</groupId><artifactId>tiering-engine</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
       <dependency><groupId>io.spillway</groupId><artifactId>replication</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.spillway</groupId><artifactId>membership</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.spillway</groupId><artifactId>notifications</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.spillway</groupId><artifactId>tiering-service</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.spillway</groupId><artifactId>admin-api</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.spillway</groupId><artifactId>dashboard</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.spillway</groupId><artifactId>appliance</artifactId><version>${project.version}</version></dependency>
@@ -232,24 +237,6 @@
               <arg>--should-stop=ifError=FLOW</arg>
             </compilerArgs>
           </configuration>
-          <executions>
-            <execution>
-              <id>default-compile</id>
-              <configuration>
-                <compilerArgs combine.children="append">
-                  <arg>-Xplugin:ErrorProne ${error-prone.warnings} -XepDisableWarningsInGeneratedCode -Xep:RemoveUnusedImports:WARN -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</arg>
-                </compilerArgs>
-              </configuration>
-            </execution>
-            <execution>
-              <id>default-testCompile</id>
-              <configuration>
-                <compilerArgs combine.children="append">
-                  <arg>-Xplugin:ErrorProne -XepDisableAllWarnings -Xep:NullAway:OFF -XepOpt:NullAway:OnlyNullMarked=true -XepExcludedPaths:(?!.*/(${error-prone.tests})[.]java).*</arg>
-                </compilerArgs>
-              </configuration>
-            </execution>
-          </executions>
         </plugin>
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
@@ -264,8 +251,6 @@
             <argLine>${surefire.jvm} ${jvm.quiet} ${tests.folders}</argLine>
             <excludedGroups>${excluded.test.groups}</excludedGroups>
             <trimStackTrace>false</trimStackTrace>
-            <!-- A test that fails once is told as a flake: mend it, but it need not hold up everybody. -->
-            <rerunFailingTestsCount>1</rerunFailingTestsCount>
             <!-- With more seeds in the profile "faults". -->
             <systemPropertyVariables><spillway.faults>${faults}</spillway.faults></systemPropertyVariables>
             <properties>
@@ -288,7 +273,6 @@
             <argLine>${surefire.jvm} ${jvm.quiet} ${tests.folders}</argLine>
             <excludedGroups>${excluded.test.groups}</excludedGroups>
             <trimStackTrace>false</trimStackTrace>
-            <rerunFailingTestsCount>1</rerunFailingTestsCount>
           </configuration>
           <executions>
             <execution>
@@ -377,15 +361,44 @@
 
   <profiles>
     <profile>
+      <!-- Error Prone and NullAway. The launcher's own build turns them off with -Dquick. -->
+      <id>checks</id>
+      <activation><property><name>!quick</name></property></activation>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-compiler-plugin</artifactId>
+              <executions>
+                <execution>
+                  <id>default-compile</id>
+                  <configuration>
+                    <compilerArgs combine.children="append">
+                      <arg>-Xplugin:ErrorProne ${error-prone.warnings} -XepDisableWarningsInGeneratedCode -Xep:RemoveUnusedImports:WARN -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</arg>
+                    </compilerArgs>
+                  </configuration>
+                </execution>
+                <execution>
+                  <id>default-testCompile</id>
+                  <configuration>
+                    <compilerArgs combine.children="append">
+                      <arg>-Xplugin:ErrorProne ${error-prone.warnings} -Xep:NullAway:OFF -XepOpt:NullAway:OnlyNullMarked=true -XepExcludedPaths:(?!.*/(${error-prone.tests})[.]java).*</arg>
+                    </compilerArgs>
+                  </configuration>
+                </execution>
+              </executions>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
+    </profile>
+    <profile>
       <!-- The long fault matrices: many rounds of kills and power cuts, crash points on LocalStack. -->
       <id>faults</id>
       <properties>
         <excluded.test.groups>packages,releases,s3-services</excluded.test.groups>
         <faults>true</faults>
-        <!-- Files that predate the check have such warnings, so here they are listed and do not fail the build. -->
-        <javac.on-warning>-Xdiags:compact</javac.on-warning>
-        <!-- All but those that are a matter of taste. -->
-        <error-prone.warnings>-Xep:MissingSummary:OFF -Xep:OperatorPrecedence:OFF -Xep:EnumOrdinal:OFF -Xep:LongDoubleConversion:OFF -Xep:StringSplitter:OFF</error-prone.warnings>
       </properties>
     </profile>
     <profile>

@@ -21,24 +21,22 @@
     <dependency><groupId>io.spillway</groupId><artifactId>dashboard</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>cluster-api</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>replication</artifactId></dependency>
+    <dependency><groupId>io.spillway</groupId><artifactId>membership</artifactId></dependency>
+    <dependency><groupId>io.spillway</groupId><artifactId>notifications</artifactId></dependency>
+    <dependency><groupId>io.spillway</groupId><artifactId>tiering-service</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>cluster</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>s3-gateway</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>transfer</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>policies</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>tiering-engine</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>cloud-api</artifactId></dependency>
-    <dependency><groupId>io.spillway</groupId><artifactId>cloud-directory</artifactId></dependency>
-    <dependency><groupId>io.spillway</groupId><artifactId>cloud-s3</artifactId></dependency>
-    <dependency><groupId>io.spillway</groupId><artifactId>cloud-b2</artifactId></dependency>
+    <dependency><groupId>io.spillway</groupId><artifactId>cloud-directory</artifactId><scope>runtime</scope></dependency>
+    <dependency><groupId>io.spillway</groupId><artifactId>cloud-s3</artifactId><scope>runtime</scope></dependency>
+    <dependency><groupId>io.spillway</groupId><artifactId>cloud-b2</artifactId><scope>runtime</scope></dependency>
     <!-- Provided, so that it stays out of the folder that the appliance starts from: see gather-ec2 below. -->
     <dependency><groupId>io.spillway</groupId><artifactId>cloud-ec2</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
-    <!-- Inventories of other systems. -->
-    <dependency><groupId>de.siegmar</groupId><artifactId>fastcsv</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId></dependency>
-    <!-- Webhooks; the AWS SDK brings it too. The JDK's client cannot be told which address to connect to. -->
-    <dependency><groupId>org.apache.httpcomponents.client5</groupId><artifactId>httpclient5</artifactId></dependency>
-    <dependency><groupId>org.apache.httpcomponents.core5</groupId><artifactId>httpcore5</artifactId></dependency>
     <dependency><groupId>org.snakeyaml</groupId><artifactId>snakeyaml-engine</artifactId></dependency>
     <!-- The training of the startup cache is a client of the S3 door like any other. -->
     <dependency>

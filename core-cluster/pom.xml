@@ -13,5 +13,6 @@
   <modules>
     <module>cluster-api</module>
     <module>cluster</module>
+    <module>membership</module>
   </modules>
 </project>

@@ -6,7 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
 import io.spillway.appliance.command.SpillwayCommand;
-import io.spillway.appliance.text.PrintableWriter;
+import io.spillway.cluster.api.text.PrintableWriter;
 
 /** Runs one command and ends the process with its code, whatever threads are left. */
 public final class Main {

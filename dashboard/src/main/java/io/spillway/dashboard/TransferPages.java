@@ -22,10 +22,10 @@ import io.micronaut.scheduling.annotation.ExecuteOn;
 import io.spillway.admin.AdminClient;
 import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.admin.AdminClient.UnreachableException;
-import io.spillway.admin.DataSize;
 import io.spillway.admin.TransferAnswer;
 import io.spillway.admin.TransferAnswer.FindingAnswer;
 import io.spillway.admin.TransferAnswer.FindingCount;
+import io.spillway.cluster.api.text.DataSize;
 
 /** Imports and exports: the list, the forms that plan one, and the plan, progress and report of each. */
 @Controller("/transfers")

@@ -28,8 +28,8 @@ import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.admin.AdminClient.UnreachableException;
 import io.spillway.admin.BucketAnswer;
 import io.spillway.admin.BucketsAnswer;
-import io.spillway.admin.DataSize;
 import io.spillway.admin.UsageAnswer;
+import io.spillway.cluster.api.text.DataSize;
 import io.spillway.dashboard.Places.Part;
 
 /** Who holds how much, where is it, and how much may it be? */

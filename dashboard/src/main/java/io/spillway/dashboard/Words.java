@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
-import io.spillway.admin.DataSize;
+import io.spillway.cluster.api.text.DataSize;
 import io.spillway.policy.price.Money;
 import org.jspecify.annotations.Nullable;
 

@@ -9,8 +9,12 @@ import java.util.Optional;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.directory.SealedSite.Role;
 import io.spillway.cluster.registry.SealedSites.Site;
-import io.spillway.replication.SitePair.Alarms;
-import io.spillway.replication.SitePair.Members;
+import io.spillway.replication.failover.DivergentWrites;
+import io.spillway.replication.failover.SiteRoles;
+import io.spillway.replication.site.AlarmSink;
+import io.spillway.replication.site.Intervals;
+import io.spillway.replication.site.SiteContext;
+import io.spillway.replication.stream.Replicator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,16 +26,17 @@ final class SiteAlarms {
     /** Nobody waits for it, and where something is left behind it asks the other site. */
     private static final Duration TIDYING = Duration.ofMinutes(1);
 
-    private final Members members;
-    private final Alarms alarms;
-    private final Roles roles;
+    private final SiteContext members;
+    private final AlarmSink alarms;
+    private final SiteRoles roles;
     private final Replicator replicator;
-    private final LeftBehind leftBehind;
-    private final Silence silence;
+    private final DivergentWrites leftBehind;
+    private final PeerOutageAlarm silence;
     private final Instant begun;
     private Instant tidied;
 
-    SiteAlarms(Members members, Roles roles, Replicator replicator, LeftBehind leftBehind, Silence silence) {
+    SiteAlarms(SiteContext members, SiteRoles roles, Replicator replicator, DivergentWrites leftBehind,
+            PeerOutageAlarm silence) {
         this.members = members;
         this.alarms = members.alarms();
         this.roles = roles;
@@ -45,7 +50,7 @@ final class SiteAlarms {
     /** Raises and clears alarms until its thread is interrupted. */
     void watch() {
         leftBehind.countAll();
-        while (Conversation.sleep(Conversation.BEAT)) {
+        while (Intervals.sleep(Intervals.BEAT)) {
             members.sites().find().ifPresent(site -> {
                 look(site);
                 tidy(site);
@@ -68,7 +73,7 @@ final class SiteAlarms {
     private void look(Site site) {
         Instant late = members.clock().instant().minus(LONG);
         if (site.role() == Role.RESTORED) {
-            alarms.raise(subject(site), Roles.restored(site));
+            alarms.raise(subject(site), SiteRoles.restored(site));
             return;
         }
         lookAtTargets(site);
@@ -86,7 +91,7 @@ final class SiteAlarms {
         } else if (roles.complete().isBefore(late)) {
             alarms.raise(subject(site), (roles.complete().equals(Instant.EPOCH)
                     ? "the site that follows has not got everything yet"
-                    : "the site that follows is complete up to " + Roles.second(roles.complete()) + " only")
+                    : "the site that follows is complete up to " + SiteRoles.second(roles.complete()) + " only")
                     + "; spillway site status tells why");
         } else {
             alarms.clear(subject(site));

@@ -3,8 +3,6 @@ package io.spillway.replication;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.ByteBuffer;
-import java.security.SecureRandom;
-import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -13,14 +11,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-import io.spillway.cluster.ClusterNode;
-import io.spillway.cluster.account.SealedAccessKeys;
 import io.spillway.cluster.api.account.Secret;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.AccountName;
-import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.name.ContainerName;
-import io.spillway.cluster.api.object.ObjectReader;
 import io.spillway.cluster.api.transition.SiteCopies;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
 import io.spillway.cluster.directory.SealedSite.Role;
@@ -28,7 +22,22 @@ import io.spillway.cluster.directory.command.Cbor;
 import io.spillway.cluster.directory.engine.DirectoryEngine;
 import io.spillway.cluster.registry.SealedSites;
 import io.spillway.cluster.registry.SealedSites.Site;
-import io.spillway.replication.PairKey.SealException;
+import io.spillway.replication.failover.DivergentWrites;
+import io.spillway.replication.failover.FollowerRoleView;
+import io.spillway.replication.site.BucketSelector;
+import io.spillway.replication.site.Intervals;
+import io.spillway.replication.site.SiteContext;
+import io.spillway.replication.status.DrillReport;
+import io.spillway.replication.status.PairStatus;
+import io.spillway.replication.status.ReplicationLag;
+import io.spillway.replication.status.VerificationReport;
+import io.spillway.replication.stream.ChangeSender;
+import io.spillway.replication.transport.LeaderForwarder;
+import io.spillway.replication.transport.PairKey;
+import io.spillway.replication.transport.PairKey.SealException;
+import io.spillway.replication.transport.Pairing;
+import io.spillway.replication.transport.PeerCall;
+import io.spillway.replication.transport.PeerSiteClient;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,10 +50,6 @@ import org.slf4j.LoggerFactory;
  * goes on when that one is lost. The others know the roles, and hand on what the other site says to them.
  */
 public final class SitePair implements AutoCloseable {
-    /** What begins so on the port of S3 is for the other site. */
-    public static final String PREFIX = "/_site/1/";
-    static final String SCHEME = "Spillway ";
-    static final String PAIR = PREFIX + "pair";
     private static final Duration INVITED = Duration.ofHours(1);
     private static final Duration ANSWER = Duration.ofSeconds(30);
     /** The shortest token that somebody may choose. */
@@ -58,12 +63,12 @@ public final class SitePair implements AutoCloseable {
     private static final String TAKES_OVER = "another node has begun to lead this site, and takes over; try again in a moment";
     private static final Logger LOG = LoggerFactory.getLogger(SitePair.class);
 
-    private final Members members;
+    private final SiteContext members;
     private final DirectoryEngine directory;
-    private final Sender.Patience patience;
+    private final ChangeSender.Patience patience;
     private final SealedSites sites;
-    private final RolesForAll roles;
-    private final HandedCalls handed;
+    private final FollowerRoleView roles;
+    private final LeaderForwarder handed;
     private final Thread watch;
     private volatile boolean closed;
     /** When a node led last, and was sure that clients write here. */
@@ -71,97 +76,31 @@ public final class SitePair implements AutoCloseable {
     /** The term in which this node leads, and speaks with the other site. */
     private volatile long term = DOES_NOT_LEAD;
     /** Only where this node leads. */
-    private volatile @Nullable Conversation conversation;
+    private volatile @Nullable ReplicationSession conversation;
     private volatile @Nullable Invitation invitation;
     private volatile boolean calledItself;
-
-    /**
-     * What a pair needs of this site.
-     *
-     * @param reader the store's reads for the appliance's own work
-     * @param choice of buckets by policies
-     * @param leader the way to the node that leads, for when another one does
-     */
-    public record Members(ClusterNode node, ObjectReader reader, SealedSites sites, SealedAccessKeys keys,
-            OwnTargets targets, ClusterId self, Choice choice, Alarms alarms, Leader leader, Clock clock,
-            SecureRandom random) {
-        /** Whether the other site gets a bucket: since an operator has named it, or its policy does. */
-        boolean isChosen(Site site, List<String> patterns, ContainerEntry container) {
-            return patterns.stream().anyMatch(pattern -> matches(pattern, container.name().value()))
-                    || choice.isChosen(site.name(), container.account(), container.name());
-        }
-
-        /** {@code *} is any text, as in a shell. Each part counts where it comes first, so that no pattern takes long. */
-        static boolean matches(String pattern, String name) {
-            String[] parts = pattern.split("\\*", -1);
-            String last = parts[parts.length - 1];
-            if (parts.length == 1) {
-                return name.equals(pattern);
-            }
-            if (!name.startsWith(parts[0])) {
-                return false;
-            }
-            int end = parts[0].length();
-            for (int i = 1; i < parts.length - 1; i++) {
-                int begin = name.indexOf(parts[i], end);
-                if (begin < 0) {
-                    return false;
-                }
-                end = begin + parts[i].length();
-            }
-            return name.length() - last.length() >= end && name.endsWith(last);
-        }
-    }
-
-    /** Which buckets the other site gets besides those that {@link #replicate} names. */
-    public interface Choice {
-        boolean isChosen(String site, AccountName account, ContainerName bucket);
-
-        /** Whether no change of it may pass an earlier one, as with {@link #replicate}. */
-        default boolean isStrict(String site, AccountName account, ContainerName bucket) {
-            return false;
-        }
-    }
-
-    /** The node that leads, where another one was called by the other site. */
-    public interface Leader {
-        /**
-         * Has {@link SitePair#answerForOther} answer there.
-         *
-         * @throws IOException if no answer came; a call that is made again does no harm
-         */
-        byte[] ask(byte[] call) throws IOException;
-    }
-
-    /** Who is told of what a person has to look after. */
-    public interface Alarms {
-        void raise(String subject, String message);
-
-        /** All is well again; or was all the time. */
-        void clear(String subject);
-    }
 
     /** Wrong calls do not end it: nobody guesses a token, and anybody could end an invitation then. */
     private record Invitation(PairKey key, Instant until) {}
 
-    public SitePair(Members members) {
-        this(members, Sender.Patience.USUAL);
+    public SitePair(SiteContext members) {
+        this(members, ChangeSender.Patience.USUAL);
     }
 
-    SitePair(Members members, Sender.Patience patience) {
+    SitePair(SiteContext members, ChangeSender.Patience patience) {
         this.members = members;
         this.directory = members.node().directory();
         this.patience = patience;
         this.sites = members.sites();
-        this.roles = new RolesForAll(directory, sites);
-        this.handed = new HandedCalls(members);
+        this.roles = new FollowerRoleView(directory, sites);
+        this.handed = new LeaderForwarder(members);
         members.keys().belongTo(() -> sites.find().filter(site -> site.role() != Role.WRITES).map(Site::name));
         followLeader();
         this.watch = Thread.ofVirtual().name("site-leader").start(this::watch);
     }
 
     private void watch() {
-        while (Conversation.sleep(LOOK)) {
+        while (Intervals.sleep(LOOK)) {
             try {
                 followLeader();
             } catch (RuntimeException e) {
@@ -174,7 +113,7 @@ public final class SitePair implements AutoCloseable {
     private synchronized void followLeader() {
         long before = directory.term();
         long now = directory.leads() ? before : DOES_NOT_LEAD;
-        Conversation current = conversation;
+        ReplicationSession current = conversation;
         if (now == term) {
             if (now != DOES_NOT_LEAD || directory.leader().isPresent()) {
                 site().filter(site -> site.role() == Role.WRITES).ifPresent(site -> keepSure(now, site));
@@ -205,13 +144,13 @@ public final class SitePair implements AutoCloseable {
 
     /** @param doubt for how long it is not sure that the roles are as they were */
     private synchronized void converse(Duration doubt) {
-        Conversation former = conversation;
+        ReplicationSession former = conversation;
         if (former != null) {
             former.close();
         }
         conversation = closed
                 ? null
-                : sites.find().map(site -> new Conversation(members, site, patience, doubt)).orElse(null);
+                : sites.find().map(site -> new ReplicationSession(members, site, patience, doubt)).orElse(null);
     }
 
     /**
@@ -272,9 +211,9 @@ public final class SitePair implements AutoCloseable {
         // If the address is that of this very site, the call comes in here, and is told so.
         invitation = new Invitation(keyOf(token), members.clock().instant().plus(ANSWER));
         calledItself = false;
-        try (DialledLink link = new DialledLink(endpoints, keyOf(token))) {
+        try (PeerSiteClient link = new PeerSiteClient(endpoints, keyOf(token))) {
             Pairing.Greeting theirs = Cbor.decode(
-                    link.call(PAIR, ANSWER,
+                    link.call(PeerCall.PAIR, ANSWER,
                             ByteBuffer.wrap(Cbor.encode(new Pairing.Greeting(members.self(), self, pairing.key())))),
                     Pairing.Greeting.class);
             sites.put(new Site(name, theirs.id(), endpoints, pairing.secretWith(theirs.key()), Role.WRITES,
@@ -329,14 +268,14 @@ public final class SitePair implements AutoCloseable {
     /** What the other site has of objects here, and keeps whatever happens to them. */
     public SiteCopies copies() {
         return (site, container, versions, read) -> {
-            Conversation now = conversation;
+            ReplicationSession now = conversation;
             return now == null
                     ? SiteCopies.NONE.look(site, container, versions, read)
                     : now.copies().look(site, container, versions, read);
         };
     }
 
-    /** Buckets that the other site gets by the {@link Choice}. */
+    /** Buckets that the other site gets by the {@link BucketSelector}. */
     public Set<ContainerRef> chosen() {
         return sites.find().map(site -> members.node().directory().accounts().stream()
                 .flatMap(account -> members.node().directory().containersOf(account).stream())
@@ -345,7 +284,7 @@ public final class SitePair implements AutoCloseable {
     }
 
     /**
-     * Looks at the {@link Choice} again. When this returns, nothing leaves a bucket any more that is no longer chosen. A site that
+     * Looks at the {@link BucketSelector} again. When this returns, nothing leaves a bucket any more that is no longer chosen. A site that
      * follows has no say.
      *
      * @param before what was {@link #chosen}
@@ -360,7 +299,7 @@ public final class SitePair implements AutoCloseable {
 
     /** Calls the other site at another address from now on, such as that of an instance that was started again. */
     public synchronized Site move(List<URI> endpoints) throws IOException {
-        Conversation _ = conversation();
+        ReplicationSession _ = conversation();
         boolean settled = site().equals(sites.find());
         sites.change(site -> site.at(endpoints));
         converse(settled ? Duration.ZERO : patience.silence());
@@ -369,7 +308,7 @@ public final class SitePair implements AutoCloseable {
 
     /** Parts the two. Each keeps what it has, and takes writes. */
     public synchronized void remove() {
-        Conversation former = conversation;
+        ReplicationSession former = conversation;
         if (former == null) {
             if (sites.find().isPresent()) {
                 throw new IllegalStateException(TAKES_OVER);
@@ -398,7 +337,7 @@ public final class SitePair implements AutoCloseable {
      * @return what was compared
      * @throws IOException if something is missing here, or the other site does not hand the writes over
      */
-    public Proof failBack() throws IOException {
+    public VerificationReport failBack() throws IOException {
         return conversation().roles().failBack();
     }
 
@@ -407,7 +346,7 @@ public final class SitePair implements AutoCloseable {
      *
      * @throws IOException if the other site does not answer, or takes the writes
      */
-    public Proof verify() throws IOException {
+    public VerificationReport verify() throws IOException {
         return conversation().verify();
     }
 
@@ -416,104 +355,38 @@ public final class SitePair implements AutoCloseable {
      *
      * @throws IOException if it does not answer
      */
-    public Drill.Certificate drill() throws IOException {
+    public DrillReport drill() throws IOException {
         return conversation().drill();
     }
 
-    /**
-     * That two sites held the same.
-     *
-     * @param others buckets that only the site that follows has
-     */
-    public record Proof(Instant at, String site, List<OfBucket> buckets, List<String> others) {
-        /**
-         * What was compared of a bucket.
-         *
-         * @param position the change up to which both had everything
-         * @param slots versions and delete markers
-         * @param mended stretches of a thousand slots that differed, and were sent again
-         * @param late objects whose bytes are missing there
-         */
-        public record OfBucket(String name, long position, long slots, long bytes, long mended, long late) {}
-
-        /** Stretches that differed, and were sent again. */
-        public long mended() {
-            return buckets.stream().mapToLong(OfBucket::mended).sum();
-        }
-
-        /** Whether both have the same buckets, too. */
-        public boolean equal() {
-            return holds() && others.isEmpty();
-        }
-
-        /** Whether nothing differs now in the buckets of this site and nothing is missing. */
-        public boolean holds() {
-            return buckets.stream().allMatch(bucket -> bucket.late() == 0);
-        }
-    }
-
-    /**
-     * What a monitor asks for.
-     *
-     * @param behind how much time the site that follows lacks
-     * @param late objects whose bytes are missing there, as far as they are known
-     * @param left objects that a site had alone when the other one was chosen; where clients write, of both sites
-     */
-    public record Lag(Duration behind, long late, long left) {}
-
     /** Empty if this site is alone. It reads no file. */
-    public Optional<Lag> lag() {
-        return Optional.ofNullable(conversation).map(Conversation::lag);
+    public Optional<ReplicationLag> lag() {
+        return Optional.ofNullable(conversation).map(ReplicationSession::lag);
     }
 
     /** What either site had alone when the other one was chosen. */
-    public LeftBehind leftBehind() {
-        return Optional.ofNullable(conversation).map(Conversation::leftBehind)
-                .orElseGet(() -> new LeftBehind(members, _ -> {
+    public DivergentWrites leftBehind() {
+        return Optional.ofNullable(conversation).map(ReplicationSession::leftBehind)
+                .orElseGet(() -> new DivergentWrites(members, _ -> {
                     throw new IOException("there is no other site");
                 }, _ -> true));
     }
 
     /** At a site that was lost: buckets of which it is not known yet whether something in them will be left behind here. */
     public List<ContainerName> uncompared() throws IOException {
-        Conversation now = conversation;
+        ReplicationSession now = conversation;
         return now == null ? List.of() : now.uncompared();
     }
 
     /** How the two sites do; empty if this one is alone. */
     public Optional<PairStatus> status() {
-        return Optional.ofNullable(conversation).map(Conversation::status)
+        return Optional.ofNullable(conversation).map(ReplicationSession::status)
                 .or(() -> sites.find().map(site -> new PairStatus(site, Optional.empty(), site.complete(), Map.of(),
                         List.of(), List.of(), Optional.of(TAKES_OVER))));
     }
 
-    /**
-     * How two sites do.
-     *
-     * @param heard when the other site was heard of last
-     * @param complete up to which time nothing is missing at the site that follows, but for what is late
-     * @param alone buckets that only this site has
-     * @param kept buckets that are no longer replicated and whose copy stays as it is; also those that are deleted here altogether
-     * @param problem why nothing goes on now
-     */
-    public record PairStatus(Site site, Optional<Instant> heard, Instant complete, Map<String, BucketProgress> buckets,
-            List<String> alone, List<String> kept, Optional<String> problem) {}
-
-    /**
-     * How far a bucket has come at the site that follows.
-     *
-     * @param lagMillis how old the first change is that is not there; 0 without any
-     * @param whole whether all that it holds has been listed once
-     */
-    public record BucketProgress(boolean whole, long lagMillis, long late, List<LateObject> lateObjects) {
-        /** Of a bucket that the other site is about to get. */
-        static final BucketProgress BEGINS = new BucketProgress(/* whole= */ false, 0, 0, List.of());
-    }
-
-    public record LateObject(String key, String version, String reason, Instant since) {}
-
-    private Conversation conversation() throws IOException {
-        Conversation now = conversation;
+    private ReplicationSession conversation() throws IOException {
+        ReplicationSession now = conversation;
         if (now == null && sites.find().isPresent()) {
             throw new IOException(TAKES_OVER);
         }
@@ -524,20 +397,7 @@ public final class SitePair implements AutoCloseable {
         return now;
     }
 
-    /** A call of the other site, before its body is read. */
-    public interface Visit {
-        /** Whether the body matters. A call that came before, or was made before a restart, is told how to go on. */
-        boolean isNew();
-
-        /**
-         * Answers the call.
-         *
-         * @throws IOException if it is not the other site's, or this site is stopping
-         */
-        byte[] answer(byte[] call) throws IOException;
-    }
-
-    private final class VisitHere implements Visit {
+    private final class VisitHere implements PeerCall {
         private final String path;
         private final PairKey key;
         private final byte[] head;
@@ -558,11 +418,11 @@ public final class SitePair implements AutoCloseable {
         @Override
         public byte[] answer(byte[] call) throws IOException {
             if (!isNew) {
-                return key.sealAnswer(head, DialledLink.goOnAt(key.next()));
+                return key.sealAnswer(head, PeerSiteClient.goOnAt(key.next()));
             }
             try {
                 ByteBuffer message = key.openCall(head, call);
-                return key.sealAnswer(head, DialledLink.done(path.equals(PAIR)
+                return key.sealAnswer(head, PeerSiteClient.done(path.equals(PeerCall.PAIR)
                         ? new ByteBuffer[]{pair(greeting(message))}
                         : conversation().answer(path, message)));
             } catch (SealException e) {
@@ -575,15 +435,15 @@ public final class SitePair implements AutoCloseable {
     }
 
     /** Lets a call in that comes from the other site. Asked before its body is read. */
-    public Optional<Visit> admit(String path, String authorization) {
-        if (!authorization.startsWith(SCHEME)) {
+    public Optional<PeerCall> admit(String path, String authorization) {
+        if (!authorization.startsWith(PeerCall.SCHEME)) {
             return Optional.empty();
         }
-        String ticket = authorization.substring(SCHEME.length());
+        String ticket = authorization.substring(PeerCall.SCHEME.length());
         return term == DOES_NOT_LEAD ? handed.admit(path, ticket) : admitHere(path, ticket);
     }
 
-    private Optional<Visit> admitHere(String path, String ticket) {
+    private Optional<PeerCall> admitHere(String path, String ticket) {
         return key(path).flatMap(key -> key.head(path, ticket).map(head -> new VisitHere(path, key, head)));
     }
 
@@ -593,12 +453,12 @@ public final class SitePair implements AutoCloseable {
      * @throws IOException if this one does not lead, or does not let the call in
      */
     public byte[] answerForOther(byte[] theirs) throws IOException {
-        HandedCalls.Call call = HandedCalls.Call.decode(theirs);
+        LeaderForwarder.Call call = LeaderForwarder.Call.decode(theirs);
         if (term == DOES_NOT_LEAD) {
             throw new IOException(TAKES_OVER);
         }
         if (call.isQuestion()) {
-            return HandedCalls.Call
+            return LeaderForwarder.Call
                     .answer(key(call.path()).flatMap(key -> key.head(call.path(), call.ticket())).isPresent());
         }
         return admitHere(call.path(), call.ticket()).orElseThrow(() -> new IOException(TAKES_OVER))
@@ -607,10 +467,10 @@ public final class SitePair implements AutoCloseable {
 
     private Optional<PairKey> key(String path) {
         Invitation open = invitation;
-        return path.equals(PAIR)
+        return path.equals(PeerCall.PAIR)
                 ? Optional.ofNullable(open).filter(invited -> members.clock().instant().isBefore(invited.until))
                         .map(Invitation::key)
-                : Optional.ofNullable(conversation).map(Conversation::key);
+                : Optional.ofNullable(conversation).map(ReplicationSession::key);
     }
 
     /** A site that was given its own address waits for the answer, and lets nobody else pair it until then. */
@@ -644,7 +504,7 @@ public final class SitePair implements AutoCloseable {
 
     /** Up to which time this site is complete, if it follows. */
     public Optional<Instant> asOf() {
-        Conversation now = conversation;
+        ReplicationSession now = conversation;
         return now == null
                 ? sites.find().filter(site -> site.role() == Role.FOLLOWS).map(Site::complete)
                 : now.asOf();
@@ -657,7 +517,7 @@ public final class SitePair implements AutoCloseable {
 
     /** The other site, and what this one does now. */
     public Optional<Site> site() {
-        Conversation now = conversation;
+        ReplicationSession now = conversation;
         return now == null ? roles.acting() : now.roles().acting();
     }
 
@@ -667,7 +527,7 @@ public final class SitePair implements AutoCloseable {
         Optional<Site> acting = site();
         while (acting.filter(site -> site.role() == Role.HANDS_OVER).isPresent()
                 && sites.find().filter(site -> site.role() == Role.WRITES).isPresent() && System.nanoTime() < end
-                && Conversation.sleep(Conversation.PAUSE)) {
+                && Intervals.sleep(Intervals.PAUSE)) {
             acting = site();
         }
         return acting;
@@ -678,7 +538,7 @@ public final class SitePair implements AutoCloseable {
         closed = true;
         watch.interrupt();
         handed.close();
-        Conversation now = conversation;
+        ReplicationSession now = conversation;
         if (now != null) {
             now.close();
         }

@@ -1,6 +1,7 @@
 /**
- * A second site that follows: what is sent between the two, who writes, and how that changes. What a container tells and takes
- * over is the directory's own affair ({@code io.spillway.cluster.directory.Section}).
+ * Asynchronous replication between a primary and a standby site. {@link io.spillway.replication.SitePair} is the entry
+ * point; it runs one session with the peer, which uses the sub-packages. The directory itself produces and applies the
+ * change batches.
  */
 @NullMarked
 package io.spillway.replication;

@@ -21,6 +21,8 @@ import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.directory.SealedSite.Role;
 import io.spillway.cluster.registry.SealedSites;
+import io.spillway.replication.status.DrillReport;
+import io.spillway.replication.status.VerificationReport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -49,7 +51,7 @@ class ChangeOverTest extends TwoSites {
         awaitEqual(a, b, BUCKET);
         Files.createFile(folder.resolve("b/directory/rehearsal-of-a-killed-node.db"));
         for (SiteOnDisk site : List.of(a, b)) {
-            Drill.Certificate drill = site.pair().drill();
+            DrillReport drill = site.pair().drill();
             assertThat(drill.buckets()).singleElement().satisfies(bucket -> {
                 assertThat(bucket.problems()).isEmpty();
                 assertThat(bucket.tried()).isTrue();
@@ -84,8 +86,8 @@ class ChangeOverTest extends TwoSites {
         awaitEqual(b, a, BUCKET);
         awaitEqual(b, a, "second");
 
-        SitePair.Proof proof = a.pair().failBack();
-        assertThat(proof.buckets()).extracting(SitePair.Proof.OfBucket::name).containsExactlyInAnyOrder(BUCKET,
+        VerificationReport proof = a.pair().failBack();
+        assertThat(proof.buckets()).extracting(VerificationReport.OfBucket::name).containsExactlyInAnyOrder(BUCKET,
                 "second");
         assertThat(proof.holds() && proof.mended() == 0).isTrue();
         change(a, random, 50);
@@ -138,7 +140,8 @@ class ChangeOverTest extends TwoSites {
         b.pair().promote(false);
         b.put("second", "k", bytes(10, 3));
 
-        assertThat(a.pair().failBack().buckets()).extracting(SitePair.Proof.OfBucket::name).containsExactly("second");
+        assertThat(a.pair().failBack().buckets()).extracting(VerificationReport.OfBucket::name)
+                .containsExactly("second");
         assertThat(a.read(BUCKET, "k")).isEqualTo(bytes(10, 2));
         assertThat(b.contents(BUCKET)).isEqualTo(copy);
         a.pair().replicate(List.of("*"), List.of());

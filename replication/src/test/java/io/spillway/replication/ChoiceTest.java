@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 
 import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.replication.site.SiteContext;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,13 +28,13 @@ class ChoiceTest {
             "pho*, photos, true", "*tos, photos, true", "p*t*s, photos, true", "*photos*, photos, true",
             "pho*hotos, photos, false", "p*x*s, photos, false", "*o*o*o*, photos, false", "raw.*, raw-1, false"})
     void aStarIsAnyText(String pattern, String name, boolean matches) {
-        assertThat(SitePair.Members.matches(pattern, name)).isEqualTo(matches);
+        assertThat(SiteContext.matches(pattern, name)).isEqualTo(matches);
     }
 
     @Test
     @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void noPatternTakesLong() {
-        assertThat(SitePair.Members.matches("*a".repeat(14) + "*b", "a".repeat(63))).isFalse();
+        assertThat(SiteContext.matches("*a".repeat(14) + "*b", "a".repeat(63))).isFalse();
     }
 
     @Test

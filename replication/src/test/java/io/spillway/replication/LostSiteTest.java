@@ -13,6 +13,7 @@ import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.directory.SealedSite.Role;
+import io.spillway.replication.failover.DivergentWrites;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -78,13 +79,13 @@ class LostSiteTest extends TwoSites {
         assertThat(a.read(BUCKET, "untouched")).isEqualTo(text("same"));
         assertThat(behind(a)).containsExactly("alone", "both");
 
-        LeftBehind here = a.pair().leftBehind();
+        DivergentWrites here = a.pair().leftBehind();
         assertThatThrownBy(() -> here.take(ALL_LEFT, Optional.empty(), Optional.empty()))
                 .hasMessageContaining("clients write at site b");
-        LeftBehind there = b.pair().leftBehind();
+        DivergentWrites there = b.pair().leftBehind();
         assertThat(there.list(ALL_LEFT, Optional.empty()).objects()).extracting(left -> left.key() + " " + left.here())
                 .containsExactly("alone false", "both false");
-        LeftBehind.Decided taken = there.take(ALL_LEFT, Optional.empty(), Optional.empty());
+        DivergentWrites.Decided taken = there.take(ALL_LEFT, Optional.empty(), Optional.empty());
         assertThat(taken.done()).extracting(left -> left.key().value()).containsExactly("alone");
         assertThat(taken.kept()).singleElement()
                 .satisfies(kept -> assertThat(kept.reason()).contains("it was written again here at 2"));

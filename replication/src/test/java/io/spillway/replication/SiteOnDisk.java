@@ -72,6 +72,14 @@ import io.spillway.cluster.directory.SealedSite.Role;
 import io.spillway.cluster.directory.engine.GroupMember;
 import io.spillway.cluster.registry.SealedSites;
 import io.spillway.cluster.store.AccountAuthoriser;
+import io.spillway.replication.failover.SiteAuthoriser;
+import io.spillway.replication.site.AlarmSink;
+import io.spillway.replication.site.BucketSelector;
+import io.spillway.replication.site.LeaderRelay;
+import io.spillway.replication.site.LocalTargets;
+import io.spillway.replication.site.SiteContext;
+import io.spillway.replication.stream.ChangeSender;
+import io.spillway.replication.transport.PeerCall;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -80,7 +88,8 @@ import org.jspecify.annotations.Nullable;
 final class SiteOnDisk implements AutoCloseable {
     static final AccountName ACCOUNT = new AccountName("default");
     /** A site that is busy with other tests is not silent; {@link #skip} makes one so. */
-    private static final Sender.Patience QUICK = new Sender.Patience(Duration.ofSeconds(3), Duration.ofMillis(300),
+    private static final ChangeSender.Patience QUICK = new ChangeSender.Patience(Duration.ofSeconds(3),
+            Duration.ofMillis(300),
             Duration.ofSeconds(30), Duration.ofMillis(100), 1 << 20);
 
     /** On a machine that does ten other things, too. */
@@ -90,12 +99,12 @@ final class SiteOnDisk implements AutoCloseable {
     private final Map<String, String> alarms = new ConcurrentHashMap<>();
     private final Path folder;
     private final int metachunk;
-    private final Sender.Patience patience;
+    private final ChangeSender.Patience patience;
     private final VolumeOwner owner;
     private final Others others;
     private final HttpServer server;
     private volatile Fault fault = Fault.NONE;
-    private volatile SitePair.Choice choice = (_, _, _) -> false;
+    private volatile BucketSelector choice = (_, _, _) -> false;
     private volatile Consumer<Recorded> recorder = _ -> {};
     private volatile Duration ahead = Duration.ZERO;
     /** Calls that are being carried out, or may still be. */
@@ -141,7 +150,7 @@ final class SiteOnDisk implements AutoCloseable {
         /** Has a node answer the others, and waits until it has what they have. */
         void meet(ClusterNode opened) throws IOException;
 
-        /** As {@link SitePair.Leader}. */
+        /** As {@link LeaderRelay}. */
         byte[] ask(byte[] call) throws IOException;
     }
 
@@ -149,7 +158,7 @@ final class SiteOnDisk implements AutoCloseable {
         this(folder, QUICK);
     }
 
-    SiteOnDisk(Path folder, Sender.Patience patience) throws Exception {
+    SiteOnDisk(Path folder, ChangeSender.Patience patience) throws Exception {
         this(folder, patience, 1 << 20);
     }
 
@@ -158,7 +167,7 @@ final class SiteOnDisk implements AutoCloseable {
         this(folder, QUICK, metachunk);
     }
 
-    private SiteOnDisk(Path folder, Sender.Patience patience, int metachunk) throws Exception {
+    private SiteOnDisk(Path folder, ChangeSender.Patience patience, int metachunk) throws Exception {
         this(folder, patience, metachunk,
                 new VolumeOwner(new ClusterId(UUID.randomUUID()), new NodeId(UUID.randomUUID())), Others.NONE);
     }
@@ -168,7 +177,7 @@ final class SiteOnDisk implements AutoCloseable {
         this(folder, QUICK, 1 << 20, owner, others);
     }
 
-    private SiteOnDisk(Path folder, Sender.Patience patience, int metachunk, VolumeOwner owner, Others others)
+    private SiteOnDisk(Path folder, ChangeSender.Patience patience, int metachunk, VolumeOwner owner, Others others)
             throws Exception {
         this.folder = folder;
         this.metachunk = metachunk;
@@ -180,7 +189,7 @@ final class SiteOnDisk implements AutoCloseable {
                 new VolumeIdentity(owner.cluster(), owner.node(), new VolumeId(UUID.randomUUID())));
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.setExecutor(Executors.newVirtualThreadPerTaskExecutor());
-        server.createContext(SitePair.PREFIX, this::answer);
+        server.createContext(PeerCall.PREFIX, this::answer);
         server.start();
         open();
     }
@@ -204,14 +213,14 @@ final class SiteOnDisk implements AutoCloseable {
         keys = opening;
         SealedSites sites = SealedSites.open(opened.directory(), master);
         stored = sites;
-        pair = new SitePair(new SitePair.Members(opened, opened.reader(RemoteChunks.NONE), sites, opening,
-                OwnTargets.NONE, owner.cluster(), new PresentChoice(), new AlarmMap(), others::ask,
+        pair = new SitePair(new SiteContext(opened, opened.reader(RemoteChunks.NONE), sites, opening,
+                LocalTargets.NONE, owner.cluster(), new PresentChoice(), new AlarmMap(), others::ask,
                 new PairClock(), random), patience);
         authoriser.follow(pair()::siteForWrite);
     }
 
     /** What a test has chosen last. */
-    private final class PresentChoice implements SitePair.Choice {
+    private final class PresentChoice implements BucketSelector {
         @Override
         public boolean isChosen(String site, AccountName account, ContainerName bucket) {
             return choice.isChosen(site, account, bucket);
@@ -223,7 +232,7 @@ final class SiteOnDisk implements AutoCloseable {
         }
     }
 
-    private final class AlarmMap implements SitePair.Alarms {
+    private final class AlarmMap implements AlarmSink {
         @Override
         public void raise(String subject, String message) {
             alarms.put(subject, message);
@@ -278,7 +287,7 @@ final class SiteOnDisk implements AutoCloseable {
             String authorization = String.valueOf(exchange.getRequestHeaders().getFirst("Authorization"));
             byte[] call = exchange.getRequestBody().readAllBytes();
             recorder.accept(new Recorded(path, authorization, call));
-            Optional<SitePair.Visit> visit = there == null ? Optional.empty() : there.admit(path, authorization);
+            Optional<PeerCall> visit = there == null ? Optional.empty() : there.admit(path, authorization);
             if (visit.isEmpty()) {
                 exchange.sendResponseHeaders(there == null ? 503 : 403, -1);
                 return;
@@ -293,7 +302,7 @@ final class SiteOnDisk implements AutoCloseable {
         }
     }
 
-    private byte[] pass(SitePair.Visit visit, byte[] call) throws IOException {
+    private byte[] pass(PeerCall visit, byte[] call) throws IOException {
         underWay.incrementAndGet();
         try {
             return fault.pass(() -> visit.answer(call), call);
@@ -321,7 +330,7 @@ final class SiteOnDisk implements AutoCloseable {
     }
 
     /** Puts other policies in force. */
-    void choose(SitePair.Choice other) throws IOException {
+    void choose(BucketSelector other) throws IOException {
         Set<ContainerRef> before = pair().chosen();
         choice = other;
         pair().chooseAgain(before);

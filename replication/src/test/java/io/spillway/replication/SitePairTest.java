@@ -34,6 +34,13 @@ import io.spillway.cluster.api.object.Containers.Versioning;
 import io.spillway.cluster.api.object.ObjectLock;
 import io.spillway.cluster.api.object.ObjectRef;
 import io.spillway.cluster.api.object.Tags;
+import io.spillway.replication.protocol.Message;
+import io.spillway.replication.site.BucketSelector;
+import io.spillway.replication.site.Intervals;
+import io.spillway.replication.status.PairStatus;
+import io.spillway.replication.stream.ChangeReceiver;
+import io.spillway.replication.stream.ChangeSender;
+import io.spillway.replication.stream.PointerVerifier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -145,7 +152,8 @@ class SitePairTest extends TwoSites {
         a.put(BUCKET, "k", bytes(10, 1));
         ContainerRef ref = a.node().directory().findContainer(new ContainerName(BUCKET)).orElseThrow().ref();
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-            assertThat(new Receiver(b.node(), b.keys(), new PointerProofs(RemoteChunks.NONE, threads)).where(ref))
+            assertThat(
+                    new ChangeReceiver(b.node(), b.keys(), new PointerVerifier(RemoteChunks.NONE, threads)).where(ref))
                     .isInstanceOf(Message.Failed.class);
         }
         a.pairWith(b, "*");
@@ -220,7 +228,7 @@ class SitePairTest extends TwoSites {
         a.put(BUCKET, "first", bytes(10, 1));
         a.pairWith(b, "*");
         if (byPolicy) {
-            a.choose(new SitePair.Choice() {
+            a.choose(new BucketSelector() {
                 @Override
                 public boolean isChosen(String site, AccountName account, ContainerName bucket) {
                     return false;
@@ -307,7 +315,7 @@ class SitePairTest extends TwoSites {
                 || calls.get() < 3 && System.nanoTime() - begun < Duration.ofMinutes(1).toNanos()) {
             a.put(BUCKET, "k" + puts++, bytes(100, puts));
         }
-        long rounds = (System.nanoTime() - begun) / Conversation.PAUSE.toNanos();
+        long rounds = (System.nanoTime() - begun) / Intervals.PAUSE.toNanos();
         assertThat(calls.get()).as("calls for " + puts + " writes").isBetween(3, (int) rounds + 5);
         awaitEqual(a, b, BUCKET);
     }
@@ -315,7 +323,7 @@ class SitePairTest extends TwoSites {
     /** More of them than are sent at a time, and each always has something new. */
     @Test
     void bucketsThatAreWrittenToAllTheTimeHoldUpNoOther() throws Exception {
-        try (SiteOnDisk busy = new SiteOnDisk(folder.resolve("busy"), Sender.Patience.USUAL);
+        try (SiteOnDisk busy = new SiteOnDisk(folder.resolve("busy"), ChangeSender.Patience.USUAL);
                 ExecutorService clients = Executors.newVirtualThreadPerTaskExecutor()) {
             busy.create(BUCKET);
             busy.put(BUCKET, "first", bytes(10, 1));
@@ -341,7 +349,7 @@ class SitePairTest extends TwoSites {
                     await(key + " is there", () -> holds(b, key));
                 }
                 assertThat(Duration.ofNanos(System.nanoTime() - begun))
-                        .isLessThan(Sender.Patience.USUAL.turn().multipliedBy(3));
+                        .isLessThan(ChangeSender.Patience.USUAL.turn().multipliedBy(3));
             } finally {
                 end.set(true);
             }
@@ -404,7 +412,7 @@ class SitePairTest extends TwoSites {
         b.fail(SiteOnDisk.Fault.NONE);
         await("b has removed it", () -> b.node().directory().findContainer(new ContainerName("gone")).isEmpty());
         await("nothing waits", () -> a.node().directory().changeLog()
-                .pending(Sender.FOLLOWER, Optional.empty(), 10).isEmpty());
+                .pending(ChangeSender.FOLLOWER, Optional.empty(), 10).isEmpty());
         b.pair().promote(false);
         b.put(BUCKET, "k", text("b"));
     }
@@ -523,7 +531,7 @@ class SitePairTest extends TwoSites {
             return call.run();
         });
         a.create("new");
-        SitePair.PairStatus status = a.pair().status().orElseThrow();
+        PairStatus status = a.pair().status().orElseThrow();
         busy.countDown();
         assertThat(status.alone()).isEmpty();
         assertThat(status.buckets().get("new").whole()).isFalse();

@@ -20,6 +20,8 @@ import io.spillway.cluster.api.object.ObjectRef;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.object.Tags;
 import io.spillway.cluster.api.transition.Expiry.Expired;
+import io.spillway.replication.protocol.DivergenceQuery;
+import io.spillway.replication.status.LateObject;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,11 +33,11 @@ import static io.spillway.replication.SiteOnDisk.context;
 /** Two real nodes that speak over a real socket, and what tests do with them. */
 @Execution(ExecutionMode.CONCURRENT)
 abstract class TwoSites {
-    static final LeftBehind.Wanted ALL_LEFT = new LeftBehind.Wanted(Optional.empty(), Optional.empty(), "",
+    static final DivergenceQuery ALL_LEFT = new DivergenceQuery(Optional.empty(), Optional.empty(), "",
             Optional.empty());
 
-    static LeftBehind.Wanted named(String key) {
-        return new LeftBehind.Wanted(Optional.of(new ContainerName(BUCKET)), Optional.of(new ObjectKey(key)), "",
+    static DivergenceQuery named(String key) {
+        return new DivergenceQuery(Optional.of(new ContainerName(BUCKET)), Optional.of(new ObjectKey(key)), "",
                 Optional.empty());
     }
 
@@ -107,10 +109,10 @@ abstract class TwoSites {
     }
 
     static List<String> late(SiteOnDisk site) {
-        return lateObjects(site).stream().map(SitePair.LateObject::key).toList();
+        return lateObjects(site).stream().map(LateObject::key).toList();
     }
 
-    static List<SitePair.LateObject> lateObjects(SiteOnDisk site) {
+    static List<LateObject> lateObjects(SiteOnDisk site) {
         return Optional.ofNullable(site.pair().status().orElseThrow().buckets().get(BUCKET)).stream()
                 .flatMap(bucket -> bucket.lateObjects().stream()).toList();
     }

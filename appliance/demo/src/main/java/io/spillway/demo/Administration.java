@@ -25,9 +25,9 @@ import io.spillway.admin.SiteAnswer.InvitationAnswer;
 import io.spillway.admin.SiteAnswer.ProofAnswer;
 import io.spillway.admin.TargetAnswer;
 import io.spillway.appliance.credentials.AdminToken;
-import io.spillway.appliance.credentials.CredentialsException;
-import io.spillway.appliance.datadirectory.DataDirectory.DataDirectoryException;
-import io.spillway.appliance.datadirectory.RunFile;
+import io.spillway.cluster.api.account.CredentialsException;
+import io.spillway.cluster.datadirectory.DataDirectory.DataDirectoryException;
+import io.spillway.cluster.datadirectory.RunFile;
 
 /** The demo's calls of the administration API. */
 final class Administration implements AutoCloseable {

@@ -19,8 +19,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-import io.spillway.admin.DataSize;
-import io.spillway.appliance.credentials.CredentialsException;
+import io.spillway.cluster.api.account.CredentialsException;
+import io.spillway.cluster.api.text.DataSize;
 import io.spillway.demo.Children.ChildProcess;
 import org.jspecify.annotations.Nullable;
 

@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-import io.spillway.appliance.datadirectory.DataDirectory;
-import io.spillway.appliance.datadirectory.DataDirectory.DataDirectoryException;
+import io.spillway.cluster.datadirectory.DataDirectory;
+import io.spillway.cluster.datadirectory.DataDirectory.DataDirectoryException;
 import org.jspecify.annotations.Nullable;
 
 /**

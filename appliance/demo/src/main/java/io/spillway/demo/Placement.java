@@ -14,9 +14,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-import io.spillway.admin.DataSize;
 import io.spillway.admin.PlanAnswer;
 import io.spillway.admin.RunAnswer;
+import io.spillway.cluster.api.text.DataSize;
 import io.spillway.demo.DemoPolicy.DemoRule;
 import io.spillway.demo.ObjectDoor.ObjectName;
 import io.spillway.demo.ObjectDoor.Seen;

@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-import io.spillway.admin.DataSize;
-import io.spillway.appliance.datadirectory.DataDirectory;
+import io.spillway.cluster.api.text.DataSize;
+import io.spillway.cluster.datadirectory.DataDirectory;
 import io.spillway.demo.DemoPolicy.DemoRule;
 
 /**

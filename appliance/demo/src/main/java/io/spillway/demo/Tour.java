@@ -12,11 +12,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 import io.spillway.admin.CheckAnswer;
-import io.spillway.admin.DataSize;
 import io.spillway.admin.PlanAnswer;
 import io.spillway.admin.RunAnswer;
 import io.spillway.admin.TargetAnswer;
 import io.spillway.appliance.text.TextTable;
+import io.spillway.cluster.api.text.DataSize;
 import io.spillway.demo.Administration.MoveCount;
 import io.spillway.demo.DemoPolicy.DemoRule;
 import io.spillway.demo.ObjectDoor.ObjectName;

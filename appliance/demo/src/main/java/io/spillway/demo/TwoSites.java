@@ -20,11 +20,11 @@ import java.util.stream.Collectors;
 
 import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.admin.AdminClient.UnreachableException;
-import io.spillway.admin.DataSize;
 import io.spillway.admin.SiteAnswer;
 import io.spillway.admin.SiteAnswer.BucketAnswer;
 import io.spillway.admin.SiteAnswer.ProofAnswer;
 import io.spillway.admin.SiteAnswer.ProvenAnswer;
+import io.spillway.cluster.api.text.DataSize;
 import io.spillway.demo.ApplianceChild.Launch;
 import io.spillway.demo.Children.ChildProcess;
 import io.spillway.demo.ObjectDoor.ObjectName;

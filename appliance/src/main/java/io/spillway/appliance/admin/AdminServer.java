@@ -16,29 +16,13 @@ import io.micronaut.web.router.Router;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
-import io.spillway.appliance.cluster.Administration;
-import io.spillway.appliance.cluster.NodeCluster;
 import io.spillway.appliance.configuration.AdminConfiguration;
 import io.spillway.appliance.configuration.Configuration;
 import io.spillway.appliance.configuration.HostPort;
 import io.spillway.appliance.credentials.AccessKeyGenerator;
 import io.spillway.appliance.credentials.AdminKeys;
-import io.spillway.appliance.encryption.AccountKeys;
 import io.spillway.appliance.metrics.Metrics;
-import io.spillway.appliance.tier.BackupRuns;
-import io.spillway.appliance.tier.CountedTransitions;
-import io.spillway.appliance.tier.EncryptionChanges;
-import io.spillway.appliance.tier.Evacuations;
-import io.spillway.appliance.tier.ObjectHistory;
-import io.spillway.appliance.tier.PolicyBills;
-import io.spillway.appliance.tier.PolicyPlans;
-import io.spillway.appliance.tier.PolicyRuns;
-import io.spillway.appliance.tier.Recalls;
-import io.spillway.appliance.tier.RegisteredPolicies;
-import io.spillway.appliance.tier.TargetAdministration;
-import io.spillway.appliance.tier.TierCensus;
 import io.spillway.appliance.transfer.TransferRequests;
-import io.spillway.appliance.webhook.Webhooks;
 import io.spillway.cluster.account.Quotas;
 import io.spillway.cluster.api.account.AccessKeyRegister;
 import io.spillway.cluster.api.account.Secret;
@@ -47,8 +31,24 @@ import io.spillway.cluster.api.registry.PolicyRecords;
 import io.spillway.cluster.api.view.ClusterView;
 import io.spillway.dashboard.Sessions;
 import io.spillway.gateway.s3.tls.CertificateFiles;
+import io.spillway.membership.AdminRequestHandler;
+import io.spillway.membership.ClusterMembership;
+import io.spillway.notifications.Webhooks;
 import io.spillway.replication.SitePair;
 import io.spillway.tier.engine.TieringEngine;
+import io.spillway.tiering.backup.BackupScheduler;
+import io.spillway.tiering.cost.CostEstimates;
+import io.spillway.tiering.keys.AccountKeys;
+import io.spillway.tiering.policy.PolicyPlans;
+import io.spillway.tiering.policy.PolicyRegistry;
+import io.spillway.tiering.policy.PolicyScheduler;
+import io.spillway.tiering.recall.Recalls;
+import io.spillway.tiering.status.MeteredTransitions;
+import io.spillway.tiering.status.ObjectHistory;
+import io.spillway.tiering.status.TierStatistics;
+import io.spillway.tiering.target.admin.Evacuations;
+import io.spillway.tiering.target.admin.KeyRotation;
+import io.spillway.tiering.target.admin.TargetAdministration;
 import io.swagger.v3.oas.annotations.OpenAPIDefinition;
 import io.swagger.v3.oas.annotations.enums.SecuritySchemeType;
 import io.swagger.v3.oas.annotations.info.Info;
@@ -74,7 +74,7 @@ public final class AdminServer implements AutoCloseable {
 
     /** What the routes ask. */
     public record Ports(ClusterView view, AccessKeyRegister keys, AccessKeyGenerator generator, Quotas quotas,
-            Clock clock, Tier tier, Metrics metrics, Optional<SitePair> site, Optional<NodeCluster> nodes) {
+            Clock clock, Tier tier, Metrics metrics, Optional<SitePair> site, Optional<ClusterMembership> nodes) {
         /** Of an appliance that has no part for another site, nor for other nodes. */
         public Ports(ClusterView view, AccessKeyRegister keys, AccessKeyGenerator generator, Quotas quotas,
                 Clock clock, Tier tier, Metrics metrics) {
@@ -83,11 +83,11 @@ public final class AdminServer implements AutoCloseable {
     }
 
     /** What the routes of the tier ask. */
-    public record Tier(TargetAdministration targets, Evacuations evacuations, RegisteredPolicies policies,
+    public record Tier(TargetAdministration targets, Evacuations evacuations, PolicyRegistry policies,
             PolicyRecords records,
-            PolicyPlans plans, PolicyRuns runs, BackupRuns backups,
-            Recalls recalls, ObjectHistory history, TieringEngine engine, CountedTransitions moves,
-            TierCensus census, PolicyBills bills, AccountKeys keys, EncryptionChanges encryption,
+            PolicyPlans plans, PolicyScheduler runs, BackupScheduler backups,
+            Recalls recalls, ObjectHistory history, TieringEngine engine, MeteredTransitions moves,
+            TierStatistics census, CostEstimates bills, AccountKeys keys, KeyRotation encryption,
             Webhooks webhooks, TransferRequests transfers) {}
 
     /**
@@ -146,7 +146,7 @@ public final class AdminServer implements AutoCloseable {
     }
 
     /** Carries out what was asked of another node. */
-    public Administration administration() {
+    public AdminRequestHandler administration() {
         return context.getBean(OwnApi.class);
     }
 

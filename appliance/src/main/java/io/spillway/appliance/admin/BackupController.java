@@ -17,18 +17,18 @@ import io.micronaut.serde.annotation.Serdeable;
 import io.spillway.admin.BackupAnswer;
 import io.spillway.appliance.admin.AccessFilter.Needs;
 import io.spillway.appliance.credentials.AdminKeys.Role;
-import io.spillway.appliance.tier.BackupRun;
-import io.spillway.appliance.tier.BackupRuns;
-import io.spillway.appliance.tier.TierException;
 import io.spillway.tier.backup.BackupReport;
+import io.spillway.tiering.TierException;
+import io.spillway.tiering.backup.BackupRun;
+import io.spillway.tiering.backup.BackupScheduler;
 
 /** Backups of the whole directory. */
 @Controller("/v1/backups")
 @ExecuteOn(TaskExecutors.BLOCKING)
 public class BackupController {
-    private final BackupRuns runs;
+    private final BackupScheduler runs;
 
-    BackupController(BackupRuns runs) {
+    BackupController(BackupScheduler runs) {
         this.runs = runs;
     }
 

@@ -14,7 +14,6 @@ import io.spillway.admin.BucketsAnswer;
 import io.spillway.admin.ListingAnswer;
 import io.spillway.appliance.admin.AccessFilter.Needs;
 import io.spillway.appliance.credentials.AdminKeys.Role;
-import io.spillway.appliance.tier.ObjectHistory;
 import io.spillway.cluster.account.Quotas;
 import io.spillway.cluster.api.account.ContainerQuota;
 import io.spillway.cluster.api.name.ContainerName;
@@ -22,6 +21,7 @@ import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
 import io.spillway.policy.due.Outlook.Due;
+import io.spillway.tiering.status.ObjectHistory;
 
 /** Buckets of all accounts and the objects in them, page by page. */
 @Controller("/v1")

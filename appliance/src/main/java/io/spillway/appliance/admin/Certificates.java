@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.function.ToIntFunction;
 
 import io.micronaut.serde.ObjectMapper;
-import io.spillway.appliance.datadirectory.PrivateFile;
+import io.spillway.cluster.datadirectory.PrivateFile;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -21,23 +21,23 @@ import io.spillway.admin.ClusterAnswer;
 import io.spillway.admin.ClusterAnswer.InvitationAnswer;
 import io.spillway.admin.ClusterAnswer.RepairAnswer;
 import io.spillway.appliance.admin.AccessFilter.Needs;
-import io.spillway.appliance.cluster.NodeCluster;
 import io.spillway.appliance.credentials.AdminKeys.Role;
 import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.link.NodeAddress;
 import io.spillway.cluster.upkeep.Job;
 import io.spillway.cluster.upkeep.Repair;
+import io.spillway.membership.ClusterMembership;
 import org.jspecify.annotations.Nullable;
 
 /** Nodes that are one appliance. */
 @Controller("/v1/cluster")
-@Requires(beans = NodeCluster.class)
+@Requires(beans = ClusterMembership.class)
 @ExecuteOn(TaskExecutors.BLOCKING)
 class ClusterController {
-    private final NodeCluster nodes;
+    private final ClusterMembership nodes;
 
-    ClusterController(NodeCluster nodes) {
+    ClusterController(ClusterMembership nodes) {
         this.nodes = nodes;
     }
 

@@ -16,29 +16,29 @@ import io.spillway.admin.RecoveryAnswer.MasterKeyAnswer;
 import io.spillway.admin.RecoveryAnswer.ShredAnswer;
 import io.spillway.appliance.admin.AccessFilter.Needs;
 import io.spillway.appliance.credentials.AdminKeys.Role;
-import io.spillway.appliance.encryption.AccountKeys;
-import io.spillway.appliance.encryption.RecoveryKey;
-import io.spillway.appliance.encryption.RecoveryKey.PublicHalf;
-import io.spillway.appliance.tier.BackupRuns;
-import io.spillway.appliance.tier.EncryptionChanges;
-import io.spillway.appliance.tier.EncryptionChanges.Changed;
-import io.spillway.appliance.tier.TargetAdministration;
-import io.spillway.appliance.tier.TargetAdministration.Described;
-import io.spillway.appliance.tier.TierException;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.tiering.TierException;
+import io.spillway.tiering.backup.BackupScheduler;
+import io.spillway.tiering.keys.AccountKeys;
+import io.spillway.tiering.keys.RecoveryKey;
+import io.spillway.tiering.keys.RecoveryKey.PublicHalf;
+import io.spillway.tiering.target.admin.KeyRotation;
+import io.spillway.tiering.target.admin.KeyRotation.Changed;
+import io.spillway.tiering.target.admin.TargetAdministration;
+import io.spillway.tiering.target.admin.TargetAdministration.Described;
 
 /** The keys that bytes in targets are encrypted with. */
 @Controller("/v1")
 @ExecuteOn(TaskExecutors.BLOCKING)
 public class EncryptionController {
     private final AccountKeys keys;
-    private final EncryptionChanges changes;
+    private final KeyRotation changes;
     private final TargetAdministration targets;
-    private final BackupRuns backups;
+    private final BackupScheduler backups;
     private final AdminServer.Facts facts;
 
-    EncryptionController(AccountKeys keys, EncryptionChanges changes, TargetAdministration targets, BackupRuns backups,
+    EncryptionController(AccountKeys keys, KeyRotation changes, TargetAdministration targets, BackupScheduler backups,
             AdminServer.Facts facts) {
         this.targets = targets;
         this.backups = backups;

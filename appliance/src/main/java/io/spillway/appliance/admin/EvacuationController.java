@@ -17,10 +17,10 @@ import io.micronaut.serde.annotation.Serdeable;
 import io.spillway.admin.EvacuationAnswer;
 import io.spillway.appliance.admin.AccessFilter.Needs;
 import io.spillway.appliance.credentials.AdminKeys.Role;
-import io.spillway.appliance.tier.Evacuations;
-import io.spillway.appliance.tier.TierException;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.tier.target.Targets.Evacuation;
+import io.spillway.tiering.TierException;
+import io.spillway.tiering.target.admin.Evacuations;
 import org.jspecify.annotations.Nullable;
 
 /** Emptying a target into another one. */

@@ -21,11 +21,6 @@ import io.micronaut.serde.annotation.Serdeable;
 import io.spillway.admin.ExpiredAnswer;
 import io.spillway.appliance.admin.AccessFilter.Needs;
 import io.spillway.appliance.credentials.AdminKeys.Role;
-import io.spillway.appliance.tier.ObjectHistory;
-import io.spillway.appliance.tier.PolicyRuns;
-import io.spillway.appliance.tier.Recalls;
-import io.spillway.appliance.tier.RegisteredPolicies;
-import io.spillway.appliance.tier.TierCensus;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
@@ -37,6 +32,11 @@ import io.spillway.cluster.api.transition.Expiry.Expired;
 import io.spillway.cluster.api.transition.Expiry.Held;
 import io.spillway.cluster.api.transition.Expiry.Position;
 import io.spillway.tier.engine.TieringEngine;
+import io.spillway.tiering.policy.PolicyRegistry;
+import io.spillway.tiering.policy.PolicyScheduler;
+import io.spillway.tiering.recall.Recalls;
+import io.spillway.tiering.status.ObjectHistory;
+import io.spillway.tiering.status.TierStatistics;
 
 /** What rules have expired: it can be seen and brought back for a while, and a person lets go what the brake holds. */
 @Controller("/v1/expired")
@@ -47,14 +47,14 @@ public class ExpiredController {
     private final TieringEngine engine;
     private final Expiry expiry;
     private final Recalls recalls;
-    private final RegisteredPolicies policies;
-    private final PolicyRuns runs;
-    private final TierCensus census;
+    private final PolicyRegistry policies;
+    private final PolicyScheduler runs;
+    private final TierStatistics census;
     private final ObjectHistory history;
     private final Clock clock;
 
-    ExpiredController(TieringEngine engine, Recalls recalls, RegisteredPolicies policies, PolicyRuns runs,
-            TierCensus census, ObjectHistory history, Clock clock) {
+    ExpiredController(TieringEngine engine, Recalls recalls, PolicyRegistry policies, PolicyScheduler runs,
+            TierStatistics census, ObjectHistory history, Clock clock) {
         this.engine = engine;
         this.expiry = engine.expiry();
         this.recalls = recalls;

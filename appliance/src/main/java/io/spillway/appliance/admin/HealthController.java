@@ -11,11 +11,11 @@ import io.micronaut.scheduling.annotation.ExecuteOn;
 import io.micronaut.serde.annotation.Serdeable;
 import io.spillway.appliance.admin.AccessFilter.Needs;
 import io.spillway.appliance.admin.AdminServer.Facts;
-import io.spillway.appliance.cluster.NodeCluster;
 import io.spillway.appliance.credentials.AdminKeys.Role;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.view.ClusterView;
 import io.spillway.cluster.api.view.ClusterView.ClusterStatus;
+import io.spillway.membership.ClusterMembership;
 
 /** For service managers and load balancers, without a token: so it tells what is wrong by kind, and names nothing. */
 @Controller("/health")
@@ -23,9 +23,9 @@ import io.spillway.cluster.api.view.ClusterView.ClusterStatus;
 class HealthController {
     private final ClusterView view;
     private final Facts facts;
-    private final Optional<NodeCluster> nodes;
+    private final Optional<ClusterMembership> nodes;
 
-    HealthController(ClusterView view, Facts facts, Optional<NodeCluster> nodes) {
+    HealthController(ClusterView view, Facts facts, Optional<ClusterMembership> nodes) {
         this.facts = facts;
         this.view = view;
         this.nodes = nodes;

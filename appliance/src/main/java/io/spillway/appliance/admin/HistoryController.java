@@ -13,7 +13,6 @@ import io.micronaut.scheduling.annotation.ExecuteOn;
 import io.spillway.admin.HistoryAnswer;
 import io.spillway.appliance.admin.AccessFilter.Needs;
 import io.spillway.appliance.credentials.AdminKeys.Role;
-import io.spillway.appliance.tier.ObjectHistory;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
@@ -27,6 +26,7 @@ import io.spillway.cluster.api.transition.TransitionState.Evidence;
 import io.spillway.policy.due.Outlook.Due;
 import io.spillway.tier.run.IntentCounts;
 import io.spillway.tier.run.Spending.Waits;
+import io.spillway.tiering.status.ObjectHistory;
 import org.jspecify.annotations.Nullable;
 
 /** Why an object's bytes are where they are, and what comes next. */

@@ -19,7 +19,6 @@ import io.micronaut.serde.annotation.Serdeable;
 import io.spillway.admin.JobAnswer;
 import io.spillway.admin.JobAnswer.NodeRun;
 import io.spillway.appliance.admin.AccessFilter.Needs;
-import io.spillway.appliance.cluster.NodeCluster;
 import io.spillway.appliance.credentials.AdminKeys.Role;
 import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.api.name.NodeId;
@@ -28,18 +27,19 @@ import io.spillway.cluster.directory.engine.DirectoryEngine;
 import io.spillway.cluster.upkeep.Job;
 import io.spillway.cluster.upkeep.Repair;
 import io.spillway.cluster.upkeep.Verification;
+import io.spillway.membership.ClusterMembership;
 import org.jspecify.annotations.Nullable;
 
 /** Repair and verification of files with bytes of objects. */
 @Controller("/v1/jobs")
-@Requires(beans = NodeCluster.class)
+@Requires(beans = ClusterMembership.class)
 @ExecuteOn(TaskExecutors.BLOCKING)
 class JobController {
     private static final List<String> JOBS = List.of(Repair.NAME, Verification.NAME);
 
-    private final NodeCluster nodes;
+    private final ClusterMembership nodes;
 
-    JobController(NodeCluster nodes) {
+    JobController(ClusterMembership nodes) {
         this.nodes = nodes;
     }
 

@@ -20,8 +20,8 @@ import io.micronaut.http.annotation.ServerFilter;
 import io.micronaut.scheduling.TaskExecutors;
 import io.micronaut.scheduling.annotation.ExecuteOn;
 import io.spillway.admin.ErrorAnswer;
-import io.spillway.appliance.cluster.Administration;
-import io.spillway.appliance.cluster.NodeCluster;
+import io.spillway.membership.AdminRequestHandler;
+import io.spillway.membership.ClusterMembership;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,14 +29,14 @@ import org.jspecify.annotations.Nullable;
  * do. Web pages are made here, and ask as everybody does.
  */
 @ServerFilter(Filter.MATCH_ALL_PATTERN)
-@Requires(beans = NodeCluster.class)
+@Requires(beans = ClusterMembership.class)
 final class LeaderFilter implements Ordered {
     private static final Set<String> SENT = Set.of("authorization", "content-type", "accept");
 
-    private final NodeCluster nodes;
+    private final ClusterMembership nodes;
     private final OwnApi api;
 
-    LeaderFilter(NodeCluster nodes, OwnApi api) {
+    LeaderFilter(ClusterMembership nodes, OwnApi api) {
         this.nodes = nodes;
         this.api = api;
     }
@@ -55,7 +55,7 @@ final class LeaderFilter implements Ordered {
         SENT.forEach(name -> Optional.ofNullable(request.getHeaders().get(name))
                 .ifPresent(value -> headers.put(name, value)));
         try {
-            return nodes.elsewhere(new Administration.Request(request.getMethodName(),
+            return nodes.elsewhere(new AdminRequestHandler.Request(request.getMethodName(),
                     uri.getRawQuery() == null ? path : path + "?" + uri.getRawQuery(), api.person(request), headers,
                     body == null ? new byte[0] : body)).map(LeaderFilter::answer).orElse(null);
         } catch (IOException e) {
@@ -65,7 +65,7 @@ final class LeaderFilter implements Ordered {
         }
     }
 
-    private static HttpResponse<?> answer(Administration.Answer answer) {
+    private static HttpResponse<?> answer(AdminRequestHandler.Answer answer) {
         MutableHttpResponse<byte[]> response = HttpResponse.<byte[]>status(HttpStatus.valueOf(answer.status()))
                 .body(answer.body());
         answer.headers().forEach(response::header);

@@ -17,17 +17,18 @@ import io.micronaut.serde.annotation.Serdeable;
 import io.spillway.admin.LeftBehindAnswer;
 import io.spillway.appliance.admin.AccessFilter.Needs;
 import io.spillway.appliance.credentials.AdminKeys.Role;
-import io.spillway.appliance.tier.TierException;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.transition.Expiry.Position;
-import io.spillway.replication.LeftBehind;
-import io.spillway.replication.LeftBehind.Decided;
-import io.spillway.replication.LeftBehind.Page;
-import io.spillway.replication.LeftBehind.Place;
-import io.spillway.replication.LeftBehind.Wanted;
 import io.spillway.replication.SitePair;
+import io.spillway.replication.failover.DivergentWrites;
+import io.spillway.replication.failover.DivergentWrites.Decided;
+import io.spillway.replication.protocol.DivergenceCursor;
+import io.spillway.replication.protocol.DivergencePage;
+import io.spillway.replication.protocol.DivergenceQuery;
+import io.spillway.replication.protocol.DivergentVersion;
+import io.spillway.tiering.TierException;
 
 /** What a site had alone when the other one was chosen: a person takes it into its bucket again, or drops it. */
 @Controller("/v1/site/left-behind")
@@ -44,8 +45,8 @@ public class LeftBehindController {
     @Needs(Role.VIEWER)
     LeftBehindAnswer list(@Nullable @QueryValue String bucket, @Nullable @QueryValue String prefix,
             @Nullable @QueryValue String from) throws TierException {
-        Wanted wanted = wanted(new Chosen(bucket, null, prefix, null, null, null));
-        Page page = done(left -> left.list(wanted, place(from)));
+        DivergenceQuery wanted = wanted(new Chosen(bucket, null, prefix, null, null, null));
+        DivergencePage page = done(left -> left.list(wanted, place(from)));
         List<ContainerName> unheard = new ArrayList<>();
         if (from == null) {
             unheard.addAll(done(left -> left.unheard(wanted)));
@@ -82,8 +83,8 @@ public class LeftBehindController {
     record Chosen(@Nullable String bucket, @Nullable String key, @Nullable String prefix, @Nullable String version,
             @Nullable String as, @Nullable String from) {}
 
-    private static Wanted wanted(Chosen chosen) {
-        return new Wanted(
+    private static DivergenceQuery wanted(Chosen chosen) {
+        return new DivergenceQuery(
                 Optional.ofNullable(chosen.bucket()).map(text -> Parameter.read(ContainerName::new, text)),
                 Optional.ofNullable(chosen.key()).map(text -> Parameter.read(ObjectKey::new, text)),
                 Optional.ofNullable(chosen.prefix()).orElse(""),
@@ -91,34 +92,34 @@ public class LeftBehindController {
     }
 
     /** The site, the bucket, the version, and behind them the key, which may hold anything. */
-    private static Optional<Place> place(@Nullable String from) {
+    private static Optional<DivergenceCursor> place(@Nullable String from) {
         return Optional.ofNullable(from).map(text -> Parameter.read(LeftBehindController::read, text));
     }
 
-    private static Place read(String text) {
+    private static DivergenceCursor read(String text) {
         String[] parts = text.split("/", 4);
         if (parts.length != 4) {
             throw new IllegalArgumentException("\"" + text + "\" is no place that a page has ended at");
         }
-        return new Place(parts[0].equals("here"), new ContainerName(parts[1]),
+        return new DivergenceCursor(parts[0].equals("here"), new ContainerName(parts[1]),
                 new Position(new ObjectKey(parts[3]), new VersionId(parts[2])));
     }
 
-    private static @Nullable String next(Optional<Place> place) {
+    private static @Nullable String next(Optional<DivergenceCursor> place) {
         return place.map(last -> (last.here() ? "here" : "there") + "/" + last.bucket() + "/"
                 + last.last().version().value() + "/" + last.last().key()).orElse(null);
     }
 
     private static LeftBehindAnswer.Decided answer(Decided decided) {
         return new LeftBehindAnswer.Decided(decided.done().size(),
-                decided.done().stream().mapToLong(LeftBehind.Left::bytes).sum(),
+                decided.done().stream().mapToLong(DivergentVersion::bytes).sum(),
                 decided.kept().stream().map(kept -> new LeftBehindAnswer.Kept(kept.object().bucket().value(),
                         kept.object().key().value(), kept.object().version().value(), kept.reason())).toList(),
                 next(decided.next()));
     }
 
     private interface Work<T> {
-        T on(LeftBehind left) throws IOException;
+        T on(DivergentWrites left) throws IOException;
     }
 
     private <T> T done(Work<T> work) throws TierException {

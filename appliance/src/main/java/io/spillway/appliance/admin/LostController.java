@@ -17,9 +17,7 @@ import io.micronaut.scheduling.annotation.ExecuteOn;
 import io.spillway.admin.LostAnswer;
 import io.spillway.admin.LostAnswer.Lost;
 import io.spillway.appliance.admin.AccessFilter.Needs;
-import io.spillway.appliance.cluster.NodeCluster;
 import io.spillway.appliance.credentials.AdminKeys.Role;
-import io.spillway.appliance.tier.TierCensus;
 import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.ContainerName;
@@ -27,9 +25,11 @@ import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.RemoteObjects.Version;
 import io.spillway.cluster.upkeep.LostVersions;
+import io.spillway.membership.ClusterMembership;
 import io.spillway.tier.audit.Auditor;
 import io.spillway.tier.audit.Auditor.Place;
 import io.spillway.tier.engine.TieringEngine;
+import io.spillway.tiering.status.TierStatistics;
 import org.jspecify.annotations.Nullable;
 
 /** Objects that are listed and cannot be read any more, whatever has become of their bytes. */
@@ -42,10 +42,10 @@ public class LostController {
     private static final String LOCAL = "@";
 
     private final TieringEngine engine;
-    private final TierCensus census;
-    private final Optional<NodeCluster> nodes;
+    private final TierStatistics census;
+    private final Optional<ClusterMembership> nodes;
 
-    LostController(TieringEngine engine, TierCensus census, Optional<NodeCluster> nodes) {
+    LostController(TieringEngine engine, TierStatistics census, Optional<ClusterMembership> nodes) {
         this.engine = engine;
         this.census = census;
         this.nodes = nodes;

@@ -15,12 +15,12 @@ import io.micronaut.serde.annotation.Serdeable;
 import io.spillway.admin.OneOffRunAnswer;
 import io.spillway.appliance.admin.AccessFilter.Needs;
 import io.spillway.appliance.credentials.AdminKeys.Role;
-import io.spillway.appliance.tier.PolicyPlans;
-import io.spillway.appliance.tier.PolicyRuns;
-import io.spillway.appliance.tier.RegisteredPolicies;
-import io.spillway.appliance.tier.TierException;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.policy.Policy;
+import io.spillway.tiering.TierException;
+import io.spillway.tiering.policy.PolicyPlans;
+import io.spillway.tiering.policy.PolicyRegistry;
+import io.spillway.tiering.policy.PolicyScheduler;
 import org.jspecify.annotations.Nullable;
 
 /** Runs of a policy's text that is not scheduled. The first release had no others; these routes adapt them to plans and runs. */
@@ -31,13 +31,13 @@ class OneOffRunController {
     private static final String ID = "/{id:[^/]+[.][^/]+}";
     private static final String DRY = "dry";
 
-    private final RegisteredPolicies policies;
+    private final PolicyRegistry policies;
     private final PolicyPlans plans;
-    private final PolicyRuns runs;
+    private final PolicyScheduler runs;
     private final PolicyController runRoutes;
     private final PolicyPlanController planRoutes;
 
-    OneOffRunController(RegisteredPolicies policies, PolicyPlans plans, PolicyRuns runs, PolicyController runRoutes,
+    OneOffRunController(PolicyRegistry policies, PolicyPlans plans, PolicyScheduler runs, PolicyController runRoutes,
             PolicyPlanController planRoutes) {
         this.policies = policies;
         this.plans = plans;

@@ -19,12 +19,12 @@ import io.micronaut.http.HttpRequest;
 import io.micronaut.runtime.server.EmbeddedServer;
 import io.spillway.admin.AdminClient;
 import io.spillway.admin.AdminClient.UnreachableException;
-import io.spillway.appliance.cluster.Administration;
 import io.spillway.appliance.configuration.AdminConfiguration;
 import io.spillway.appliance.configuration.HostPort;
 import io.spillway.cluster.api.account.Secret;
 import io.spillway.dashboard.AdministrationApi;
 import io.spillway.gateway.s3.S3GatewayConfiguration.Tls;
+import io.spillway.membership.AdminRequestHandler;
 import jakarta.inject.Provider;
 import jakarta.inject.Singleton;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 /** How the pages of this node, and other nodes, ask its API: as everybody does, with the token of the person who asks. */
 @Singleton
 @Bean(preDestroy = "close")
-final class OwnApi implements AdministrationApi, Administration, AutoCloseable {
+final class OwnApi implements AdministrationApi, AdminRequestHandler, AutoCloseable {
     /** What all routes of the API begin with. */
     static final String ROUTES = "/v1/";
     private static final String PERSON = "X-Spillway-Person";

@@ -25,7 +25,6 @@ import io.spillway.admin.PlacementAnswer;
 import io.spillway.appliance.admin.AccessFilter.Needs;
 import io.spillway.appliance.admin.AdminServer.Facts;
 import io.spillway.appliance.credentials.AdminKeys.Role;
-import io.spillway.appliance.encryption.AccountKeys;
 import io.spillway.cluster.api.account.AccessKeyRegister;
 import io.spillway.cluster.api.account.AccessKeys.AccessKey;
 import io.spillway.cluster.api.location.Location;
@@ -50,6 +49,7 @@ import io.spillway.cluster.api.view.ClusterView;
 import io.spillway.cluster.api.view.ClusterView.ObjectPlacement;
 import io.spillway.gateway.s3.auth.PresignedAddress;
 import io.spillway.tier.engine.TieringEngine;
+import io.spillway.tiering.keys.AccountKeys;
 
 /** Where the bytes of an object are. */
 @Controller("/v1/placement")

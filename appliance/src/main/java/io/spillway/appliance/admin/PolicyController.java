@@ -30,10 +30,6 @@ import io.spillway.admin.RunAnswer;
 import io.spillway.admin.RunAnswer.AskedAnswer;
 import io.spillway.appliance.admin.AccessFilter.Needs;
 import io.spillway.appliance.credentials.AdminKeys.Role;
-import io.spillway.appliance.tier.BucketLifecycles;
-import io.spillway.appliance.tier.PolicyRuns;
-import io.spillway.appliance.tier.RegisteredPolicies;
-import io.spillway.appliance.tier.TierException;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.object.ObjectStoreException;
@@ -54,6 +50,10 @@ import io.spillway.policy.scope.Scope;
 import io.spillway.policy.yaml.Problem;
 import io.spillway.tier.engine.TieringEngine;
 import io.spillway.tier.run.IntentCounts;
+import io.spillway.tiering.TierException;
+import io.spillway.tiering.policy.BucketLifecycles;
+import io.spillway.tiering.policy.PolicyRegistry;
+import io.spillway.tiering.policy.PolicyScheduler;
 
 /** Policies in force and their runs. What changes a policy stands in {@link PolicyPlanController}. */
 @Controller("/v1/policies")
@@ -64,13 +64,13 @@ public class PolicyController {
     private static final int MOST_VERSIONS = 50;
     private static final String PLANNED = IntentCounts.name(new TransitionState.Planned());
 
-    private final RegisteredPolicies policies;
+    private final PolicyRegistry policies;
     private final PolicyRecords records;
-    private final PolicyRuns runs;
+    private final PolicyScheduler runs;
     private final TieringEngine engine;
     private final Clock clock;
 
-    PolicyController(RegisteredPolicies policies, PolicyRecords records, PolicyRuns runs, TieringEngine engine,
+    PolicyController(PolicyRegistry policies, PolicyRecords records, PolicyScheduler runs, TieringEngine engine,
             Clock clock) {
         this.policies = policies;
         this.records = records;
@@ -210,7 +210,7 @@ public class PolicyController {
     @Post("/{policy}/runs")
     @Needs(Role.AUTHOR)
     AskedAnswer run(@PathVariable String policy, @Body NewRun request) throws TierException {
-        PolicyRuns.Asked asked = runs.ask(policy, Parameter.instant(request.at()));
+        PolicyScheduler.Asked asked = runs.ask(policy, Parameter.instant(request.at()));
         String note = asked.behind().map(before -> "run " + before.number() + " of the policy goes on; run "
                 + asked.run().number() + " follows it").orElse(asked.joined()
                         ? "run " + asked.run().number() + " was waiting already and is taken"

@@ -27,11 +27,6 @@ import io.spillway.admin.PlanAnswer.ObjectEffect;
 import io.spillway.admin.PlanAnswer.ObjectsAnswer;
 import io.spillway.appliance.admin.AccessFilter.Needs;
 import io.spillway.appliance.credentials.AdminKeys.Role;
-import io.spillway.appliance.tier.BackgroundScans.State;
-import io.spillway.appliance.tier.PolicyPlans;
-import io.spillway.appliance.tier.PolicyPlans.Planned;
-import io.spillway.appliance.tier.RegisteredPolicies;
-import io.spillway.appliance.tier.TierException;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
@@ -47,16 +42,21 @@ import io.spillway.tier.plan.PolicyPlan.Amount;
 import io.spillway.tier.plan.PolicyPlan.Effect;
 import io.spillway.tier.plan.PolicyPlan.Found;
 import io.spillway.tier.plan.PolicyPlan.RuleEffect;
+import io.spillway.tiering.TierException;
+import io.spillway.tiering.policy.BackgroundScans.State;
+import io.spillway.tiering.policy.PolicyPlans;
+import io.spillway.tiering.policy.PolicyPlans.Planned;
+import io.spillway.tiering.policy.PolicyRegistry;
 
 /** What a change of a policy would do, and doing it. No policy changes in any other way. */
 @Controller("/v1/policy-plans")
 @ExecuteOn(TaskExecutors.BLOCKING)
 public class PolicyPlanController {
-    private final RegisteredPolicies policies;
+    private final PolicyRegistry policies;
     private final PolicyPlans plans;
     private final Optional<SitePair> site;
 
-    PolicyPlanController(RegisteredPolicies policies, PolicyPlans plans, Optional<SitePair> site) {
+    PolicyPlanController(PolicyRegistry policies, PolicyPlans plans, Optional<SitePair> site) {
         this.site = site;
         this.policies = policies;
         this.plans = plans;

@@ -22,8 +22,6 @@ import io.spillway.admin.BucketAnswer;
 import io.spillway.admin.UsageAnswer;
 import io.spillway.appliance.admin.AccessFilter.Needs;
 import io.spillway.appliance.credentials.AdminKeys.Role;
-import io.spillway.appliance.tier.TierCensus;
-import io.spillway.appliance.tier.TierCensus.Count;
 import io.spillway.cluster.account.Quotas;
 import io.spillway.cluster.account.Quotas.AccountQuota;
 import io.spillway.cluster.api.account.AccessKeyRegister;
@@ -34,6 +32,8 @@ import io.spillway.cluster.api.account.Usage;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.tiering.status.TierStatistics;
+import io.spillway.tiering.status.TierStatistics.Count;
 
 /** What accounts and buckets hold and may hold. */
 @Controller("/v1")
@@ -41,9 +41,9 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 public class QuotaController {
     private final Quotas quotas;
     private final AccessKeyRegister keys;
-    private final TierCensus census;
+    private final TierStatistics census;
 
-    QuotaController(Quotas quotas, AccessKeyRegister keys, TierCensus census) {
+    QuotaController(Quotas quotas, AccessKeyRegister keys, TierStatistics census) {
         this.census = census;
         this.quotas = quotas;
         this.keys = keys;

@@ -19,11 +19,11 @@ import io.spillway.admin.RecallAnswer;
 import io.spillway.admin.RecallJobAnswer;
 import io.spillway.appliance.admin.AccessFilter.Needs;
 import io.spillway.appliance.credentials.AdminKeys.Role;
-import io.spillway.appliance.tier.Recalls;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.tier.recall.RecallRequests.Answer;
+import io.spillway.tiering.recall.Recalls;
 
 /** Bringing tiered bytes back. */
 @Controller("/v1/recalls")

@@ -20,7 +20,6 @@ import io.micronaut.serde.annotation.Serdeable;
 import io.spillway.admin.RecallJobAnswer;
 import io.spillway.appliance.admin.AccessFilter.Needs;
 import io.spillway.appliance.credentials.AdminKeys.Role;
-import io.spillway.appliance.tier.Recalls;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.object.ArchivedObjects.Speed;
 import io.spillway.cluster.api.object.ObjectStoreException;
@@ -29,6 +28,7 @@ import io.spillway.cluster.api.transition.Transitions;
 import io.spillway.tier.recall.RecallJob;
 import io.spillway.tier.recall.RecallJobs;
 import io.spillway.tier.recall.RecallSelection;
+import io.spillway.tiering.recall.Recalls;
 
 /** Recalls of many objects: each is counted first, and begins when somebody has seen what it takes. */
 @Controller("/v1/recall-jobs")
@@ -138,7 +138,7 @@ public class RecallJobController {
                 name(job.speed()),
                 job.begun().toString(), job.objects(),
                 job.found().values().stream().mapToLong(RecallJob.Amount::bytes).sum(), job.staying(), job.left(),
-                job.problem().orElse(null), recalls.parts(job));
+                job.problem().orElse(null), recalls.estimates(job).stream().map(RecallJobController::part).toList());
     }
 
     /** Which objects (each of the {@code tags} is {@code project=apollo} or {@code project}), until when rules leave them here (an instant or {@code forever}; 30 days if nothing is said), and how fast archives are to be read. If {@code stays} is given, objects that are here with a stay get it too. */
@@ -146,4 +146,12 @@ public class RecallJobController {
     record Wanted(@Nullable String bucket, @Nullable String prefix, @Nullable String policy, @Nullable String rule,
             @Nullable String since, @Nullable String before, @Nullable List<String> tags, @Nullable String stays,
             @Nullable String speed) {}
+
+    private static RecallJobAnswer.Part part(Recalls.Estimate from) {
+        Recalls.Download download = from.download();
+        return new RecallJobAnswer.Part(from.target(), from.objects(), from.bytes(), from.restores(), from.hours(),
+                from.cost(), from.complete(), from.currency(), from.minimumDays(), from.early(),
+                new RecallJobAnswer.Download(download.minRequests(), download.maxRequests(), download.seconds(),
+                        download.assumption()));
+    }
 }

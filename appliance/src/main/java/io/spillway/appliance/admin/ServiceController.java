@@ -23,7 +23,6 @@ import io.spillway.admin.ServicesAnswer;
 import io.spillway.admin.ServicesAnswer.NodeService;
 import io.spillway.admin.ServicesAnswer.VolumeService;
 import io.spillway.appliance.admin.AccessFilter.Needs;
-import io.spillway.appliance.cluster.NodeCluster;
 import io.spillway.appliance.credentials.AdminKeys.Role;
 import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.api.object.ObjectStoreException;
@@ -33,16 +32,17 @@ import io.spillway.cluster.conscience.Conscience.VolumeScore;
 import io.spillway.cluster.conscience.Mark;
 import io.spillway.cluster.upkeep.Job;
 import io.spillway.cluster.upkeep.Repair;
+import io.spillway.membership.ClusterMembership;
 import org.jspecify.annotations.Nullable;
 
 /** Nodes and volumes, their scores, and what operators say of them. */
 @Controller("/v1/services")
-@Requires(beans = NodeCluster.class)
+@Requires(beans = ClusterMembership.class)
 @ExecuteOn(TaskExecutors.BLOCKING)
 class ServiceController {
-    private final NodeCluster nodes;
+    private final ClusterMembership nodes;
 
-    ServiceController(NodeCluster nodes) {
+    ServiceController(ClusterMembership nodes) {
         this.nodes = nodes;
     }
 

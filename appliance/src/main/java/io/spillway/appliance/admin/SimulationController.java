@@ -20,22 +20,22 @@ import io.spillway.admin.BillAnswer;
 import io.spillway.appliance.admin.AccessFilter.Needs;
 import io.spillway.appliance.admin.BillAnswers.Stage;
 import io.spillway.appliance.credentials.AdminKeys.Role;
-import io.spillway.appliance.tier.BackgroundScans.State;
-import io.spillway.appliance.tier.BillRequest;
-import io.spillway.appliance.tier.PolicyBills;
-import io.spillway.appliance.tier.TierException;
 import io.spillway.policy.bill.Bill;
 import io.spillway.policy.bill.Room;
 import io.spillway.policy.bill.Terms;
 import io.spillway.policy.bill.Terms.Growth;
+import io.spillway.tiering.TierException;
+import io.spillway.tiering.cost.CostEstimates;
+import io.spillway.tiering.cost.price.BillRequest;
+import io.spillway.tiering.policy.BackgroundScans.State;
 
 /** What policies will cost. Nothing here changes anything. */
 @Controller("/v1")
 @ExecuteOn(TaskExecutors.BLOCKING)
 public class SimulationController {
-    private final PolicyBills bills;
+    private final CostEstimates bills;
 
-    SimulationController(PolicyBills bills) {
+    SimulationController(CostEstimates bills) {
         this.bills = bills;
     }
 
@@ -64,7 +64,7 @@ public class SimulationController {
     @Get("/outlook")
     @Needs(Role.VIEWER)
     BillAnswer outlook() throws TierException {
-        PolicyBills.Made made = bills.outlook();
+        CostEstimates.Made made = bills.outlook();
         if (!(made.state() instanceof State.Done<Bill>(Bill bill))) {
             return answer(made);
         }
@@ -73,7 +73,7 @@ public class SimulationController {
                 new BillAnswer.Room(room.weekly(), room.staying().orElse(null), room.moving().orElse(null)));
     }
 
-    private static BillAnswer answer(PolicyBills.Made made) {
+    private static BillAnswer answer(CostEstimates.Made made) {
         Bill nothing = Bill.joined(List.of());
         Terms terms = made.subject().terms();
         return switch (made.state()) {

@@ -30,12 +30,13 @@ import io.spillway.admin.SiteAnswer.ProvenAnswer;
 import io.spillway.admin.SiteHistoryAnswer;
 import io.spillway.appliance.admin.AccessFilter.Needs;
 import io.spillway.appliance.credentials.AdminKeys.Role;
-import io.spillway.appliance.tier.TierException;
 import io.spillway.cluster.registry.SealedSites.Site;
-import io.spillway.replication.Drill;
 import io.spillway.replication.SitePair;
-import io.spillway.replication.SitePair.PairStatus;
-import io.spillway.replication.SitePair.Proof;
+import io.spillway.replication.status.DrillReport;
+import io.spillway.replication.status.PairStatus;
+import io.spillway.replication.status.ReplicationLag;
+import io.spillway.replication.status.VerificationReport;
+import io.spillway.tiering.TierException;
 import org.jspecify.annotations.Nullable;
 
 /** The other site: one of the two takes the writes, and the other one follows. */
@@ -54,7 +55,7 @@ public class SiteController {
     @Get("/v1/site")
     @Needs(Role.VIEWER)
     SiteAnswer status() {
-        long left = pair.flatMap(SitePair::lag).map(SitePair.Lag::left).orElse(0L);
+        long left = pair.flatMap(SitePair::lag).map(ReplicationLag::left).orElse(0L);
         return pair.flatMap(SitePair::status).map(status -> answer(status, left))
                 .orElse(new SiteAnswer("ALONE", null, null, 0, List.of(), null, null, List.of(), List.of(),
                         List.of(), null, 0));
@@ -187,7 +188,7 @@ public class SiteController {
         return answer(done(SitePair::failBack));
     }
 
-    private ProofAnswer answer(Proof proof) {
+    private ProofAnswer answer(VerificationReport proof) {
         ProofAnswer certificate = new ProofAnswer(proof.at(), proof.site(), proof.equal(), ProofAnswer.COMPARED,
                 proof.buckets().stream().map(bucket -> new ProvenAnswer(bucket.name(), bucket.position(),
                         bucket.slots(), bucket.bytes(), bucket.mended(), bucket.late())).toList());
@@ -206,7 +207,7 @@ public class SiteController {
     @Post("/v1/site/drills")
     @Needs(Role.OPERATOR)
     DrillAnswer drill() throws TierException {
-        Drill.Certificate drill = done(SitePair::drill);
+        DrillReport drill = done(SitePair::drill);
         DrillAnswer certificate = new DrillAnswer(drill.at(), drill.holds(), drill.complete(),
                 drill.took().toMillis(), drill.keys(),
                 drill.buckets().stream().map(bucket -> new DrilledAnswer(bucket.name(), bucket.tried(), bucket.read(),

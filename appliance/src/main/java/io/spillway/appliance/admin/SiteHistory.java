@@ -12,7 +12,7 @@ import io.spillway.admin.SiteAnswer.ProofAnswer;
 import io.spillway.admin.SiteHistoryAnswer;
 import io.spillway.admin.SiteHistoryAnswer.LagAnswer;
 import io.spillway.replication.SitePair;
-import io.spillway.replication.SitePair.Lag;
+import io.spillway.replication.status.ReplicationLag;
 
 /**
  * How far the site that follows was behind, for as long as a day, and the certificates of comparisons and
@@ -57,7 +57,7 @@ final class SiteHistory implements AutoCloseable {
     }
 
     /** @param now empty if there is no other site; then nothing is left of the former one */
-    synchronized void note(Optional<Lag> now) {
+    synchronized void note(Optional<ReplicationLag> now) {
         if (now.isEmpty()) {
             lag.clear();
             each = LOOK;

@@ -12,7 +12,6 @@ import io.micronaut.http.annotation.Controller;
 import io.micronaut.http.annotation.Get;
 import io.micronaut.scheduling.TaskExecutors;
 import io.micronaut.scheduling.annotation.ExecuteOn;
-import io.spillway.admin.DataSize;
 import io.spillway.admin.StatusAnswer;
 import io.spillway.admin.StatusAnswer.Account;
 import io.spillway.admin.StatusAnswer.Target;
@@ -20,23 +19,24 @@ import io.spillway.admin.StatusAnswer.Volume;
 import io.spillway.appliance.admin.AccessFilter.Needs;
 import io.spillway.appliance.admin.AdminServer.Facts;
 import io.spillway.appliance.credentials.AdminKeys.Role;
-import io.spillway.appliance.encryption.AccountKeys;
-import io.spillway.appliance.tier.BackupRuns;
-import io.spillway.appliance.tier.BackupSchedule;
-import io.spillway.appliance.tier.CountedTransitions;
-import io.spillway.appliance.tier.CountedTransitions.Moves;
-import io.spillway.appliance.tier.LostObjectList;
-import io.spillway.appliance.tier.RegisteredPolicies;
-import io.spillway.appliance.tier.ServiceAlarms;
-import io.spillway.appliance.tier.TargetAdministration;
-import io.spillway.appliance.tier.TierCensus;
 import io.spillway.cluster.api.account.AccountUsage;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.text.DataSize;
 import io.spillway.cluster.api.view.ClusterView;
 import io.spillway.cluster.api.view.ClusterView.ClusterStatus;
 import io.spillway.tier.alarm.Alarm;
 import io.spillway.tier.engine.TieringEngine;
 import io.spillway.tier.target.Targets;
+import io.spillway.tiering.backup.BackupSchedule;
+import io.spillway.tiering.backup.BackupScheduler;
+import io.spillway.tiering.keys.AccountKeys;
+import io.spillway.tiering.policy.PolicyRegistry;
+import io.spillway.tiering.status.LostObjectList;
+import io.spillway.tiering.status.MeteredTransitions;
+import io.spillway.tiering.status.MeteredTransitions.Moves;
+import io.spillway.tiering.status.ServiceAlarms;
+import io.spillway.tiering.status.TierStatistics;
+import io.spillway.tiering.target.admin.TargetAdministration;
 
 /** How the appliance stands. */
 @Controller("/v1/status")
@@ -46,16 +46,16 @@ public class StatusController {
     private final Facts facts;
     private final TieringEngine engine;
     private final TargetAdministration targets;
-    private final CountedTransitions moves;
-    private final TierCensus census;
-    private final BackupRuns backups;
+    private final MeteredTransitions moves;
+    private final TierStatistics census;
+    private final BackupScheduler backups;
     private final AccountKeys keys;
     private final Clock clock;
-    private final RegisteredPolicies policies;
+    private final PolicyRegistry policies;
 
     StatusController(ClusterView view, Facts facts, TieringEngine engine, TargetAdministration targets,
-            CountedTransitions moves, TierCensus census, BackupRuns backups, AccountKeys keys,
-            RegisteredPolicies policies, Clock clock) {
+            MeteredTransitions moves, TierStatistics census, BackupScheduler backups, AccountKeys keys,
+            PolicyRegistry policies, Clock clock) {
         this.clock = clock;
         this.policies = policies;
         this.keys = keys;
@@ -74,12 +74,12 @@ public class StatusController {
     StatusAnswer status() throws ObjectStoreException {
         ClusterStatus status = view.status();
         ServiceAlarms.look(status, engine.alarmBook());
-        Optional<TierCensus.Count> count = census.latest();
+        Optional<TierStatistics.Count> count = census.latest();
         Map<String, Moves> today = moves.today();
         List<Alarm> alarms = engine.alarms();
-        long lost = count.map(TierCensus.Count::lostBytes).orElse(0L);
+        long lost = count.map(TierStatistics.Count::lostBytes).orElse(0L);
         long away = count.stream().flatMap(counted -> counted.targets().values().stream())
-                .mapToLong(TierCensus.InTarget::bytesOnlyThere).sum();
+                .mapToLong(TierStatistics.InTarget::bytesOnlyThere).sum();
         long all = status.accounts().stream().mapToLong(AccountUsage::bytes).sum();
         return new StatusAnswer(facts.version(), status.cluster().toString(), facts.node().toString(),
                 facts.s3().toString(), facts.dataDirectory().toString(), status.defaultStoragePolicy().toString(),
@@ -90,10 +90,10 @@ public class StatusController {
                         .toList(),
                 status.accounts().stream().map(usage -> new Account(usage.account().toString(), usage.containers(),
                         usage.objects(), usage.bytes())).toList(),
-                count.map(TierCensus.Count::at).orElse(null),
+                count.map(TierStatistics.Count::at).orElse(null),
                 targets.list().stream().map(target -> target(target, count, today, alarms)).toList(),
-                count.map(counted -> counted.of(CountedTransitions.HERE).moving()).orElse(0L),
-                today.getOrDefault(CountedTransitions.HERE, Moves.NONE).recalled(),
+                count.map(counted -> counted.of(MeteredTransitions.HERE).moving()).orElse(0L),
+                today.getOrDefault(MeteredTransitions.HERE, Moves.NONE).recalled(),
                 Stream.of(unconfirmed(),
                         count.stream().filter(counted -> counted.lostObjects() > 0).map(StatusController::lost),
                         status.damages().stream().map(damage -> new StatusAnswer.Warning(damage.subject(),
@@ -114,7 +114,7 @@ public class StatusController {
                         recovery.made(), 1));
     }
 
-    private static StatusAnswer.Warning lost(TierCensus.Count count) {
+    private static StatusAnswer.Warning lost(TierStatistics.Count count) {
         return new StatusAnswer.Warning("lost objects",
                 "the bytes of %,d objects (%s) went with the former node; %s in the data directory names them. Put them again, or delete them"
                         .formatted(count.lostObjects(), new DataSize(count.lostBytes()), LostObjectList.NAME),
@@ -125,13 +125,13 @@ public class StatusController {
         return "does not answer since " + since.truncatedTo(ChronoUnit.SECONDS);
     }
 
-    private Target target(TargetAdministration.Described target, Optional<TierCensus.Count> count,
+    private Target target(TargetAdministration.Described target, Optional<TierStatistics.Count> count,
             Map<String, Moves> today,
             List<Alarm> alarms) {
         String name = target.record().name();
         BackupSchedule.Turn backup = backups.turn(name);
-        TierCensus.InTarget there = count.map(counted -> counted.of(name)).orElse(TierCensus.InTarget.NONE);
-        Moves moved = CountedTransitions.in(today, name);
+        TierStatistics.InTarget there = count.map(counted -> counted.of(name)).orElse(TierStatistics.InTarget.NONE);
+        Moves moved = MeteredTransitions.in(today, name);
         boolean alarmed = alarms.stream().anyMatch(alarm -> alarm.subject().equals("target " + name));
         return new Target(name, there.objects(), there.bytes(), there.bytesOnlyThere(), moved.moved(), moved.bytes(),
                 moved.givenUp(),

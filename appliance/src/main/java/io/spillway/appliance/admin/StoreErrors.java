@@ -5,7 +5,6 @@ import io.micronaut.http.HttpStatus;
 import io.micronaut.http.annotation.Controller;
 import io.micronaut.http.annotation.Error;
 import io.spillway.admin.ErrorAnswer;
-import io.spillway.appliance.tier.TierException;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.object.ObjectStoreException.AccessDenied;
 import io.spillway.cluster.api.object.ObjectStoreException.Archived;
@@ -42,6 +41,8 @@ import io.spillway.cluster.api.object.ObjectStoreException.UnknownStoragePolicy;
 import io.spillway.cluster.api.object.ObjectStoreException.WrongClaim;
 import io.spillway.cluster.api.object.ObjectStoreException.WrongLength;
 import io.spillway.cluster.api.object.ObjectStoreException.WrongVersioning;
+import io.spillway.notifications.WebhookException;
+import io.spillway.tiering.TierException;
 
 /** The status of each error of the store and of the tier. */
 @Controller
@@ -49,12 +50,6 @@ class StoreErrors {
     @Error(global = true)
     HttpResponse<ErrorAnswer> answer(ObjectStoreException e) {
         return HttpResponse.<ErrorAnswer>status(status(e)).body(new ErrorAnswer(String.valueOf(e.getMessage())));
-    }
-
-    /** What the tier refuses is the caller's to change. */
-    @Error(global = true)
-    HttpResponse<ErrorAnswer> answer(TierException e) {
-        return HttpResponse.<ErrorAnswer>badRequest().body(new ErrorAnswer(String.valueOf(e.getMessage())));
     }
 
     private static HttpStatus status(ObjectStoreException e) {
@@ -69,5 +64,17 @@ class StoreErrors {
             case ChecksumMismatch _,WrongLength _,WrongClaim _,InvalidPart _,InvalidPartOrder _,PartTooSmall _,RangeOutsideObject _,TooLarge _,UnknownStoragePolicy _,NotLocking _,RetentionOver _,RetentionTooLong _,ChecksumMissing _,NoSuchWebhook _ ->
                 HttpStatus.BAD_REQUEST;
         };
+    }
+
+    /** What the tier refuses is the caller's to change. */
+    @Error(global = true)
+    HttpResponse<ErrorAnswer> answer(TierException e) {
+        return HttpResponse.<ErrorAnswer>badRequest().body(new ErrorAnswer(String.valueOf(e.getMessage())));
+    }
+
+    /** What the tier refuses is the caller's to change. */
+    @Error(global = true)
+    HttpResponse<ErrorAnswer> answer(WebhookException e) {
+        return HttpResponse.<ErrorAnswer>badRequest().body(new ErrorAnswer(String.valueOf(e.getMessage())));
     }
 }

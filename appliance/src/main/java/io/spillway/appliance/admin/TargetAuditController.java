@@ -16,12 +16,12 @@ import io.spillway.admin.TargetAuditAnswer.Stray;
 import io.spillway.admin.TargetAuditAnswer.Trouble;
 import io.spillway.appliance.admin.AccessFilter.Needs;
 import io.spillway.appliance.credentials.AdminKeys.Role;
-import io.spillway.appliance.tier.TierException;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.TargetRecords;
 import io.spillway.tier.audit.AuditReport;
 import io.spillway.tier.audit.AuditReport.Figure;
 import io.spillway.tier.engine.TieringEngine;
+import io.spillway.tiering.TierException;
 import org.jspecify.annotations.Nullable;
 
 /** Whether targets hold what they should. */

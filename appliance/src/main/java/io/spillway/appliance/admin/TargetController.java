@@ -24,16 +24,6 @@ import io.spillway.admin.TargetAnswer;
 import io.spillway.admin.TargetGarbage;
 import io.spillway.appliance.admin.AccessFilter.Needs;
 import io.spillway.appliance.credentials.AdminKeys.Role;
-import io.spillway.appliance.encryption.RecoveryKey;
-import io.spillway.appliance.tier.BackupRuns;
-import io.spillway.appliance.tier.OpenTargets;
-import io.spillway.appliance.tier.RegisteredPolicies;
-import io.spillway.appliance.tier.TargetAdministration;
-import io.spillway.appliance.tier.TargetAdministration.Described;
-import io.spillway.appliance.tier.TargetBudget;
-import io.spillway.appliance.tier.TargetRequest;
-import io.spillway.appliance.tier.TargetUse;
-import io.spillway.appliance.tier.TierException;
 import io.spillway.cloud.api.MeteredCloudStore.CloudOperation;
 import io.spillway.cloud.api.MeteredCloudStore.CloudUsage;
 import io.spillway.cluster.api.account.Secret;
@@ -45,18 +35,28 @@ import io.spillway.tier.alarm.Alarm;
 import io.spillway.tier.engine.TieringEngine;
 import io.spillway.tier.target.Compression;
 import io.spillway.tier.target.Targets;
+import io.spillway.tiering.TierException;
+import io.spillway.tiering.backup.BackupScheduler;
+import io.spillway.tiering.keys.RecoveryKey;
+import io.spillway.tiering.policy.PolicyRegistry;
+import io.spillway.tiering.target.OpenTargets;
+import io.spillway.tiering.target.TargetBudget;
+import io.spillway.tiering.target.TargetRequest;
+import io.spillway.tiering.target.admin.TargetAdministration;
+import io.spillway.tiering.target.admin.TargetAdministration.Described;
+import io.spillway.tiering.target.admin.TargetReferences;
 
 /** Targets of the tier. */
 @Controller("/v1/targets")
 @ExecuteOn(TaskExecutors.BLOCKING)
 public class TargetController {
     private final TargetAdministration targets;
-    private final RegisteredPolicies policies;
-    private final BackupRuns backups;
+    private final PolicyRegistry policies;
+    private final BackupScheduler backups;
     private final TieringEngine engine;
     private final Optional<SitePair> pair;
 
-    TargetController(TargetAdministration targets, RegisteredPolicies policies, BackupRuns backups,
+    TargetController(TargetAdministration targets, PolicyRegistry policies, BackupScheduler backups,
             TieringEngine engine, Optional<SitePair> pair) {
         this.pair = pair;
         this.targets = targets;
@@ -143,7 +143,7 @@ public class TargetController {
     @Get("/{name}/garbage")
     @Needs(Role.VIEWER)
     TargetGarbage garbage(@PathVariable String name) throws TierException, ObjectStoreException {
-        TargetUse.Left left = targets.left(name);
+        TargetReferences.Left left = targets.left(name);
         return new TargetGarbage(left.objects(), left.bytes());
     }
 

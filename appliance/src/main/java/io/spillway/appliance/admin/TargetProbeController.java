@@ -21,16 +21,16 @@ import io.spillway.admin.ProbeAnswer.Finding;
 import io.spillway.admin.ProbeAnswer.Step;
 import io.spillway.appliance.admin.AccessFilter.Needs;
 import io.spillway.appliance.credentials.AdminKeys.Role;
-import io.spillway.appliance.tier.TargetAdministration;
-import io.spillway.appliance.tier.TargetAdministration.Described;
-import io.spillway.appliance.tier.TargetProbes;
-import io.spillway.appliance.tier.TargetProbes.Probe;
-import io.spillway.appliance.tier.TierException;
 import io.spillway.cloud.api.probe.ProbeReport;
 import io.spillway.cloud.api.probe.ProbeStep;
 import io.spillway.cloud.api.probe.TargetProbe;
 import io.spillway.cluster.api.registry.TargetRecords.TargetRecord;
 import io.spillway.tier.engine.TieringEngine;
+import io.spillway.tiering.TierException;
+import io.spillway.tiering.target.admin.TargetAdministration;
+import io.spillway.tiering.target.admin.TargetAdministration.Described;
+import io.spillway.tiering.target.admin.TargetProbes;
+import io.spillway.tiering.target.admin.TargetProbes.Probe;
 import org.jspecify.annotations.Nullable;
 
 /** Whether targets can be used. */

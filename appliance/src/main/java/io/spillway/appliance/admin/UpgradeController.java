@@ -11,22 +11,23 @@ import io.micronaut.http.exceptions.HttpStatusException;
 import io.micronaut.scheduling.TaskExecutors;
 import io.micronaut.scheduling.annotation.ExecuteOn;
 import io.spillway.admin.UpgradeAnswer;
+import io.spillway.admin.UpgradeAnswer.State;
 import io.spillway.appliance.admin.AccessFilter.Needs;
-import io.spillway.appliance.cluster.NodeCluster;
-import io.spillway.appliance.cluster.Upgrade;
 import io.spillway.appliance.credentials.AdminKeys.Role;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.membership.ClusterMembership;
+import io.spillway.membership.Upgrade;
 
 /** The format level. Every node answers by itself, since the leader may run a release without these routes. */
 @Controller(UpgradeController.ROUTE)
-@Requires(beans = NodeCluster.class)
+@Requires(beans = ClusterMembership.class)
 @ExecuteOn(TaskExecutors.BLOCKING)
 class UpgradeController {
     static final String ROUTE = "/v1/upgrade";
 
     private final Upgrade upgrade;
 
-    UpgradeController(NodeCluster nodes) {
+    UpgradeController(ClusterMembership nodes) {
         this.upgrade = nodes.upgrade();
     }
 
@@ -34,17 +35,26 @@ class UpgradeController {
     @Get
     @Needs(Role.VIEWER)
     UpgradeAnswer upgradeStatus() {
-        return upgrade.status();
+        return answer(upgrade.status());
     }
 
     /** Raises the format level. Earlier releases refuse the data and new backups from then on. */
     @Post("/finish")
     @Needs(Role.OPERATOR)
     UpgradeAnswer finishUpgrade() throws ObjectStoreException, IOException {
-        try {
-            return upgrade.finish();
-        } catch (Upgrade.NotReadyException e) {
-            throw new HttpStatusException(HttpStatus.CONFLICT, e.getMessage());
+        UpgradeAnswer after = answer(upgrade.finish());
+        if (after.state() == State.WAITING) {
+            throw new HttpStatusException(HttpStatus.CONFLICT,
+                    "the format level stays " + after.level() + ". " + after.advice());
         }
+        return after;
+    }
+
+    private static UpgradeAnswer answer(Upgrade.Status status) {
+        State unfinished = status.allNodesSupportNewest() ? State.READY : State.WAITING;
+        return new UpgradeAnswer(status.level(), status.newest(), status.isFinished() ? State.FINISHED : unfinished,
+                status.nodes().stream()
+                        .map(node -> new UpgradeAnswer.NodeLevel(node.node(), node.address(), node.supports()))
+                        .toList());
     }
 }

@@ -17,14 +17,13 @@ import io.spillway.admin.WebhookAnswer;
 import io.spillway.admin.WebhookAnswer.FailureAnswer;
 import io.spillway.appliance.admin.AccessFilter.Needs;
 import io.spillway.appliance.credentials.AdminKeys.Role;
-import io.spillway.appliance.credentials.RootCredentials;
-import io.spillway.appliance.tier.TierException;
-import io.spillway.appliance.webhook.Webhooks;
-import io.spillway.appliance.webhook.Webhooks.Standing;
 import io.spillway.cluster.api.account.Secret;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.registry.SealedWebhooks.Webhook;
+import io.spillway.notifications.WebhookException;
+import io.spillway.notifications.Webhooks;
+import io.spillway.notifications.Webhooks.Standing;
 import org.jspecify.annotations.Nullable;
 
 /** Who may be told of events in buckets. */
@@ -54,7 +53,7 @@ public class WebhookController {
         Optional<AccountName> account = ALL.equals(webhook.account())
                 ? Optional.empty()
                 : Optional.of(Parameter.read(AccountName::new,
-                        Optional.ofNullable(webhook.account()).orElse(RootCredentials.ACCOUNT.value())));
+                        Optional.ofNullable(webhook.account()).orElse(AccountName.DEFAULT.value())));
         return answer(Parameter.read(url -> webhooks.put(new Webhook(name, account, URI.create(url),
                 Boolean.TRUE.equals(webhook.inside()), Optional.ofNullable(webhook.token()).map(Secret::new))),
                 webhook.url()));
@@ -63,21 +62,21 @@ public class WebhookController {
     /** Removes a webhook that no bucket names any more. */
     @Delete("/{name}")
     @Needs(Role.OPERATOR)
-    void remove(@PathVariable String name) throws TierException, ObjectStoreException {
+    void remove(@PathVariable String name) throws WebhookException, ObjectStoreException {
         webhooks.remove(name);
     }
 
     /** Sends a test event, and answers once the webhook has taken it. */
     @Post("/{name}/tests")
     @Needs(Role.OPERATOR)
-    void test(@PathVariable String name) throws TierException {
+    void test(@PathVariable String name) throws WebhookException {
         webhooks.test(name);
     }
 
     /** The last events that the webhook has missed for good, newest first. */
     @Get("/{name}/failures")
     @Needs(Role.VIEWER)
-    List<FailureAnswer> failures(@PathVariable String name) throws TierException {
+    List<FailureAnswer> failures(@PathVariable String name) throws WebhookException {
         return webhooks.missed(name).stream()
                 .map(event -> new FailureAnswer(event.time(), event.bucket(), event.what(), event.reason())).toList();
     }

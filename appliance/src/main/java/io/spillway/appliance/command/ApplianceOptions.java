@@ -7,11 +7,11 @@ import java.util.Optional;
 import io.spillway.admin.AdminClient;
 import io.spillway.admin.AdminClient.UnreachableException;
 import io.spillway.appliance.credentials.AdminToken;
-import io.spillway.appliance.credentials.CredentialsException;
-import io.spillway.appliance.datadirectory.DataDirectory.DataDirectoryException;
-import io.spillway.appliance.datadirectory.RunFile;
+import io.spillway.cluster.api.account.CredentialsException;
 import io.spillway.cluster.api.account.Secret;
 import io.spillway.cluster.api.name.Shell;
+import io.spillway.cluster.datadirectory.DataDirectory.DataDirectoryException;
+import io.spillway.cluster.datadirectory.RunFile;
 import picocli.CommandLine.Option;
 
 /** How a command finds the appliance that it speaks to. */

@@ -8,14 +8,14 @@ import java.util.concurrent.Callable;
 import io.spillway.admin.AdminClient;
 import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.admin.BackupAnswer;
-import io.spillway.admin.DataSize;
+import io.spillway.cluster.api.text.DataSize;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-import static io.spillway.appliance.text.Plural.count;
+import static io.spillway.cluster.api.text.Plural.count;
 
 @Command(name = "backup", description = {
         "Copies the metadata of every bucket, and of the namespace, to a target, from which a lost node is restored.",

@@ -12,10 +12,10 @@ import io.spillway.admin.BillAnswer;
 import io.spillway.admin.BillAnswer.Line;
 import io.spillway.admin.BillAnswer.Unread;
 import io.spillway.admin.BillAnswer.Volume;
-import io.spillway.admin.DataSize;
 import io.spillway.appliance.text.Paragraph;
-import io.spillway.appliance.text.Plural;
 import io.spillway.appliance.text.TextTable;
+import io.spillway.cluster.api.text.DataSize;
+import io.spillway.cluster.api.text.Plural;
 import io.spillway.policy.price.Money;
 
 /** A bill for people: in a terminal, or as one page that needs nothing else. */

@@ -19,13 +19,13 @@ import io.spillway.admin.StatusAnswer;
 import io.spillway.appliance.command.ServeCommand.ConfigurationOptions;
 import io.spillway.appliance.configuration.Configuration;
 import io.spillway.appliance.credentials.AdminToken;
-import io.spillway.appliance.credentials.CredentialsException;
-import io.spillway.appliance.datadirectory.RunFile;
 import io.spillway.appliance.doctor.Doctor;
 import io.spillway.appliance.doctor.Doctor.Finding;
 import io.spillway.appliance.doctor.Doctor.Grade;
 import io.spillway.appliance.text.Paragraph;
+import io.spillway.cluster.api.account.CredentialsException;
 import io.spillway.cluster.api.account.Secret;
+import io.spillway.cluster.datadirectory.RunFile;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 

@@ -12,7 +12,6 @@ import java.util.Set;
 
 import io.spillway.admin.AdminClient;
 import io.spillway.admin.AdminClient.RefusedException;
-import io.spillway.admin.DataSize;
 import io.spillway.admin.ExpiredAnswer;
 import io.spillway.admin.ExpiredAnswer.Aside;
 import io.spillway.admin.ExpiredAnswer.BroughtBack;
@@ -21,8 +20,9 @@ import io.spillway.admin.ExpiredAnswer.Expired;
 import io.spillway.admin.ExpiredAnswer.Held;
 import io.spillway.admin.ExpiredAnswer.LetGo;
 import io.spillway.appliance.text.Paragraph;
-import io.spillway.appliance.text.PrintableWriter;
 import io.spillway.appliance.text.TextTable;
+import io.spillway.cluster.api.text.DataSize;
+import io.spillway.cluster.api.text.PrintableWriter;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

@@ -10,12 +10,12 @@ import java.util.Map;
 
 import io.spillway.admin.AdminClient;
 import io.spillway.admin.AdminClient.RefusedException;
-import io.spillway.admin.DataSize;
 import io.spillway.admin.LeftBehindAnswer;
 import io.spillway.admin.LeftBehindAnswer.Decided;
 import io.spillway.admin.LeftBehindAnswer.Kept;
 import io.spillway.admin.LeftBehindAnswer.Left;
-import io.spillway.appliance.text.PrintableWriter;
+import io.spillway.cluster.api.text.DataSize;
+import io.spillway.cluster.api.text.PrintableWriter;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

@@ -7,10 +7,10 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 
 import io.spillway.admin.AdminClient;
-import io.spillway.admin.DataSize;
 import io.spillway.admin.LostAnswer;
 import io.spillway.admin.LostAnswer.Lost;
-import io.spillway.appliance.text.PrintableWriter;
+import io.spillway.cluster.api.text.DataSize;
+import io.spillway.cluster.api.text.PrintableWriter;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 

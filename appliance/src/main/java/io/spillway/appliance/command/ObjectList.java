@@ -8,7 +8,7 @@ import java.util.function.Function;
 import java.util.function.ToLongFunction;
 
 import io.spillway.admin.AdminClient;
-import io.spillway.admin.DataSize;
+import io.spillway.cluster.api.text.DataSize;
 import org.jspecify.annotations.Nullable;
 
 /**

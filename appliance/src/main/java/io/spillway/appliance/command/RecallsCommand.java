@@ -5,10 +5,10 @@ import java.util.List;
 import java.util.Map;
 
 import io.spillway.admin.AdminClient;
-import io.spillway.admin.DataSize;
 import io.spillway.admin.RecallJobAnswer;
 import io.spillway.appliance.text.Paragraph;
 import io.spillway.appliance.text.TextTable;
+import io.spillway.cluster.api.text.DataSize;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;

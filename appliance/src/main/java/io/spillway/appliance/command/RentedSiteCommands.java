@@ -1,48 +1,26 @@
 package io.spillway.appliance.command;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
 import java.io.PrintWriter;
-import java.net.URISyntaxException;
-import java.net.URL;
-import java.net.URLClassLoader;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.DigestInputStream;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.security.SecureRandom;
 import java.time.Duration;
-import java.time.LocalDate;
-import java.time.ZoneOffset;
-import java.time.temporal.ChronoUnit;
-import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.ServiceLoader;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 import io.spillway.admin.AdminClient;
 import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.admin.AdminClient.UnreachableException;
-import io.spillway.admin.DataSize;
 import io.spillway.admin.SiteAnswer;
 import io.spillway.admin.SiteAnswer.BucketAnswer;
 import io.spillway.admin.StatusAnswer;
 import io.spillway.appliance.text.Progress;
 import io.spillway.cloud.api.CloudException;
-import io.spillway.cloud.api.machine.RentedMachines;
-import io.spillway.cloud.api.machine.RentedMachines.Contents;
-import io.spillway.cloud.api.machine.RentedMachines.Cost;
 import io.spillway.cloud.api.machine.RentedMachines.Machine;
 import io.spillway.cloud.api.machine.RentedMachines.Size;
-import io.spillway.cloud.api.machine.RentedMachines.State;
+import io.spillway.replication.provision.ProvisioningException;
+import io.spillway.replication.provision.SiteInstance;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -56,9 +34,8 @@ import picocli.CommandLine.Spec;
  */
 final class RentedSiteCommands {
     private static final String ROUTE = "/v1/site";
-    private static final int PORT = 9320;
-    /** A small machine needs some minutes to start and to install the package. */
-    private static final Duration PATIENCE = Duration.ofMinutes(15);
+    /** How long a launch waits for the initial replication. */
+    private static final Duration TIMEOUT = Duration.ofMinutes(15);
     private static final long POLL_SECONDS = 2;
 
     private RentedSiteCommands() {}
@@ -81,7 +58,7 @@ final class RentedSiteCommands {
         private CommandSpec spec = CommandSpec.create();
 
         private interface Work {
-            void with(AdminClient appliance, RentedMachines machines, Progress progress) throws Exception;
+            void with(AdminClient appliance, SiteInstance instance, Progress progress) throws Exception;
         }
 
         /** Does it with the appliance here and the machines there; a failure of the cloud is told like one of the appliance. */
@@ -92,70 +69,21 @@ final class RentedSiteCommands {
                                 + " a letter or digit first");
             }
             try (AdminClient client = appliance.connect();
-                    RentedMachines machines = cloud(provider).machines(region,
-                            AdminClient.read(client.get("/v1/status", Map.of()), StatusAnswer.class).cluster());
-                    Progress progress = new Progress(spec.commandLine().getErr())) {
-                work.with(client, machines, progress);
+                    Progress progress = new Progress(spec.commandLine().getErr());
+                    SiteInstance instance = new SiteInstance(name, provider, region,
+                            AdminClient.read(client.get("/v1/status", Map.of()), StatusAnswer.class).cluster(),
+                            progress::say)) {
+                work.with(client, instance, progress);
                 return ExitCode.DONE;
-            } catch (CloudException e) {
+            } catch (CloudException | ProvisioningException e) {
                 throw new RefusedException(e.getMessage());
             }
         }
 
-        private RefusedException missing() {
-            return new RefusedException("there is no machine of site " + name
-                    + " here; perhaps it is in another region, which --region names");
-        }
-
-        /** The machine once it runs and has an address. */
-        private Machine running(RentedMachines machines, Progress progress) throws Exception {
-            long end = System.nanoTime() + PATIENCE.toNanos();
-            while (System.nanoTime() - end < 0) {
-                Optional<Machine> found = machines.find(name);
-                if (found.isPresent() && found.get().state() == State.STOPPED) {
-                    machines.start(found.get());
-                } else if (found.isPresent() && found.get().state() == State.RUNNING
-                        && found.get().address().isPresent()) {
-                    return found.get();
-                }
-                progress.say("the machine is starting");
-                TimeUnit.SECONDS.sleep(POLL_SECONDS);
-            }
-            throw new RefusedException("the machine does not start; look at it in the cloud's own console, and then run"
-                    + " this command again");
-        }
-    }
-
-    /** Loads the connector of a cloud, which has a folder of its own beside the appliance's libraries. */
-    private static RentedMachines.Cloud cloud(String provider) throws RefusedException {
-        List<URL> jars = new ArrayList<>();
-        try {
-            Path ours = Path.of(RentedMachines.class.getProtectionDomain().getCodeSource().getLocation().toURI());
-            Path folder = ours.resolveSibling("../lib-" + provider).normalize();
-            if (provider.matches("[a-z0-9]+") && Files.isDirectory(folder)) {
-                try (Stream<Path> files = Files.list(folder)) {
-                    for (Path file : files.toList()) {
-                        jars.add(file.toUri().toURL());
-                    }
-                }
-            }
-        } catch (IOException | URISyntaxException e) {
-            throw new RefusedException("the libraries for " + provider + " cannot be read: " + e.getMessage());
-        }
-        // It stays open until the process ends, as the command does.
-        @SuppressWarnings("resource")
-        ClassLoader loader = new URLClassLoader(jars.toArray(URL[]::new), RentedMachines.class.getClassLoader());
-        return ServiceLoader.load(RentedMachines.Cloud.class, loader).stream().map(ServiceLoader.Provider::get)
-                .filter(cloud -> cloud.name().equals(provider)).findFirst()
-                .orElseThrow(() -> new RefusedException("there is no cloud \"" + provider + "\" here; write ec2"));
     }
 
     private static SiteAnswer site(AdminClient appliance) throws UnreachableException, RefusedException {
         return AdminClient.read(appliance.get(ROUTE, Map.of()), SiteAnswer.class);
-    }
-
-    private static String endpoint(Machine machine) {
-        return "http://" + machine.address().orElseThrow() + ":" + PORT;
     }
 
     @Command(name = "launch", description = {
@@ -197,87 +125,35 @@ final class RentedSiteCommands {
             return rented.run(this::launch);
         }
 
-        private void launch(AdminClient appliance, RentedMachines machines, Progress progress) throws Exception {
+        private void launch(AdminClient appliance, SiteInstance instance, Progress progress) throws Exception {
             SiteAnswer now = site(appliance);
             if (now.name() != null && !now.name().equals(rented.name)) {
                 throw new RefusedException("this site has a second one already, " + now.name()
                         + "; first part them with: spillway site remove");
             }
-            Optional<Machine> found = machines.find(rented.name);
-            if (now.name() != null && found.isEmpty()) {
+            boolean exists = instance.exists();
+            if (now.name() != null && !exists) {
                 throw new RefusedException("site " + rented.name + " is there already, and is no machine that was"
                         + " launched in this region; to have another one, run first: spillway site remove");
             }
-            if (found.isEmpty()) {
-                begin(machines, progress);
+            if (!exists) {
+                Size size = SiteInstance.size(type, volume);
+                confirmation.require(instance.quote(size));
+                instance.launch(size, from, file);
             }
             if (now.name() == null) {
-                join(appliance, machines, progress);
-            }
-            machines.clean();
-            follow(appliance, progress);
-        }
-
-        private void begin(RentedMachines machines, Progress progress) throws Exception {
-            Size size = new Size(type, gigabytes());
-            confirmation.require(text(size, machines.cost(size)));
-            String clients = from.isPresent() ? from.get() : machines.clients();
-            Path made = Files.createTempDirectory("spillway-launch-");
-            try {
-                Path archive = file.isPresent() ? file.get() : thisBuild(made.resolve("spillway.tar.gz"));
-                machines.launch(rented.name, size,
-                        new Contents(archive, processor(archive), sha256(archive), invitation(),
-                                PORT, clients),
-                        progress::say);
-            } finally {
-                Files.deleteIfExists(made.resolve("spillway.tar.gz"));
-                Files.delete(made);
-            }
-        }
-
-        private int gigabytes() throws RefusedException {
-            try {
-                long gigabytes = DataSize.parse(volume).bytes() / 1_000_000_000;
-                if (gigabytes >= 10 && gigabytes <= 16_000) {
-                    return (int) gigabytes;
-                }
-            } catch (IllegalArgumentException _) {
-                // Told below.
-            }
-            throw new RefusedException(
-                    "--volume " + volume + " is no size of a disk; write 10GB to 16TB, such as 200GB");
-        }
-
-        /** Tries to pair until the machine has installed itself, or says why it cannot. */
-        private void join(AdminClient appliance, RentedMachines machines, Progress progress) throws Exception {
-            Machine machine = rented.running(machines, progress);
-            long end = System.nanoTime() + PATIENCE.toNanos();
-            while (true) {
-                try {
-                    String _ = appliance.post(ROUTE, Map.of("name", rented.name, "endpoint", endpoint(machine), "token",
-                            machine.invitation(), "self", "primary"));
-                    return;
-                } catch (RefusedException e) {
-                    String last = last(machines, machine);
-                    if (last.startsWith("failed: ") || System.nanoTime() - end > 0) {
-                        throw new RefusedException("site " + rented.name + " does not join: " + e.getMessage()
-                                + (last.isEmpty() ? "" : "\nIts machine said: " + last)
-                                + "\nRemove it, and launch it anew: spillway site terminate " + rented.name);
+                instance.pair((endpoint, token) -> {
+                    try {
+                        String _ = appliance.post(ROUTE,
+                                Map.of("name", rented.name, "endpoint", endpoint, "token", token, "self", "primary"));
+                        return Optional.empty();
+                    } catch (RefusedException e) {
+                        return Optional.of(String.valueOf(e.getMessage()));
                     }
-                    progress.say("the machine installs the package" + (last.isEmpty() ? "" : ": " + last));
-                    TimeUnit.SECONDS.sleep(POLL_SECONDS);
-                }
+                });
             }
-        }
-
-        /** The last thing that the machine said. It only explains, so it may be missing: not all keys may read it. */
-        private static String last(RentedMachines machines, Machine machine) {
-            try {
-                String said = machines.said(machine);
-                return said.substring(said.lastIndexOf('\n') + 1);
-            } catch (CloudException _) {
-                return "";
-            }
+            instance.cleanUp();
+            follow(appliance, progress);
         }
 
         private void follow(AdminClient appliance, Progress progress) throws Exception {
@@ -288,7 +164,7 @@ final class RentedSiteCommands {
                 }
                 String _ = appliance.post(ROUTE + "/buckets", Map.of("patterns", patterns));
             }
-            long end = System.nanoTime() + PATIENCE.toNanos();
+            long end = System.nanoTime() + TIMEOUT.toNanos();
             SiteAnswer now = site(appliance);
             while ((now.heard() == null || !now.buckets().stream().allMatch(BucketAnswer::whole))
                     && System.nanoTime() - end < 0) {
@@ -305,73 +181,6 @@ final class RentedSiteCommands {
             out.flush();
         }
 
-        private String text(Size size, Cost cost) {
-            String what = "A " + size.type() + " with " + size.gigabytes() + " GB in " + cost.region();
-            if (cost.machine().isEmpty() || cost.disk().isEmpty()) {
-                return "What " + what.substring(0, 1).toLowerCase(Locale.ROOT) + what.substring(1)
-                        + " costs is not known here. See https://aws.amazon.com/ec2/pricing/on-demand/";
-            }
-            double hours = 730;
-            double running = (cost.machine().getAsDouble() + cost.address()) * hours;
-            double disk = cost.disk().getAsDouble();
-            return what + String.format(Locale.ROOT,
-                    " costs about %.2f dollars a month while it runs, and %.2f while it is stopped.%n", running + disk,
-                    disk)
-                    + "That is without tax and traffic, by prices of " + cost.date() + ", which are "
-                    + ChronoUnit.DAYS.between(LocalDate.parse(cost.date()), LocalDate.now(ZoneOffset.UTC))
-                    + " days old.";
-        }
-    }
-
-    /** The package that this command runs from, or the newest that this checkout has made. */
-    private static Path thisBuild(Path made) throws IOException, InterruptedException, RefusedException {
-        Path home = Path.of(System.getProperty("spillway.home", "."));
-        if (!Files.isDirectory(home.resolve("runtime"))) {
-            Path target = home.resolve("appliance/target");
-            try (Stream<Path> files = Files.isDirectory(target) ? Files.list(target) : Stream.empty()) {
-                return files.filter(file -> file.getFileName().toString().matches("spillway-.*-linux-.*\\.tar\\.gz"))
-                        .max(Path::compareTo)
-                        .orElseThrow(() -> new RefusedException("this checkout has no package; make"
-                                + " one with: ./mvnw package -Ppackages -DskipTests"));
-            }
-        }
-        Path folder = home.toRealPath();
-        Process tar = new ProcessBuilder("tar", "--sort=name", "--owner=0", "--group=0", "--numeric-owner", "-czf",
-                made.toString(), "-C", String.valueOf(folder.getParent()), String.valueOf(folder.getFileName()))
-                .redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.DISCARD).start();
-        if (tar.waitFor() != 0) {
-            throw new RefusedException("tar could not pack " + folder + "; give a package with --package");
-        }
-        return made;
-    }
-
-    /** By the name that the build gives its packages; one that was packed here is for this very machine. */
-    private static String processor(Path archive) {
-        String name = String.valueOf(archive.getFileName());
-        String processor = name.contains("-linux-")
-                ? name.substring(name.indexOf("-linux-") + "-linux-".length()).replace(".tar.gz", "")
-                : System.getProperty("os.arch");
-        return processor.equals("aarch64") ? "arm64" : "x86_64";
-    }
-
-    private static String sha256(Path file) throws IOException, RefusedException {
-        if (!Files.isRegularFile(file)) {
-            throw new RefusedException("there is no package " + file);
-        }
-        try (InputStream bytes = new DigestInputStream(Files.newInputStream(file),
-                MessageDigest.getInstance("SHA-256"))) {
-            bytes.transferTo(OutputStream.nullOutputStream());
-            return HexFormat.of().formatHex(((DigestInputStream) bytes).getMessageDigest().digest());
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java has SHA-256", e);
-        }
-    }
-
-    /** It stands in the machine's user data, and opens nothing once it was used. */
-    private static String invitation() {
-        byte[] random = new byte[20];
-        new SecureRandom().nextBytes(random);
-        return HexFormat.of().formatHex(random);
     }
 
     /** The other site, which must not be the one that clients write to. */
@@ -401,9 +210,9 @@ final class RentedSiteCommands {
 
         @Override
         public Integer call() throws Exception {
-            return rented.run((appliance, machines, _) -> {
+            return rented.run((appliance, instance, _) -> {
                 SiteAnswer _ = requireFollower(appliance, rented.name);
-                machines.stop(machines.find(rented.name).orElseThrow(rented::missing));
+                instance.stop();
                 out.println("site " + rented.name + " stops; start it again with: spillway site start " + rented.name);
                 out.flush();
             });
@@ -429,18 +238,16 @@ final class RentedSiteCommands {
 
         @Override
         public Integer call() throws Exception {
-            return rented.run((appliance, machines, progress) -> {
+            return rented.run((appliance, instance, progress) -> {
                 if (!rented.name.equals(site(appliance).name())) {
                     throw new RefusedException(
                             "site " + rented.name + " has not joined yet; go on with: spillway site launch "
                                     + rented.name);
                 }
-                Machine _ = machines.find(rented.name).orElseThrow(rented::missing);
-                machines.admit(rented.name, PORT, from.isPresent() ? from.get() : machines.clients());
-                Machine machine = rented.running(machines, progress);
-                String _ = appliance.post(ROUTE + "/endpoint", Map.of("endpoint", endpoint(machine)));
+                String endpoint = instance.start(from);
+                String _ = appliance.post(ROUTE + "/endpoint", Map.of("endpoint", endpoint));
                 progress.close();
-                out.println("site " + rented.name + " runs, at " + endpoint(machine)
+                out.println("site " + rented.name + " runs, at " + endpoint
                         + "; see how far it is with: spillway site status");
                 out.flush();
             });
@@ -465,12 +272,11 @@ final class RentedSiteCommands {
 
         @Override
         public Integer call() throws Exception {
-            return rented.run((appliance, machines, progress) -> {
+            return rented.run((appliance, instance, progress) -> {
                 SiteAnswer now = requireFollower(appliance, rented.name);
                 boolean paired = rented.name.equals(now.name());
-                Optional<Machine> machine = machines.find(rented.name);
-                if (paired && machine.isEmpty()) {
-                    throw rented.missing();
+                if (paired) {
+                    Machine _ = instance.require();
                 }
                 confirmation.require("The machine of site " + rented.name
                         + " and its disk will be removed, with every copy that is there." + (paired
@@ -483,7 +289,7 @@ final class RentedSiteCommands {
                     String _ = appliance.delete(ROUTE);
                 }
                 progress.say("removing the machine");
-                machines.terminate(rented.name);
+                instance.terminate();
                 progress.close();
                 out.println("site " + rented.name + " is gone");
                 out.flush();

@@ -16,23 +16,23 @@ import java.util.concurrent.Callable;
 import io.micronaut.core.annotation.Nullable;
 import io.micronaut.serde.annotation.Serdeable;
 import io.spillway.admin.AdminClient;
-import io.spillway.admin.DataSize;
 import io.spillway.appliance.command.ServeCommand.ConfigurationOptions;
 import io.spillway.appliance.command.TargetCommand.TargetOptions;
 import io.spillway.appliance.configuration.NodeConfiguration;
-import io.spillway.appliance.encryption.RecoveredKeys.Missing;
-import io.spillway.appliance.encryption.RecoveryKey;
 import io.spillway.appliance.node.NodeRestore;
-import io.spillway.appliance.text.Plural;
 import io.spillway.appliance.text.Progress;
 import io.spillway.appliance.text.TextTable;
-import io.spillway.appliance.tier.LostTarget;
-import io.spillway.appliance.tier.TargetConnectors;
 import io.spillway.cluster.api.name.Shell;
 import io.spillway.cluster.api.restore.Rebuilt;
 import io.spillway.cluster.api.restore.Rebuilt.Finding;
+import io.spillway.cluster.api.text.DataSize;
+import io.spillway.cluster.api.text.Plural;
 import io.spillway.tier.restore.Restore.PlainBackups;
 import io.spillway.tier.restore.RestoreReport;
+import io.spillway.tiering.keys.RecoveredKeys.Missing;
+import io.spillway.tiering.keys.RecoveryKey;
+import io.spillway.tiering.target.RestoreSource;
+import io.spillway.tiering.target.TargetProviders;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -98,7 +98,8 @@ final class RestoreCommand implements Callable<Integer> {
                 : Optional.empty();
         var configuration = options.builder().build();
         NodeConfiguration node = configuration.node();
-        try (LostTarget from = LostTarget.open(target.described(name), new TargetConnectors(node))) {
+        try (RestoreSource from = RestoreSource.open(target.described(name),
+                new TargetProviders(node.data(), node.volumes()))) {
             if (!rehearse) {
                 confirmation.require("target %s belongs to cluster %s. ".formatted(name, from.cluster())
                         + "A restore takes it over: if a node of that cluster is still running, it can no longer move"

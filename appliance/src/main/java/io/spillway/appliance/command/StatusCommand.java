@@ -10,7 +10,6 @@ import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 
 import io.spillway.admin.AdminClient;
-import io.spillway.admin.DataSize;
 import io.spillway.admin.SiteAnswer;
 import io.spillway.admin.StatusAnswer;
 import io.spillway.admin.StatusAnswer.Account;
@@ -19,10 +18,11 @@ import io.spillway.admin.StatusAnswer.Volume;
 import io.spillway.admin.StatusAnswer.Warning;
 import io.spillway.appliance.text.Paragraph;
 import io.spillway.appliance.text.TextTable;
+import io.spillway.cluster.api.text.DataSize;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-import static io.spillway.appliance.text.Plural.count;
+import static io.spillway.cluster.api.text.Plural.count;
 
 @Command(name = "status", description = {
         "Shows the alarms, what is here and in each target, what moved today, and what waits."}, footer = {

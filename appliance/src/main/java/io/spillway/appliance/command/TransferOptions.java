@@ -14,12 +14,12 @@ import java.util.Optional;
 
 import io.spillway.admin.AdminClient;
 import io.spillway.admin.AdminClient.RefusedException;
-import io.spillway.admin.DataSize;
 import io.spillway.admin.TransferAnswer;
-import io.spillway.appliance.encryption.MasterSeal;
 import io.spillway.appliance.node.NodeFolders;
 import io.spillway.appliance.transfer.FolderGrant;
+import io.spillway.appliance.transfer.MasterSeal;
 import io.spillway.cluster.account.MasterKey;
+import io.spillway.cluster.api.text.DataSize;
 import io.spillway.transfer.folder.AllowedFolders;
 import io.spillway.transfer.folder.FileNames;
 import picocli.CommandLine.ITypeConverter;

@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
 
-import io.spillway.admin.DataSize;
 import io.spillway.admin.TransferAnswer;
 import io.spillway.admin.TransferAnswer.FindingAnswer;
 import io.spillway.admin.TransferAnswer.FindingCount;
@@ -12,9 +11,10 @@ import io.spillway.admin.TransferAnswer.Plan;
 import io.spillway.admin.TransferAnswer.Report;
 import io.spillway.admin.TransferAnswer.Volume;
 import io.spillway.appliance.text.Paragraph;
-import io.spillway.appliance.text.Plural;
 import io.spillway.appliance.text.TextTable;
 import io.spillway.cluster.api.name.Shell;
+import io.spillway.cluster.api.text.DataSize;
+import io.spillway.cluster.api.text.Plural;
 
 /** Imports and exports as the command line prints them. */
 public final class TransferText {

@@ -8,9 +8,9 @@ import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 
 import io.spillway.admin.AdminClient;
-import io.spillway.admin.DataSize;
 import io.spillway.admin.UsageAnswer;
 import io.spillway.appliance.text.TextTable;
+import io.spillway.cluster.api.text.DataSize;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;

@@ -10,7 +10,7 @@ import java.util.Optional;
 
 import io.spillway.appliance.configuration.Configuration.ConfigurationException;
 import io.spillway.appliance.configuration.Settings.Setting;
-import io.spillway.appliance.text.TextFile;
+import io.spillway.cluster.api.text.TextFile;
 import io.spillway.policy.yaml.OddCharacters;
 import io.spillway.policy.yaml.YamlReader;
 import io.spillway.policy.yaml.YamlReader.MalformedYamlException;

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-import io.spillway.admin.DataSize;
 import io.spillway.appliance.configuration.NodeConfiguration.Profile;
+import io.spillway.cluster.api.text.DataSize;
 import io.spillway.cluster.conscience.NodeFacts;
 import io.spillway.cluster.conscience.Scoring.Score;
 import io.spillway.cluster.placement.StoragePolicy;

@@ -3,8 +3,8 @@ package io.spillway.appliance.configuration;
 import java.nio.file.Path;
 import java.util.List;
 
-import io.spillway.admin.DataSize;
 import io.spillway.appliance.configuration.Configuration.ConfigurationException;
+import io.spillway.cluster.api.text.DataSize;
 
 /**
  * What is logged, how, and where to.

@@ -6,10 +6,10 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 
-import io.spillway.admin.DataSize;
 import io.spillway.appliance.configuration.Configuration.ConfigurationException;
 import io.spillway.cluster.api.account.Limit;
 import io.spillway.cluster.api.name.StoragePolicyName;
+import io.spillway.cluster.api.text.DataSize;
 import io.spillway.cluster.chunk.ChunkVolume;
 import io.spillway.cluster.placement.StoragePolicies;
 import io.spillway.cluster.placement.StoragePolicy;

@@ -4,8 +4,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 
-import io.spillway.admin.DataSize;
 import io.spillway.appliance.configuration.Configuration.ConfigurationException;
+import io.spillway.cluster.api.text.DataSize;
 import io.spillway.tier.audit.AuditSettings;
 import io.spillway.tier.collect.CollectSettings;
 import io.spillway.tier.engine.EngineSettings;

@@ -12,8 +12,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-import io.spillway.admin.DataSize;
 import io.spillway.appliance.configuration.NodeConfiguration.Profile;
+import io.spillway.cluster.api.text.DataSize;
 import io.spillway.cluster.conscience.Scoring;
 import io.spillway.cluster.conscience.Scoring.Score;
 import io.spillway.cluster.placement.StoragePolicy;

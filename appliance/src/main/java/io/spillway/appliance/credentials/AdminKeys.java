@@ -22,8 +22,10 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-import io.spillway.appliance.datadirectory.PrivateFile;
+import io.spillway.cluster.api.account.CredentialsException;
 import io.spillway.cluster.api.account.Secret;
+import io.spillway.cluster.datadirectory.PrivateFile;
+import io.spillway.cluster.datadirectory.SecretFiles;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -33,8 +35,6 @@ import org.slf4j.LoggerFactory;
 public final class AdminKeys {
     /** The name under which the token of the data directory acts. */
     public static final String OWNER = "admin-token";
-    /** In the data directory. */
-    public static final String FILE = "admin-keys";
     private static final int TOKEN_BYTES = 32;
     /** People and programs that administer one appliance. */
     private static final int MOST = 1000;
@@ -91,7 +91,7 @@ public final class AdminKeys {
     /** Reads the keys of a data directory; {@code owner} is its own token. */
     public static AdminKeys open(Path dataDirectory, Secret owner, SecureRandom random, Clock clock)
             throws CredentialsException {
-        Path file = dataDirectory.resolve(FILE);
+        Path file = dataDirectory.resolve(SecretFiles.ADMIN_KEYS);
         return new AdminKeys(file, owner, random, clock, read(file, owner));
     }
 

@@ -6,8 +6,9 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 
-import io.spillway.appliance.datadirectory.PrivateFile;
+import io.spillway.cluster.api.account.CredentialsException;
 import io.spillway.cluster.api.account.Secret;
+import io.spillway.cluster.datadirectory.PrivateFile;
 
 /** The token of the administration API, in {@code admin-token} of the data directory. */
 public final class AdminToken {

@@ -7,6 +7,8 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 
+import io.spillway.cluster.api.account.CredentialsException;
+
 /** A file with the credentials of a target, in INI form: what stands under {@code [default]}, or before any section. */
 public final class CredentialsFile {
     /** Such files have some lines. */

@@ -10,10 +10,11 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 import io.spillway.appliance.credentials.CredentialsFile.IniFile;
-import io.spillway.appliance.datadirectory.PrivateFile;
 import io.spillway.cluster.api.account.AccessKeys.AccessKey;
+import io.spillway.cluster.api.account.CredentialsException;
 import io.spillway.cluster.api.account.Secret;
 import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.datadirectory.PrivateFile;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,8 +22,6 @@ import org.jspecify.annotations.Nullable;
  * that clients can be pointed at it. It is taken from the environment, or generated; there is no default.
  */
 public final class RootCredentials {
-    /** The account that the first key belongs to. */
-    public static final AccountName ACCOUNT = new AccountName("default");
     static final String ID_VARIABLE = "SPILLWAY_ROOT_ACCESS_KEY";
     static final String SECRET_VARIABLE = "SPILLWAY_ROOT_SECRET_KEY";
     private static final String NAME = "credentials";
@@ -100,6 +99,6 @@ public final class RootCredentials {
             throw new CredentialsException(
                     secretName + " is missing or not legal; give 8 to 128 printable characters without spaces");
         }
-        return new AccessKey(id, new Secret(secret), ACCOUNT);
+        return new AccessKey(id, new Secret(secret), AccountName.DEFAULT);
     }
 }

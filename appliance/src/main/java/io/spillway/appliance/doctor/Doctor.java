@@ -25,13 +25,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-import io.spillway.admin.DataSize;
 import io.spillway.appliance.configuration.Configuration;
 import io.spillway.appliance.configuration.HostPort;
-import io.spillway.appliance.datadirectory.DataDirectory;
-import io.spillway.appliance.datadirectory.DataDirectory.DataDirectoryException;
-import io.spillway.appliance.datadirectory.NodeIdentity;
+import io.spillway.cluster.api.text.DataSize;
 import io.spillway.cluster.chunk.DirectoryChunkVolume;
+import io.spillway.cluster.datadirectory.DataDirectory;
+import io.spillway.cluster.datadirectory.DataDirectory.DataDirectoryException;
+import io.spillway.cluster.datadirectory.NodeIdentity;
 import io.spillway.gateway.s3.S3GatewayConfiguration.Tls;
 import io.spillway.gateway.s3.tls.CertificateFiles;
 

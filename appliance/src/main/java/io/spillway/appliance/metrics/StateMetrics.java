@@ -24,15 +24,6 @@ import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.Tags;
-import io.spillway.appliance.tier.BackupRuns;
-import io.spillway.appliance.tier.CountedTransitions;
-import io.spillway.appliance.tier.CountedTransitions.Moves;
-import io.spillway.appliance.tier.OpenTargets;
-import io.spillway.appliance.tier.RegisteredPolicies;
-import io.spillway.appliance.tier.ServiceAlarms;
-import io.spillway.appliance.tier.TargetAdministration;
-import io.spillway.appliance.tier.TierCensus;
-import io.spillway.appliance.webhook.Webhooks;
 import io.spillway.cloud.api.MeteredCloudStore.CloudOperation;
 import io.spillway.cloud.api.MeteredCloudStore.CloudUsage;
 import io.spillway.cluster.api.account.AccountUsage;
@@ -45,12 +36,21 @@ import io.spillway.cluster.api.view.ClusterView;
 import io.spillway.cluster.api.view.ClusterView.ClusterStatus;
 import io.spillway.cluster.api.view.ClusterView.DamageReport;
 import io.spillway.cluster.upkeep.Job;
-import io.spillway.replication.SitePair;
+import io.spillway.notifications.Webhooks;
+import io.spillway.replication.status.ReplicationLag;
 import io.spillway.tier.alarm.Alarm;
 import io.spillway.tier.audit.AuditReport;
 import io.spillway.tier.audit.AuditReport.Figure;
 import io.spillway.tier.audit.AuditReport.Trouble;
 import io.spillway.tier.engine.TieringEngine;
+import io.spillway.tiering.backup.BackupScheduler;
+import io.spillway.tiering.policy.PolicyRegistry;
+import io.spillway.tiering.status.MeteredTransitions;
+import io.spillway.tiering.status.MeteredTransitions.Moves;
+import io.spillway.tiering.status.ServiceAlarms;
+import io.spillway.tiering.status.TierStatistics;
+import io.spillway.tiering.target.OpenTargets;
+import io.spillway.tiering.target.admin.TargetAdministration;
 import io.spillway.transfer.job.TransferJob;
 import io.spillway.transfer.job.TransferJobs;
 
@@ -80,11 +80,12 @@ public final class StateMetrics {
      * @param droppedLines by log
      * @param site how the site that follows does, if there are two
      */
-    public record Sources(ClusterView view, Garbage garbage, TargetAdministration targets, RegisteredPolicies policies,
-            TieringEngine engine, CountedTransitions moves, TierCensus census, BackupRuns backups, Webhooks webhooks,
+    public record Sources(ClusterView view, Garbage garbage, TargetAdministration targets, PolicyRegistry policies,
+            TieringEngine engine, MeteredTransitions moves, TierStatistics census, BackupScheduler backups,
+            Webhooks webhooks,
             TransferJobs transfers, Supplier<Map<String, Job.Progress>> jobs, Map<String, Path> certificates,
             Path directory,
-            Supplier<Map<String, Long>> droppedLines, Supplier<Optional<SitePair.Lag>> site, FormatLevels levels,
+            Supplier<Map<String, Long>> droppedLines, Supplier<Optional<ReplicationLag>> site, FormatLevels levels,
             Clock clock) {}
 
     StateMetrics(MeterRegistry registry, Sources sources) {
@@ -190,7 +191,7 @@ public final class StateMetrics {
 
     private void tier() {
         sources.moves().sinceStart().forEach((target, moves) -> {
-            if (target.equals(CountedTransitions.HERE)) {
+            if (target.equals(MeteredTransitions.HERE)) {
                 count("tier.recalled.objects", "Objects that were brought back from a target by a recall.",
                         Tags.empty(),
                         moves.recalled());
@@ -204,9 +205,9 @@ public final class StateMetrics {
         Map<Tags, Number> costs = new LinkedHashMap<>();
         Map<Tags, Number> waiting = new LinkedHashMap<>();
         sources.census().latest().ifPresent(count -> {
-            waiting.put(Tags.of(TARGET, "here"), count.of(CountedTransitions.HERE).moving());
+            waiting.put(Tags.of(TARGET, "here"), count.of(MeteredTransitions.HERE).moving());
             for (TargetAdministration.Described target : sources.targets().list()) {
-                TierCensus.InTarget in = count.of(target.record().name());
+                TierStatistics.InTarget in = count.of(target.record().name());
                 Tags tags = Tags.of(TARGET, target.record().name());
                 waiting.put(tags, in.moving());
                 objects.put(tags, in.objects());

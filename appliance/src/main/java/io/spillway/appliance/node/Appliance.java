@@ -8,9 +8,9 @@ import java.util.Map;
 import java.util.Optional;
 
 import io.spillway.appliance.configuration.Configuration;
-import io.spillway.appliance.credentials.CredentialsException;
-import io.spillway.appliance.datadirectory.DataDirectory.DataDirectoryException;
-import io.spillway.appliance.datadirectory.RunFile;
+import io.spillway.cluster.api.account.CredentialsException;
+import io.spillway.cluster.datadirectory.DataDirectory.DataDirectoryException;
+import io.spillway.cluster.datadirectory.RunFile;
 
 /** A node that serves. */
 public final class Appliance implements AutoCloseable {

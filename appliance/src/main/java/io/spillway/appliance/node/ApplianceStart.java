@@ -19,8 +19,6 @@ import java.util.stream.Stream;
 
 import io.spillway.appliance.admin.AdminServer;
 import io.spillway.appliance.admin.AdminServer.Facts;
-import io.spillway.appliance.cluster.Joining;
-import io.spillway.appliance.cluster.NodeCluster;
 import io.spillway.appliance.configuration.Configuration;
 import io.spillway.appliance.configuration.HostPort;
 import io.spillway.appliance.configuration.S3Configuration;
@@ -28,24 +26,16 @@ import io.spillway.appliance.configuration.StoreConfiguration;
 import io.spillway.appliance.credentials.AccessKeyGenerator;
 import io.spillway.appliance.credentials.AdminKeys;
 import io.spillway.appliance.credentials.AdminToken;
-import io.spillway.appliance.credentials.CredentialsException;
 import io.spillway.appliance.credentials.RootCredentials;
-import io.spillway.appliance.datadirectory.DataDirectory;
-import io.spillway.appliance.datadirectory.DataDirectory.DataDirectoryException;
-import io.spillway.appliance.datadirectory.NodeIdentity;
-import io.spillway.appliance.datadirectory.RunFile;
 import io.spillway.appliance.doctor.Doctor;
-import io.spillway.appliance.encryption.AccountKeys;
-import io.spillway.appliance.encryption.MasterKeyRenewal;
-import io.spillway.appliance.encryption.MasterSeal;
 import io.spillway.appliance.log.Logs;
 import io.spillway.appliance.log.RequestLog;
 import io.spillway.appliance.metrics.Metrics;
 import io.spillway.appliance.metrics.StateMetrics;
 import io.spillway.appliance.node.Appliance.StartException;
-import io.spillway.appliance.tier.ClientLatency;
-import io.spillway.appliance.tier.RegisteredPolicies;
-import io.spillway.appliance.tier.TargetClasses;
+import io.spillway.appliance.transfer.MasterSeal;
+import io.spillway.appliance.wiring.ClientLatency;
+import io.spillway.appliance.wiring.TargetClasses;
 import io.spillway.cluster.ClusterConfiguration;
 import io.spillway.cluster.ClusterConfiguration.Storage;
 import io.spillway.cluster.ClusterNode;
@@ -56,16 +46,22 @@ import io.spillway.cluster.account.UsageCounter;
 import io.spillway.cluster.api.account.AccessKeyRegister;
 import io.spillway.cluster.api.account.AccessKeys;
 import io.spillway.cluster.api.account.AccessKeys.AccessKey;
+import io.spillway.cluster.api.account.CredentialsException;
 import io.spillway.cluster.api.account.Secret;
 import io.spillway.cluster.api.location.RemoteChunks;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.object.Authoriser;
 import io.spillway.cluster.api.object.ObjectStore;
+import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.SiteCopies;
 import io.spillway.cluster.api.view.ClusterView;
 import io.spillway.cluster.chunk.ChunkException;
 import io.spillway.cluster.chunk.VolumeOwner;
+import io.spillway.cluster.datadirectory.DataDirectory;
+import io.spillway.cluster.datadirectory.DataDirectory.DataDirectoryException;
+import io.spillway.cluster.datadirectory.NodeIdentity;
+import io.spillway.cluster.datadirectory.RunFile;
 import io.spillway.cluster.directory.Directory;
 import io.spillway.cluster.directory.engine.DirectoryEngine;
 import io.spillway.cluster.directory.engine.GroupMember;
@@ -85,11 +81,19 @@ import io.spillway.gateway.s3.http.GatewayLimits;
 import io.spillway.gateway.s3.http.RequestObserver;
 import io.spillway.gateway.s3.http.SiteDoor;
 import io.spillway.gateway.s3.storageclass.StorageClasses;
-import io.spillway.replication.SiteAuthoriser;
+import io.spillway.membership.ClusterJoin;
+import io.spillway.membership.ClusterMembership;
 import io.spillway.replication.SitePair;
+import io.spillway.replication.failover.SiteAuthoriser;
+import io.spillway.replication.site.AlarmSink;
+import io.spillway.replication.site.BucketSelector;
+import io.spillway.replication.site.SiteContext;
 import io.spillway.tier.alarm.AlarmBook;
 import io.spillway.tier.read.CloudRemoteChunks;
 import io.spillway.tier.read.ReadableTargets;
+import io.spillway.tiering.keys.AccountKeys;
+import io.spillway.tiering.keys.MasterKeyRotation;
+import io.spillway.tiering.policy.PolicyRegistry;
 import io.spillway.transfer.job.JobStore;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -139,13 +143,14 @@ final class ApplianceStart {
         NativeLibraries.keepIn(data.resolve(NodeFolders.NATIVE));
         identity = NodeFolders.convertFirstFormat(data, identity, clock);
         AccessKeyGenerator generator = new AccessKeyGenerator(random);
-        AccessKey root = RootCredentials.ensure(data, environment, () -> generator.next(RootCredentials.ACCOUNT));
+        AccessKey root = RootCredentials.ensure(data, environment, () -> generator.next(AccountName.DEFAULT));
         Secret token = AdminToken.ensure(data, random);
         AdminKeys adminKeys = AdminKeys.open(data, token, random, clock);
 
         VolumeOwner owner = new VolumeOwner(identity.cluster(), identity.node());
         AtomicReference<ReadableTargets> readable = new AtomicReference<>(_ -> Optional.empty());
-        NodeCluster nodes = parts.add("the way to other nodes", new NodeCluster(data, identity, among, random, clock));
+        ClusterMembership nodes = parts.add("the way to other nodes",
+                new ClusterMembership(data, identity, among, random, clock));
         nodes.copyDirectory(data.resolve(NodeFolders.DIRECTORY));
         ClusterNode cluster = parts.add("the cluster", startCluster(data, owner, nodes.member(),
                 new CloudRemoteChunks(name -> readable.get().find(name))));
@@ -167,7 +172,8 @@ final class ApplianceStart {
         });
         SealedSites sites = SealedSites.open(engine, master);
         JobStore transfers = new JobStore(engine.texts(), new MasterSeal(master));
-        MasterKeyRenewal renewal = new MasterKeyRenewal(master, keys, targets, webhooks, sites, transfers, accountKeys,
+        MasterKeyRotation renewal = new MasterKeyRotation(master, keys, targets, webhooks, sites,
+                () -> sealAgain(transfers), accountKeys,
                 renewedWith(nodes));
         renewal.resume();
         ClusterView view = new NodeView(owner, configuration.store().storagePolicies(),
@@ -179,7 +185,7 @@ final class ApplianceStart {
         readable.set(tier.readable());
 
         AdminServer.Tier routes = tier.routes();
-        SitePair pair = parts.add("the other site", new SitePair(new SitePair.Members(cluster,
+        SitePair pair = parts.add("the other site", new SitePair(new SiteContext(cluster,
                 cluster.reader(new CloudRemoteChunks(name -> readable.get().find(name))), sites, keys,
                 tier.ownTargets(), identity.cluster(),
                 chosenBy(routes.policies()),
@@ -224,7 +230,7 @@ final class ApplianceStart {
         return new Appliance(parts, announce(data, s3, admin.address()), data, login);
     }
 
-    private static void enter(NodeCluster nodes, ClusterNode cluster) throws StartException {
+    private static void enter(ClusterMembership nodes, ClusterNode cluster) throws StartException {
         try {
             nodes.enter(cluster);
         } catch (IOException e) {
@@ -237,7 +243,7 @@ final class ApplianceStart {
         requireFree("s3.address", configuration.s3().address());
         requireFree("admin.address", configuration.admin().address());
         new NodeFolders(configuration.node(), clock)
-                .join(former -> Joining.ask(token, among.orElseGet(NodeAddress::ofThisMachine), former, clock));
+                .join(former -> ClusterJoin.ask(token, among.orElseGet(NodeAddress::ofThisMachine), former, clock));
     }
 
     private static void requireFree(String key, HostPort address) throws StartException {
@@ -270,7 +276,7 @@ final class ApplianceStart {
         }
     }
 
-    private MasterKey masterKey(Path file, DirectoryEngine directory, NodeCluster nodes) throws StartException {
+    private MasterKey masterKey(Path file, DirectoryEngine directory, ClusterMembership nodes) throws StartException {
         try {
             MasterKey master = MasterKey.load(file, !directory.holdsSecrets(), random);
             if (!opens(master, directory)) {
@@ -292,8 +298,8 @@ final class ApplianceStart {
         }
     }
 
-    private static MasterKeyRenewal.Others renewedWith(NodeCluster nodes) {
-        return new MasterKeyRenewal.Others() {
+    private static MasterKeyRotation.Others renewedWith(ClusterMembership nodes) {
+        return new MasterKeyRotation.Others() {
             @Override
             public boolean areThere() {
                 return nodes.isTogether();
@@ -322,8 +328,8 @@ final class ApplianceStart {
         };
     }
 
-    private static SitePair.Choice chosenBy(RegisteredPolicies policies) {
-        return new SitePair.Choice() {
+    private static BucketSelector chosenBy(PolicyRegistry policies) {
+        return new BucketSelector() {
             @Override
             public boolean isChosen(String site, AccountName account, ContainerName bucket) {
                 return policies.isReplicated(account.value(), bucket.value(), site);
@@ -336,8 +342,8 @@ final class ApplianceStart {
         };
     }
 
-    private static SitePair.Alarms alarms(AlarmBook book) {
-        return new SitePair.Alarms() {
+    private static AlarmSink alarms(AlarmBook book) {
+        return new AlarmSink() {
             @Override
             public void raise(String subject, String message) {
                 book.raise(subject, message);
@@ -458,6 +464,14 @@ final class ApplianceStart {
             Throwable root = Stream.iterate(failure, throwable -> throwable != null, Throwable::getCause)
                     .reduce((_, deeper) -> deeper).orElse(failure);
             return String.valueOf(root.getMessage());
+        }
+    }
+
+    private static void sealAgain(JobStore transfers) throws IOException {
+        try {
+            transfers.sealAgain();
+        } catch (ObjectStoreException e) {
+            throw new IOException("the credentials of imports cannot be sealed again: " + e.getMessage(), e);
         }
     }
 }

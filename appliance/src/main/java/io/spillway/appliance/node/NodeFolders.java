@@ -10,11 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 
-import io.spillway.appliance.cluster.Joining;
 import io.spillway.appliance.configuration.NodeConfiguration;
-import io.spillway.appliance.datadirectory.DataDirectory;
-import io.spillway.appliance.datadirectory.DataDirectory.DataDirectoryException;
-import io.spillway.appliance.datadirectory.NodeIdentity;
 import io.spillway.appliance.node.Appliance.StartException;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.NodeId;
@@ -22,7 +18,11 @@ import io.spillway.cluster.api.name.VolumeId;
 import io.spillway.cluster.chunk.ChunkException;
 import io.spillway.cluster.chunk.DirectoryChunkVolume;
 import io.spillway.cluster.chunk.VolumeOwner.VolumeIdentity;
+import io.spillway.cluster.datadirectory.DataDirectory;
+import io.spillway.cluster.datadirectory.DataDirectory.DataDirectoryException;
+import io.spillway.cluster.datadirectory.NodeIdentity;
 import io.spillway.cluster.directory.rebuild.FirstFormatDirectory;
+import io.spillway.membership.ClusterJoin;
 
 /** Makes the data directory and the volumes of a node, and claims them for this process. */
 public final class NodeFolders {
@@ -68,7 +68,7 @@ public final class NodeFolders {
     /** Asks other nodes to take this one in. */
     interface Question {
         /** @param former the node whose volumes it has */
-        Joining ask(Optional<NodeId> former) throws IOException;
+        ClusterJoin ask(Optional<NodeId> former) throws IOException;
     }
 
     /** Makes the data directory of a node that joins others. They are asked last, since an invitation is good once. */
@@ -79,7 +79,7 @@ public final class NodeFolders {
                         + " already. If it has joined the others, start it without --join. Else name an empty data"
                         + " directory by --data");
             }
-            Joining joining = ask(others, ownerOfVolumes());
+            ClusterJoin joining = ask(others, ownerOfVolumes());
             NodeIdentity identity = directory.begin(joining::identity);
             if (!identity.equals(joining.identity())) {
                 throw new StartException("an attempt to begin in " + configuration.data()
@@ -111,7 +111,7 @@ public final class NodeFolders {
         return owners.stream().findFirst();
     }
 
-    private static Joining ask(Question others, Optional<NodeId> former) throws StartException {
+    private static ClusterJoin ask(Question others, Optional<NodeId> former) throws StartException {
         try {
             return others.ask(former);
         } catch (IOException | IllegalArgumentException e) {

@@ -18,21 +18,11 @@ import java.util.stream.Stream;
 
 import io.spillway.appliance.configuration.Configuration;
 import io.spillway.appliance.configuration.NodeConfiguration;
-import io.spillway.appliance.credentials.CredentialsException;
-import io.spillway.appliance.datadirectory.DataDirectory;
-import io.spillway.appliance.datadirectory.DataDirectory.DataDirectoryException;
-import io.spillway.appliance.datadirectory.NodeIdentity;
-import io.spillway.appliance.datadirectory.PrivateFile;
-import io.spillway.appliance.encryption.AccountKeys;
-import io.spillway.appliance.encryption.RecoveredKeys;
-import io.spillway.appliance.encryption.RecoveryKey;
 import io.spillway.appliance.node.Appliance.StartException;
-import io.spillway.appliance.tier.LostObjectList;
-import io.spillway.appliance.tier.LostTarget;
-import io.spillway.appliance.tier.TierException;
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cluster.account.MasterKey;
 import io.spillway.cluster.account.SealedAccessKeys;
+import io.spillway.cluster.api.account.CredentialsException;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.name.NodeId;
@@ -43,6 +33,10 @@ import io.spillway.cluster.api.restore.Rebuilt;
 import io.spillway.cluster.chunk.ChunkException;
 import io.spillway.cluster.chunk.DirectoryChunkVolume;
 import io.spillway.cluster.chunk.VolumeOwner.VolumeIdentity;
+import io.spillway.cluster.datadirectory.DataDirectory;
+import io.spillway.cluster.datadirectory.DataDirectory.DataDirectoryException;
+import io.spillway.cluster.datadirectory.NodeIdentity;
+import io.spillway.cluster.datadirectory.PrivateFile;
 import io.spillway.cluster.directory.ContainerCommand.Graces;
 import io.spillway.cluster.directory.engine.DirectoryEngine;
 import io.spillway.cluster.directory.engine.DirectorySettings;
@@ -53,6 +47,12 @@ import io.spillway.tier.restore.Restore;
 import io.spillway.tier.restore.Restore.PlainBackups;
 import io.spillway.tier.restore.RestoreException;
 import io.spillway.tier.restore.RestoreReport;
+import io.spillway.tiering.TierException;
+import io.spillway.tiering.keys.AccountKeys;
+import io.spillway.tiering.keys.RecoveredKeys;
+import io.spillway.tiering.keys.RecoveryKey;
+import io.spillway.tiering.status.LostObjectList;
+import io.spillway.tiering.target.RestoreSource;
 
 /**
  * Makes the data directory of a lost node anew. It is complete when its identity is written, which comes last; one that
@@ -107,7 +107,7 @@ public final class NodeRestore {
             RecoveredKeys.Missing missing, PlainBackups plain) {}
 
     /** Restores from a target. */
-    public Restored run(LostTarget from, KeptKeys kept, Purpose purpose)
+    public Restored run(RestoreSource from, KeptKeys kept, Purpose purpose)
             throws DataDirectoryException, StartException, TierException, CredentialsException {
         ClusterId cluster = from.cluster();
         RecoveredKeys keys = from.unlock(kept.recoveryKey(), kept.missing());
@@ -143,7 +143,7 @@ public final class NodeRestore {
         }
     }
 
-    private Restored restore(Restore restore, Path data, NodeIdentity identity, LostTarget from, RecoveredKeys keys,
+    private Restored restore(Restore restore, Path data, NodeIdentity identity, RestoreSource from, RecoveredKeys keys,
             List<VolumeIdentity> volumes, Secrets secrets, Purpose purpose)
             throws IOException, CloudException, RestoreException, StartException {
         Set<VolumeId> atHand = new HashSet<>();
@@ -180,7 +180,7 @@ public final class NodeRestore {
     }
 
     /** Records the target with the epoch of its new claim. Answers which others the node has no record of. */
-    private List<Rebuilt.Target> register(Path data, RestoreReport report, LostTarget from,
+    private List<Rebuilt.Target> register(Path data, RestoreReport report, RestoreSource from,
             RecoveredKeys keys)
             throws IOException, StartException {
         try (DirectoryEngine engine = DirectoryEngine.open(DirectorySettings.in(data.resolve(NodeFolders.DIRECTORY)),

@@ -15,51 +15,28 @@ import java.util.stream.Collectors;
 import io.spillway.appliance.admin.AdminServer;
 import io.spillway.appliance.configuration.Configuration;
 import io.spillway.appliance.configuration.TransferConfiguration;
-import io.spillway.appliance.datadirectory.NodeIdentity;
-import io.spillway.appliance.encryption.AccountKeys;
-import io.spillway.appliance.encryption.MasterKeyRenewal;
 import io.spillway.appliance.node.Appliance.StartException;
-import io.spillway.appliance.text.TextFile;
-import io.spillway.appliance.tier.BackupRuns;
-import io.spillway.appliance.tier.BackupSchedule;
-import io.spillway.appliance.tier.BillRequest;
-import io.spillway.appliance.tier.CountedTransitions;
-import io.spillway.appliance.tier.EncryptionChanges;
-import io.spillway.appliance.tier.Evacuations;
-import io.spillway.appliance.tier.KnownPrices;
-import io.spillway.appliance.tier.LostObjectList;
-import io.spillway.appliance.tier.MountedFolders;
-import io.spillway.appliance.tier.ObjectHistory;
-import io.spillway.appliance.tier.OpenTargets;
-import io.spillway.appliance.tier.PolicyBills;
-import io.spillway.appliance.tier.PolicyPlans;
-import io.spillway.appliance.tier.PolicyRuns;
-import io.spillway.appliance.tier.Recalls;
-import io.spillway.appliance.tier.RegisteredPolicies;
-import io.spillway.appliance.tier.RegisteredTargets;
-import io.spillway.appliance.tier.TargetAdministration;
-import io.spillway.appliance.tier.TargetBudget;
-import io.spillway.appliance.tier.TargetConnectors;
-import io.spillway.appliance.tier.TargetUse;
-import io.spillway.appliance.tier.TierCensus;
-import io.spillway.appliance.tier.TierException;
 import io.spillway.appliance.transfer.EngineTiering;
 import io.spillway.appliance.transfer.TransferRequests;
-import io.spillway.appliance.webhook.Webhooks;
+import io.spillway.appliance.wiring.ReplicatedTargets;
 import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.api.name.StoragePolicyName;
 import io.spillway.cluster.api.registry.PolicyRecords;
 import io.spillway.cluster.api.registry.TargetRecords;
+import io.spillway.cluster.api.text.TextFile;
 import io.spillway.cluster.api.transition.SiteCopies;
 import io.spillway.cluster.conscience.Conscience.VolumeScore;
+import io.spillway.cluster.datadirectory.NodeIdentity;
+import io.spillway.cluster.datadirectory.SecretFiles;
 import io.spillway.cluster.directory.SealedSite;
 import io.spillway.cluster.directory.engine.DirectoryEngine;
 import io.spillway.cluster.placement.StoragePolicies;
 import io.spillway.cluster.registry.SealedWebhooks;
 import io.spillway.cluster.upkeep.LostVersions;
+import io.spillway.notifications.Webhooks;
 import io.spillway.policy.fact.PoolUse;
 import io.spillway.policy.price.PriceBooks;
-import io.spillway.replication.OwnTargets;
+import io.spillway.replication.site.LocalTargets;
 import io.spillway.tier.alarm.AlarmBook;
 import io.spillway.tier.engine.TieringEngine;
 import io.spillway.tier.engine.TieringPorts;
@@ -69,6 +46,30 @@ import io.spillway.tier.read.CloudRemoteChunks;
 import io.spillway.tier.read.ReadableTargets;
 import io.spillway.tier.read.ReadableTargets.ReadableTarget;
 import io.spillway.tier.run.LocalPool;
+import io.spillway.tiering.TierException;
+import io.spillway.tiering.backup.BackupSchedule;
+import io.spillway.tiering.backup.BackupScheduler;
+import io.spillway.tiering.cost.CostEstimates;
+import io.spillway.tiering.cost.price.BillRequest;
+import io.spillway.tiering.cost.price.PriceCatalog;
+import io.spillway.tiering.keys.AccountKeys;
+import io.spillway.tiering.keys.MasterKeyRotation;
+import io.spillway.tiering.policy.PolicyPlans;
+import io.spillway.tiering.policy.PolicyRegistry;
+import io.spillway.tiering.policy.PolicyScheduler;
+import io.spillway.tiering.recall.Recalls;
+import io.spillway.tiering.status.LostObjectList;
+import io.spillway.tiering.status.MeteredTransitions;
+import io.spillway.tiering.status.ObjectHistory;
+import io.spillway.tiering.status.TierStatistics;
+import io.spillway.tiering.target.MountMonitor;
+import io.spillway.tiering.target.OpenTargets;
+import io.spillway.tiering.target.TargetBudget;
+import io.spillway.tiering.target.TargetProviders;
+import io.spillway.tiering.target.admin.Evacuations;
+import io.spillway.tiering.target.admin.KeyRotation;
+import io.spillway.tiering.target.admin.TargetAdministration;
+import io.spillway.tiering.target.admin.TargetReferences;
 import io.spillway.transfer.bucket.Tiering;
 import io.spillway.transfer.folder.AllowedFolders;
 import io.spillway.transfer.job.JobStore;
@@ -98,36 +99,38 @@ final class TierStart {
 
     /** What operators have given to the namespace. */
     record Registry(TargetRecords targets, PolicyRecords policies, SealedWebhooks webhooks, AccountKeys keys,
-            MasterKeyRenewal masterKey, JobStore transfers) {}
+            MasterKeyRotation masterKey, JobStore transfers) {}
 
     /**
      * The tier, put together.
      *
      * @param engine not started yet
      */
-    record Tier(ReadableTargets readable, TieringEngine engine, AdminServer.Tier routes, OwnTargets ownTargets) {}
+    record Tier(ReadableTargets readable, TieringEngine engine, AdminServer.Tier routes, LocalTargets ownTargets) {}
 
     Tier run(ClusterNode cluster, Registry registry, SiteCopies copies) throws IOException, StartException {
         DirectoryEngine directory = cluster.directory();
         Path data = configuration.node().data();
-        var connectors = new TargetConnectors(configuration.node());
+        var connectors = new TargetProviders(data, configuration.node().volumes());
         parts.add("the look at targets' folders",
-                new MountedFolders(registry.targets(), directory, cluster.conscience(), identity.node())).start();
+                new MountMonitor(registry.targets(), connectors, directory, cluster.conscience(), identity.node()))
+                .start();
         TargetBudget budget = parts.add("what was used of targets",
                 new TargetBudget(directory.texts(), identity.node(), clock));
         OpenTargets targets = parts.add("the targets", new OpenTargets(registry.targets(), connectors,
                 identity.cluster(), registry.keys(), budget, clock,
                 () -> directory.site().map(site -> site.id().value())));
         List<String> priceless = new ArrayList<>();
-        var prices = new KnownPrices(registry.targets(), connectors, contract(priceless), configuration.tier().disks());
-        var policies = new RegisteredPolicies(registry.policies(), registry.targets(), prices,
+        var prices = new PriceCatalog(registry.targets(), connectors, contract(priceless),
+                configuration.tier().disks());
+        var policies = new PolicyRegistry(registry.policies(), registry.targets(), prices,
                 configuration.s3().storageClasses(),
                 configuration.store().storagePolicies().policies().keySet().stream().map(StoragePolicyName::value)
                         .collect(Collectors.toSet()),
                 directory, directory.candidates(),
                 () -> directory.site().map(SealedSite::name), clock);
         var transitions = parts.add("the counts of the day",
-                new CountedTransitions(directory.transitions(), data.resolve(MOVED_TODAY), clock));
+                new MeteredTransitions(directory.transitions(), data.resolve(MOVED_TODAY), clock));
         AtomicReference<ReadableTargets> atPace = new AtomicReference<>(_ -> Optional.empty());
         var ports = new TieringPorts(
                 new TieringPorts.Directory(transitions, directory.candidates(), directory.metachunks(),
@@ -150,30 +153,31 @@ final class TierStart {
         if (registry.keys().recovery().isEmpty() && targets.anyEncrypted()) {
             alarms.raise("recovery key",
                     "its file is missing, so nothing moves to encrypted targets; put back the folder "
-                            + AccountKeys.FOLDER
+                            + SecretFiles.ACCOUNT_KEYS
                             + " of the data directory and restart. Only if it is lost for good: spillway"
                             + " recovery renew");
         }
         policies.frozen().forEach((policy, why) -> alarms.raise("policy " + policy, why));
         policies.lookAtEmptied(alarms);
-        PolicyRuns runs = parts.add("policy runs",
-                new PolicyRuns(engine, policies, registry.policies(), clock, directory::leads));
+        PolicyScheduler runs = parts.add("policy runs",
+                new PolicyScheduler(engine, policies, registry.policies(), clock, directory::leads));
         runs.tellOfLastRuns();
         var turn = new ReentrantLock(true);
         PolicyPlans plans = parts.add("policy plans", new PolicyPlans(engine, policies, registry.policies(),
                 directory.candidates(), directory.transitions(), prices, clock, turn));
-        var census = new TierCensus(directory, registry.keys(),
-                new TierCensus.Lost(data.resolve(LostObjectList.NAME), directory, cluster.localChunks()), clock);
-        PolicyBills bills = parts.add("policy bills", new PolicyBills(policies, prices, targets, census,
+        var census = new TierStatistics(directory, registry.keys(),
+                new TierStatistics.Lost(data.resolve(LostObjectList.NAME), directory, cluster.localChunks()), clock);
+        CostEstimates bills = parts.add("policy bills", new CostEstimates(policies, prices, targets, census,
                 directory.candidates(), () -> room(cluster).free() / copies(cluster.conscience().nodes()), clock,
                 turn));
-        BackupRuns backups = parts.add("backups", new BackupRuns(engine, registry.targets(),
+        BackupScheduler backups = parts.add("backups", new BackupScheduler(engine, registry.targets(),
                 new BackupSchedule(directory.texts(), configuration.tier().backupInterval(), clock), clock));
         backups.start();
         ReadableTargets readable = name -> targets.readable(name).map(target -> watched(engine, name, target));
         atPace.set(name -> targets.readableAtPace(name).map(target -> watched(engine, name, target)));
         TargetAdministration administration = new TargetAdministration(registry.targets(), connectors, targets,
-                new TargetUse(policies, directory.candidates(), directory.remoteObjects(), directory.transitions(),
+                new TargetReferences(policies, directory.candidates(), directory.remoteObjects(),
+                        directory.transitions(),
                         directory.garbage()),
                 identity.cluster(), registry.keys(), directory::accounts, directory.levels());
         Webhooks webhooks = parts.add("the webhooks", new Webhooks(registry.webhooks(), directory, alarms,
@@ -188,18 +192,19 @@ final class TierStart {
                         policies, engine,
                         clock),
                 engine, transitions, census, bills, registry.keys(),
-                new EncryptionChanges(registry.keys(), targets, registry.targets(), registry.masterKey(),
+                new KeyRotation(registry.keys(), targets, registry.targets(), registry.masterKey(),
                         directory::lockedObject),
                 webhooks, transfers(cluster, registry, alarms,
                         new EngineTiering(policies, runs, engine, directory,
                                 new LostVersions(directory, cluster.conscience()),
                                 () -> capacity(cluster), clock))),
-                new RegisteredTargets(registry.targets(), registry.keys(),
+                new ReplicatedTargets(registry.targets(), registry.keys(),
                         new CloudRemoteChunks(name -> atPace.get().find(name)), engine));
     }
 
     private TransferRequests transfers(ClusterNode cluster, Registry registry, AlarmBook alarms, Tiering tiering) {
-        Supplier<List<Path>> own = () -> TargetConnectors.ownFolders(configuration.node(), registry.targets());
+        Supplier<List<Path>> own = () -> new TargetProviders(configuration.node().data(),
+                configuration.node().volumes()).ownFolders(registry.targets());
         var transfers = new Transfers(cluster.store(), cluster.imports(), tiering,
                 new AllowedFolders(TransferConfiguration.IMPORT_FOLDERS, configuration.transfer().importFolders(), own),
                 new AllowedFolders(TransferConfiguration.EXPORT_FOLDERS, configuration.transfer().exportFolders(), own),

@@ -4,6 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 
+import io.spillway.cluster.api.text.PrintableWriter;
+
 /**
  * Rows in columns as wide as their widest cell; numbers to the right, and columns without a cell left out. Columns that do
  * not fit a terminal of 80 go on below, indented.

@@ -7,10 +7,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 
-import io.spillway.appliance.tier.BucketLifecycles;
-import io.spillway.appliance.tier.PolicyRuns;
-import io.spillway.appliance.tier.RegisteredPolicies;
-import io.spillway.appliance.tier.TierException;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.object.ObjectStoreException;
@@ -19,10 +15,14 @@ import io.spillway.cluster.directory.ContainerEntries;
 import io.spillway.cluster.upkeep.LostVersions;
 import io.spillway.policy.Policy.PolicyVersion;
 import io.spillway.tier.engine.TieringEngine;
+import io.spillway.tiering.TierException;
+import io.spillway.tiering.policy.BucketLifecycles;
+import io.spillway.tiering.policy.PolicyRegistry;
+import io.spillway.tiering.policy.PolicyScheduler;
 import io.spillway.transfer.bucket.Tiering;
 
 /** The policies and the tiering engine, as imports use them. */
-public record EngineTiering(RegisteredPolicies policies, PolicyRuns runs, TieringEngine engine,
+public record EngineTiering(PolicyRegistry policies, PolicyScheduler runs, TieringEngine engine,
         ContainerEntries containers, LostVersions lost, Supplier<Capacity> disks, Clock clock) implements Tiering {
     @Override
     public List<PolicyVersion> governing(AccountName account, ContainerName bucket) throws ObjectStoreException {

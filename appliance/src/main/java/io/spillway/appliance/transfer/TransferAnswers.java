@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-import io.spillway.admin.DataSize;
 import io.spillway.admin.TransferAnswer;
 import io.spillway.admin.TransferAnswer.FindingAnswer;
 import io.spillway.admin.TransferAnswer.FindingCount;
@@ -16,6 +15,7 @@ import io.spillway.admin.TransferAnswer.Progress;
 import io.spillway.admin.TransferAnswer.Report;
 import io.spillway.admin.TransferAnswer.RuleEffect;
 import io.spillway.admin.TransferAnswer.Volume;
+import io.spillway.cluster.api.text.DataSize;
 import io.spillway.transfer.Finding;
 import io.spillway.transfer.Tally;
 import io.spillway.transfer.Tally.Amount;

@@ -12,7 +12,6 @@ import java.util.Set;
 import java.util.TreeMap;
 
 import io.micronaut.serde.annotation.Serdeable;
-import io.spillway.appliance.credentials.RootCredentials;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
@@ -191,7 +190,7 @@ public final class TransferRequests {
     private AccountName account(ContainerName bucket, @Nullable String wanted) throws Refused {
         Optional<AccountName> owner = directory.findContainer(bucket).map(ContainerEntry::account);
         if (wanted == null) {
-            return owner.orElse(RootCredentials.ACCOUNT);
+            return owner.orElse(AccountName.DEFAULT);
         }
         if (owner.filter(account -> !account.value().equals(wanted)).isPresent()) {
             throw new Refused("bucket " + bucket + " belongs to account " + owner.get() + "; leave out --account");

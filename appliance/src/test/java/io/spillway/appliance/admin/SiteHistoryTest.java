@@ -11,7 +11,7 @@ import java.util.stream.IntStream;
 import io.spillway.admin.SiteAnswer.ProofAnswer;
 import io.spillway.admin.SiteAnswer.ProvenAnswer;
 import io.spillway.admin.SiteHistoryAnswer.LagAnswer;
-import io.spillway.replication.SitePair.Lag;
+import io.spillway.replication.status.ReplicationLag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -29,7 +29,7 @@ class SiteHistoryTest {
         SiteHistory history = new SiteHistory(folder, () -> now);
         for (int i = 0; i < 2 * 24 * 60 * 60; i++) {
             now = BEGINNING.plusSeconds(i);
-            history.note(Optional.of(new Lag(Duration.ofSeconds(i == 100_000 ? 90 : 1), 0, 0)));
+            history.note(Optional.of(new ReplicationLag(Duration.ofSeconds(i == 100_000 ? 90 : 1), 0, 0)));
         }
 
         List<LagAnswer> lag = history.answer().lag();

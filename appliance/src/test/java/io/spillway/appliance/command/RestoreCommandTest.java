@@ -12,13 +12,13 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 import io.spillway.admin.AdminClient;
-import io.spillway.appliance.datadirectory.NodeIdentity;
 import io.spillway.appliance.node.TierOnDisk;
-import io.spillway.appliance.tier.TargetRequest;
-import io.spillway.appliance.tier.TierCensus;
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.name.NodeId;
+import io.spillway.cluster.datadirectory.NodeIdentity;
 import io.spillway.tier.alarm.Alarm;
+import io.spillway.tiering.status.TierStatistics;
+import io.spillway.tiering.target.TargetRequest;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -102,7 +102,7 @@ class RestoreCommandTest {
         var identity = new NodeIdentity(NodeIdentity.FORMAT, new ClusterId(UUID.fromString(answer.cluster())),
                 new NodeId(UUID.fromString(answer.node())), Instant.now());
         try (TierOnDisk node = TierOnDisk.open(folder.resolve("again"), identity, Clock.systemUTC())) {
-            TierCensus.Count count = node.routes().census().latest().orElseThrow();
+            TierStatistics.Count count = node.routes().census().latest().orElseThrow();
             assertThat(count.lostObjects()).isEqualTo(1);
             assertThat(count.lostBytes()).isEqualTo(100_000);
 

@@ -10,11 +10,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-import io.spillway.admin.DataSize;
 import io.spillway.appliance.configuration.Configuration.ConfigurationException;
 import io.spillway.appliance.configuration.NodeConfiguration.Profile;
 import io.spillway.cluster.ClusterConfiguration.Services;
 import io.spillway.cluster.api.name.StoragePolicyName;
+import io.spillway.cluster.api.text.DataSize;
 import io.spillway.cluster.conscience.Scoring;
 import io.spillway.cluster.conscience.Scoring.Score;
 import io.spillway.cluster.placement.StoragePolicies;

@@ -2,7 +2,7 @@ package io.spillway.appliance.configuration;
 
 import java.time.Duration;
 
-import io.spillway.admin.DataSize;
+import io.spillway.cluster.api.text.DataSize;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

@@ -8,7 +8,9 @@ import java.util.HashMap;
 import java.util.Map;
 
 import io.spillway.cluster.api.account.AccessKeys.AccessKey;
+import io.spillway.cluster.api.account.CredentialsException;
 import io.spillway.cluster.api.account.Secret;
+import io.spillway.cluster.api.name.AccountName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,7 +41,7 @@ class RootCredentialsTest {
 
     @Test
     void twoAppliancesHaveDifferentKeys() {
-        assertThat(generator.next(RootCredentials.ACCOUNT)).isNotEqualTo(generator.next(RootCredentials.ACCOUNT));
+        assertThat(generator.next(AccountName.DEFAULT)).isNotEqualTo(generator.next(AccountName.DEFAULT));
     }
 
     @Test
@@ -59,7 +61,7 @@ class RootCredentialsTest {
     void theEnvironmentsKeyIsTakenAtTheFirstStartAndAcceptedAtLaterOnes() throws Exception {
         AccessKey first = ensure(GIVEN);
 
-        assertThat(first).isEqualTo(new AccessKey("operator", new Secret("a/secret+of=ours"), RootCredentials.ACCOUNT));
+        assertThat(first).isEqualTo(new AccessKey("operator", new Secret("a/secret+of=ours"), AccountName.DEFAULT));
         assertThat(ensure(GIVEN)).isEqualTo(first);
         assertThat(ensure(NOTHING)).isEqualTo(first);
     }
@@ -116,6 +118,6 @@ class RootCredentialsTest {
     }
 
     private AccessKey ensure(Map<String, String> environment) throws CredentialsException {
-        return RootCredentials.ensure(folder, environment, () -> generator.next(RootCredentials.ACCOUNT));
+        return RootCredentials.ensure(folder, environment, () -> generator.next(AccountName.DEFAULT));
     }
 }

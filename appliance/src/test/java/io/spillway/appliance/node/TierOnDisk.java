@@ -18,13 +18,9 @@ import java.util.concurrent.atomic.AtomicReference;
 
 import io.spillway.appliance.admin.AdminServer;
 import io.spillway.appliance.configuration.Configuration;
-import io.spillway.appliance.credentials.RootCredentials;
-import io.spillway.appliance.datadirectory.NodeIdentity;
-import io.spillway.appliance.encryption.AccountKeys;
-import io.spillway.appliance.encryption.MasterKeyRenewal;
-import io.spillway.appliance.encryption.MasterSeal;
 import io.spillway.appliance.metrics.Metrics;
 import io.spillway.appliance.metrics.StateMetrics;
+import io.spillway.appliance.transfer.MasterSeal;
 import io.spillway.cluster.ClusterConfiguration;
 import io.spillway.cluster.ClusterConfiguration.Storage;
 import io.spillway.cluster.ClusterNode;
@@ -57,6 +53,7 @@ import io.spillway.cluster.api.view.ClusterView;
 import io.spillway.cluster.chunk.DirectoryChunkVolume;
 import io.spillway.cluster.chunk.VolumeOwner;
 import io.spillway.cluster.chunk.VolumeOwner.VolumeIdentity;
+import io.spillway.cluster.datadirectory.NodeIdentity;
 import io.spillway.cluster.directory.SealedSite.Role;
 import io.spillway.cluster.directory.engine.DirectoryEngine;
 import io.spillway.cluster.placement.StoragePolicies;
@@ -69,8 +66,13 @@ import io.spillway.cluster.store.AccountAuthoriser;
 import io.spillway.cluster.view.NodeView;
 import io.spillway.policy.lifecycle.Lifecycle.SmallObjects;
 import io.spillway.replication.SitePair;
+import io.spillway.replication.site.AlarmSink;
+import io.spillway.replication.site.SiteContext;
+import io.spillway.replication.status.ReplicationLag;
 import io.spillway.tier.read.CloudRemoteChunks;
 import io.spillway.tier.read.ReadableTargets;
+import io.spillway.tiering.keys.AccountKeys;
+import io.spillway.tiering.keys.MasterKeyRotation;
 import io.spillway.transfer.job.JobStore;
 
 /** A cluster of one node in a folder and the tier over it, as the appliance puts them together, without its doors. */
@@ -149,8 +151,8 @@ public final class TierOnDisk implements AutoCloseable {
         SealedWebhooks webhooks = SealedWebhooks.open(directory, master);
         AccountKeys accountKeys = AccountKeys.open(folder.resolve("data"), master, random, clock);
         JobStore transfers = new JobStore(directory.texts(), new MasterSeal(master));
-        MasterKeyRenewal renewal = new MasterKeyRenewal(master, keys, targets, webhooks,
-                SealedSites.open(directory, master), transfers, accountKeys, MasterKeyRenewal.Others.NONE);
+        MasterKeyRotation renewal = new MasterKeyRotation(master, keys, targets, webhooks,
+                SealedSites.open(directory, master), () -> {}, accountKeys, MasterKeyRotation.Others.NONE);
         renewal.resume();
         TierStart.Tier tier = new TierStart(configuration, identity, clock, random, parts).run(cluster,
                 new TierStart.Registry(targets, StoredPolicies.open(directory), webhooks, accountKeys, renewal,
@@ -158,7 +160,7 @@ public final class TierOnDisk implements AutoCloseable {
                 SiteCopies.NONE);
         readable.set(tier.readable());
         tier.engine().start();
-        return new TierOnDisk(RootCredentials.ACCOUNT, parts, cluster, tier, keys, master, clock,
+        return new TierOnDisk(AccountName.DEFAULT, parts, cluster, tier, keys, master, clock,
                 folder.resolve("data/directory"));
     }
 
@@ -194,7 +196,7 @@ public final class TierOnDisk implements AutoCloseable {
                 routes.policies(), routes.engine(), routes.moves(), routes.census(), routes.backups(),
                 routes.webhooks(), routes.transfers().jobs(), Map::of,
                 Map.of("s3", Path.of("../connectors/s3-gateway/src/test/resources/tls/rsa.crt")), directory,
-                () -> Map.of("requests", 0L), () -> Optional.of(new SitePair.Lag(Duration.ZERO, 0, 0)),
+                () -> Map.of("requests", 0L), () -> Optional.of(new ReplicationLag(Duration.ZERO, 0, 0)),
                 cluster.directory().levels(),
                 Clock.systemUTC()));
     }
@@ -206,9 +208,9 @@ public final class TierOnDisk implements AutoCloseable {
 
     /** Makes it one of two sites, which may be told of the other one. It is closed with the node. */
     public SitePair pair(ClusterId self) {
-        return parts.add("the other site", new SitePair(new SitePair.Members(cluster, cluster.store(),
+        return parts.add("the other site", new SitePair(new SiteContext(cluster, cluster.store(),
                 SealedSites.open(cluster.directory(), master), keys, tier.ownTargets(), self, (_, _, _) -> false,
-                new SitePair.Alarms() {
+                new AlarmSink() {
                     @Override
                     public void raise(String subject, String message) {
                         tier.engine().alarmBook().raise(subject, message);

@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.Set;
 
 import io.spillway.appliance.admin.AdminServer;
-import io.spillway.appliance.datadirectory.NodeIdentity;
 import io.spillway.appliance.node.TierOnDisk;
+import io.spillway.cluster.datadirectory.NodeIdentity;
 import io.spillway.policy.Policy;
 import io.spillway.policy.Policy.PolicyVersion;
 import io.spillway.policy.Rule.Action;
@@ -20,6 +20,9 @@ import io.spillway.policy.evaluation.Evaluator;
 import io.spillway.policy.fact.Facts;
 import io.spillway.policy.language.TargetPrices;
 import io.spillway.tier.alarm.Alarm;
+import io.spillway.tiering.policy.BackgroundScans;
+import io.spillway.tiering.policy.PolicyPlans;
+import io.spillway.tiering.policy.PolicyScheduler;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -81,7 +84,7 @@ class FrozenPolicyTest {
         try (TierOnDisk node = TierOnDisk.open(folder, NodeIdentity.fresh(Clock.systemUTC()), Clock.systemUTC())) {
             node.createBucket("raw-1");
             node.put("raw-1", "a", new byte[10]);
-            PolicyRuns runs = node.routes().runs();
+            PolicyScheduler runs = node.routes().runs();
             node.routes().records().register("archive", REFUSED);
             for (int i = 0; i < 2; i++) {
                 runs.ask("archive", Optional.empty());

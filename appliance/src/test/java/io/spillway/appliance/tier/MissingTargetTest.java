@@ -13,12 +13,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-import io.spillway.appliance.datadirectory.NodeIdentity;
 import io.spillway.appliance.node.TierOnDisk;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.transition.Garbage;
+import io.spillway.cluster.datadirectory.NodeIdentity;
 import io.spillway.policy.check.CheckResult;
 import io.spillway.tier.target.Targets.Evacuation;
+import io.spillway.tiering.TierException;
+import io.spillway.tiering.target.TargetRequest;
+import io.spillway.tiering.target.admin.TargetAdministration;
+import io.spillway.tiering.target.admin.TargetReferences;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -154,7 +158,7 @@ class MissingTargetTest {
 
         assertThatExceptionOfType(TierException.class).isThrownBy(() -> targets.remove("burnt"))
                 .withMessageContaining("spillway target remove burnt --lost");
-        TargetUse.Left left = targets.left("burnt");
+        TargetReferences.Left left = targets.left("burnt");
         assertThat(left.objects()).isEqualTo(2);
         assertThat(left.bytes()).isPositive();
         targets.removeLost("burnt");

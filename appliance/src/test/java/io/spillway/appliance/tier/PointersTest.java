@@ -26,8 +26,6 @@ import java.util.stream.Stream;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import io.spillway.appliance.datadirectory.NodeIdentity;
-import io.spillway.appliance.encryption.AccountKeys;
 import io.spillway.appliance.node.TierOnDisk;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.location.Location;
@@ -38,10 +36,15 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.Intent;
 import io.spillway.cluster.api.transition.SiteCopies;
 import io.spillway.cluster.api.transition.SiteCopies.Answer;
+import io.spillway.cluster.datadirectory.NodeIdentity;
+import io.spillway.cluster.datadirectory.SecretFiles;
 import io.spillway.cluster.directory.ObjectVersion;
 import io.spillway.cluster.directory.SealedSite.Role;
 import io.spillway.policy.check.CheckResult;
 import io.spillway.replication.SitePair;
+import io.spillway.replication.status.BucketProgress;
+import io.spillway.replication.transport.PeerCall;
+import io.spillway.tiering.target.TargetRequest;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -103,13 +106,13 @@ class PointersTest {
             pair = node.pair(identity.cluster());
             server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
             server.setExecutor(Executors.newVirtualThreadPerTaskExecutor());
-            server.createContext(SitePair.PREFIX, this::answer);
+            server.createContext(PeerCall.PREFIX, this::answer);
             server.start();
         }
 
         private void answer(HttpExchange exchange) throws IOException {
             try (exchange) {
-                Optional<SitePair.Visit> visit = shut
+                Optional<PeerCall> visit = shut
                         ? Optional.empty()
                         : pair.admit(exchange.getRequestURI().getPath(),
                                 String.valueOf(exchange.getRequestHeaders().getFirst("Authorization")));
@@ -269,7 +272,7 @@ class PointersTest {
     /** Waits until the first site knows that the other one has everything. */
     private void awaitNoLag() throws Exception {
         await("nothing waits", () -> {
-            SitePair.BucketProgress progress = a.pair.status().orElseThrow().buckets().get(BUCKET);
+            BucketProgress progress = a.pair.status().orElseThrow().buckets().get(BUCKET);
             return progress != null && progress.whole() && progress.lagMillis() == 0 && progress.late() == 0;
         });
     }
@@ -409,7 +412,7 @@ class PointersTest {
 
     /** Accounts whose encryption keys a site has. */
     private List<String> keyOwners(Site site) throws IOException {
-        Path keys = folder.resolve(site == a ? "a" : "b").resolve("data").resolve(AccountKeys.FOLDER);
+        Path keys = folder.resolve(site == a ? "a" : "b").resolve("data").resolve(SecretFiles.ACCOUNT_KEYS);
         try (Stream<Path> files = Files.list(keys).filter(file -> file.toString().endsWith(".key"))) {
             List<String> owners = new ArrayList<>();
             for (Path file : files.toList()) {

@@ -9,13 +9,19 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 
-import io.spillway.appliance.datadirectory.NodeIdentity;
 import io.spillway.appliance.node.TierOnDisk;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.registry.KeptTexts;
+import io.spillway.cluster.datadirectory.NodeIdentity;
 import io.spillway.policy.check.CheckResult;
+import io.spillway.tiering.TierException;
+import io.spillway.tiering.status.TierStatistics;
+import io.spillway.tiering.target.TargetBudget;
+import io.spillway.tiering.target.TargetRateLimit;
+import io.spillway.tiering.target.TargetRequest;
+import io.spillway.tiering.target.admin.TargetAdministration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -32,7 +38,7 @@ class TargetBudgetTest {
 
     @Test
     void daysAndMonthsBeginAtTheTargetsMidnightAndOutliveARestart() throws Exception {
-        TargetPace pace = TargetPace.of(Map.of())
+        TargetRateLimit pace = TargetRateLimit.of(Map.of())
                 .with(Map.of("budget", "1MiB/day, 10 calls/month", "zone", PARIS.toString()));
         KeptTexts texts = new KeptTexts.InMemoryTexts();
         try (TargetBudget budget = new TargetBudget(texts, NODE, clock)) {
@@ -58,7 +64,8 @@ class TargetBudgetTest {
     /** Another node that leads begins no new month. */
     @Test
     void whatAllNodesHaveUsedCounts() throws Exception {
-        TargetPace pace = TargetPace.of(Map.of()).with(Map.of("budget", "10 calls/month", "zone", PARIS.toString()));
+        TargetRateLimit pace = TargetRateLimit.of(Map.of())
+                .with(Map.of("budget", "10 calls/month", "zone", PARIS.toString()));
         KeptTexts texts = new KeptTexts.InMemoryTexts();
         try (TargetBudget lost = new TargetBudget(texts, NODE, clock)) {
             lost.use("cold", PARIS, 0, 6);
@@ -112,13 +119,13 @@ class TargetBudgetTest {
             add(node, Map.of("compression", "off"));
             node.createBucket("one");
             move(node, "first");
-            TierCensus.InTarget before = node.routes().census().latest().orElseThrow().of("cold");
+            TierStatistics.InTarget before = node.routes().census().latest().orElseThrow().of("cold");
             assertThat(before.deadBytes()).isZero();
 
             node.delete("one", "first");
 
             clock.now = clock.now.plus(Duration.ofMinutes(1));
-            TierCensus.InTarget after = node.routes().census().latest().orElseThrow().of("cold");
+            TierStatistics.InTarget after = node.routes().census().latest().orElseThrow().of("cold");
             assertThat(after.objects()).isZero();
             assertThat(after.deadBytes()).isPositive().isEqualTo(before.bytes());
         }
@@ -132,7 +139,7 @@ class TargetBudgetTest {
             add(node, Map.of("encryption", "on"));
             node.createBucket("one");
             move(node, "first");
-            TierCensus.InTarget before = node.routes().census().latest().orElseThrow().of("cold");
+            TierStatistics.InTarget before = node.routes().census().latest().orElseThrow().of("cold");
             assertThat(before.shredded()).isZero();
             assertThat(before.backup()).isPresent();
             assertThat(node.routes().backups().turn("cold").last()).isEmpty();

@@ -31,8 +31,6 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 import com.sun.net.httpserver.HttpServer;
-import io.spillway.appliance.credentials.RootCredentials;
-import io.spillway.appliance.datadirectory.NodeIdentity;
 import io.spillway.appliance.node.TierOnDisk;
 import io.spillway.cluster.api.account.AccessKeys.AccessKey;
 import io.spillway.cluster.api.account.Secret;
@@ -42,7 +40,11 @@ import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.object.KeyRights;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.datadirectory.NodeIdentity;
 import io.spillway.cluster.registry.SealedWebhooks.Webhook;
+import io.spillway.notifications.WebhookClient;
+import io.spillway.notifications.WebhookDelivery;
+import io.spillway.notifications.Webhooks;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -164,7 +166,7 @@ class WebhooksTest {
     }
 
     private void tell(String... events) throws Exception {
-        webhooks().put(webhook(Optional.of(RootCredentials.ACCOUNT)));
+        webhooks().put(webhook(Optional.of(AccountName.DEFAULT)));
         tellOf(BUCKET, events);
     }
 
@@ -405,7 +407,7 @@ class WebhooksTest {
     /** Sends what waits, with little patience, and answers what was given up. */
     private List<MissedEvent> deliver(Predicate<List<MissedEvent>> enough) throws Exception {
         List<MissedEvent> missed = new CopyOnWriteArrayList<>();
-        Delivery.Listener listener = new Delivery.Listener() {
+        WebhookDelivery.Listener listener = new WebhookDelivery.Listener() {
             @Override
             public void missed(Webhook webhook, MissedEvent event) {
                 missed.add(event);
@@ -420,9 +422,10 @@ class WebhooksTest {
             @Override
             public void waits(Webhook webhook, Optional<Instant> since) {}
         };
-        var patience = new Delivery.Patience(Duration.ofMillis(10), Duration.ofMillis(20), Duration.ofSeconds(1),
+        var patience = new WebhookDelivery.Patience(Duration.ofMillis(10), Duration.ofMillis(20), Duration.ofSeconds(1),
                 Duration.ZERO);
-        try (Delivery delivery = new Delivery(webhook(Optional.empty()), "us-east-1", node.engine(), listener,
+        try (WebhookDelivery delivery = new WebhookDelivery(webhook(Optional.empty()), "us-east-1", node.engine(),
+                listener,
                 patience)) {
             until(() -> enough.test(missed) && delivery.waitingSince().isEmpty());
         }

@@ -33,19 +33,20 @@ import io.spillway.tier.run.ExpiryBrakeAlarms;
 import io.spillway.tier.run.PolicyGate;
 import io.spillway.tier.run.PressureRelief;
 import io.spillway.tier.run.Spending;
+import io.spillway.tier.schedule.PendingRestores;
 import io.spillway.tier.target.TargetCircuitBreaker;
 import io.spillway.tier.target.TargetWatch;
 import io.spillway.tier.target.Targets;
 
 /** The engine's parts, put together. */
-record EngineParts(AlarmBook alarms, TargetCircuitBreaker breaker, IntentJournal journal, MoveOut moves,
+public record EngineParts(AlarmBook alarms, TargetCircuitBreaker breaker, IntentJournal journal, MoveOut moves,
         Recaller recalls,
         BackupMaker backups, Releaser releaser, RemoteCollector collector, PolicyGate gate, PressureRelief relief,
         Spending spending, ExpiryBrakeAlarms brakes, TargetWatch watch, Evacuator evacuator, RestoresAhead ahead,
         PairedCopies copies,
         ArchiveRestores restores,
         Auditor auditor,
-        RecallRequests requests, RecallJobs jobs, RestingRecalls resting, ClientsFirst clients,
+        RecallRequests requests, RecallJobs jobs, PendingRestores resting, ClientsFirst clients,
         RetentionKeeper retention) {
     /** @param planned told when something has been planned */
     static EngineParts of(TieringPorts ports, EngineSettings settings, TieringTools tools, Runnable planned) {
@@ -115,7 +116,7 @@ record EngineParts(AlarmBook alarms, TargetCircuitBreaker breaker, IntentJournal
                 spending, new ExpiryBrakeAlarms(directory.expiry(), directory.candidates(), ports.policies(), alarms),
                 watch,
                 evacuator, ahead, copies, restores, auditor, requests, jobs,
-                new RestingRecalls(restores, name -> isArchive(ports.targets(), name), clock), clients, retention);
+                new PendingRestores(restores, name -> isArchive(ports.targets(), name), clock), clients, retention);
     }
 
     private static boolean isArchive(Targets targets, String name) {

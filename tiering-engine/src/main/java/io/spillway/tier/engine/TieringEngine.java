@@ -44,6 +44,8 @@ import io.spillway.tier.run.RequestedMoves;
 import io.spillway.tier.run.RunCourse;
 import io.spillway.tier.run.RunRequest;
 import io.spillway.tier.run.Spending;
+import io.spillway.tier.schedule.ReleaseWorkers;
+import io.spillway.tier.schedule.TransitionScheduler;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -62,7 +64,7 @@ public final class TieringEngine implements AutoCloseable {
     private final EngineSettings settings;
     private final TieringTools tools;
     private final EngineParts parts;
-    private final Rounds rounds;
+    private final TransitionScheduler transitions;
     private final Semaphore wake = new Semaphore(0);
     private final AtomicReference<Optional<Epoch>> epoch = new AtomicReference<>(Optional.empty());
     private volatile boolean closed;
@@ -79,7 +81,12 @@ public final class TieringEngine implements AutoCloseable {
         this.settings = settings;
         this.tools = tools;
         this.parts = EngineParts.of(ports, settings, tools, wake::release);
-        this.rounds = new Rounds(ports, parts, settings, wake::release);
+        this.transitions = new TransitionScheduler(ports.directory().transitions(), ports.directory().time(),
+                ports.node().turn(), parts.journal(), parts.moves(), parts.recalls(), parts.jobs(),
+                new ReleaseWorkers(ports.targets(), parts.releaser(), parts.relief(), parts.backups(), parts.breaker(),
+                        wake::release),
+                parts.resting(), parts.gate(), parts.evacuator(), parts.clients(), parts.breaker(),
+                settings.parallelMoves(), wake::release);
     }
 
     /** Begins to work in the background, recovery first. */
@@ -92,7 +99,7 @@ public final class TieringEngine implements AutoCloseable {
                 .start(() -> repeat("a look at the targets", () -> {
                     parts.brakes().look();
                     parts.watch().look();
-                }, () -> parts.watch().rest(rounds::standStill)));
+                }, () -> parts.watch().rest(transitions::standStill)));
         restorer = Thread.ofVirtual().name("tiering-restores").start(() -> repeat("a look at restores", () -> {
             do {
                 if (parts.restores().look()) {
@@ -111,7 +118,7 @@ public final class TieringEngine implements AutoCloseable {
 
     /** Looks once at all open work, and begins what can be done. */
     void round() throws ObjectStoreException, InterruptedException {
-        rounds.run();
+        transitions.run();
     }
 
     /** Runs a policy once: plans and returns; what it planned is taken up at once. */
@@ -138,7 +145,7 @@ public final class TieringEngine implements AutoCloseable {
      */
     public boolean settle(String policy, Instant instant, Duration limit)
             throws ObjectStoreException, InterruptedException {
-        return rounds.settle(policy, instant, limit);
+        return transitions.settle(policy, instant, limit);
     }
 
     /** Queues the move of one version to a target. The next round takes it up, so that small objects share packs. */
@@ -154,7 +161,7 @@ public final class TieringEngine implements AutoCloseable {
      * rule keeps. The backup and the verification that precede every release still apply.
      */
     public void releaseEarly(ContainerRef container, String prefix) throws ObjectStoreException, InterruptedException {
-        rounds.releaseEarly(container, prefix);
+        transitions.releaseEarly(container, prefix);
     }
 
     /** Asks for an object's bytes to be brought back for good; what was planned is taken up at once. */
@@ -356,7 +363,7 @@ public final class TieringEngine implements AutoCloseable {
     @Override
     public synchronized void close() {
         closed = true;
-        rounds.end();
+        transitions.end();
         try {
             end(worker);
             end(cleaner);
@@ -367,7 +374,7 @@ public final class TieringEngine implements AutoCloseable {
             end(copier);
             end(locker);
             parts.jobs().close();
-            if (!rounds.awaitQuiet(CLOSING)) {
+            if (!transitions.awaitQuiet(CLOSING)) {
                 LOG.info("moves are still running; they go on after the next start");
             }
         } catch (InterruptedException e) {

@@ -5,6 +5,8 @@ import java.util.regex.Pattern;
 /** The name of an account (a tenant): 1 to 64 of {@code a-z 0-9 . _ -}, beginning with a letter or a digit. */
 public record AccountName(String value) implements Comparable<AccountName> {
     private static final Pattern LEGAL = Pattern.compile("[a-z0-9][a-z0-9._-]{0,63}");
+    /** The operator's own account, which the root key belongs to. */
+    public static final AccountName DEFAULT = new AccountName("default");
 
     public AccountName {
         if (!LEGAL.matcher(value).matches()) {

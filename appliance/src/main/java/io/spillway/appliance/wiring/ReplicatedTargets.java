@@ -1,0 +1,51 @@
+package io.spillway.appliance.wiring;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+import io.spillway.cluster.api.location.RemoteChunks;
+import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.registry.TargetRecords;
+import io.spillway.cluster.api.registry.TargetRecords.TargetRecord;
+import io.spillway.replication.site.LocalTargets;
+import io.spillway.tier.engine.TieringEngine;
+import io.spillway.tiering.keys.AccountKeys;
+import io.spillway.tiering.target.TargetRequest;
+
+/** What the other site of a pair has to do with the targets here. */
+public record ReplicatedTargets(TargetRecords records, AccountKeys accountKeys, RemoteChunks chunks,
+        TieringEngine engine) implements LocalTargets {
+    @Override
+    public void lookAgain() {
+        engine.lookAtTargetsSoon();
+    }
+
+    @Override
+    public Map<String, String> fingerprints() {
+        return records.list().stream().collect(Collectors.toMap(TargetRecord::name, TargetRecord::fingerprint));
+    }
+
+    @Override
+    public List<String> readOnly() {
+        return records.list().stream().filter(record -> TargetRequest.isReadOnly(record.settings()))
+                .map(TargetRecord::name).toList();
+    }
+
+    @Override
+    public String keys(Set<AccountName> accounts) {
+        return accountKeys.share(accounts);
+    }
+
+    @Override
+    public void takeKeys(String keys, Set<AccountName> shared) throws IOException {
+        accountKeys.takeOver(keys, shared);
+    }
+
+    @Override
+    public String toString() {
+        return "targets " + fingerprints().keySet();
+    }
+}

@@ -1,0 +1,54 @@
+package io.spillway.appliance.tier;
+
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+
+import io.spillway.appliance.node.TierOnDisk;
+import io.spillway.tiering.backup.BackupRun;
+import io.spillway.tiering.backup.BackupScheduler;
+import io.spillway.tiering.target.TargetRequest;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+class BackupSchedulerTest {
+    @TempDir
+    Path folder;
+
+    /** Whoever writes into the folder {@code far} opens its lock first, and a pipe opens only when somebody reads from it. */
+    @Test
+    void aTargetThatHangsHoldsUpNoBackupToAnother() throws Exception {
+        Path lock = folder.resolve("far/.spillway/lock");
+        try (TierOnDisk node = TierOnDisk.open(folder)) {
+            node.createBucket("one");
+            for (String target : List.of("near", "far")) {
+                var _ = node.routes().targets().add(new TargetRequest(target, "directory",
+                        Map.of("path", folder.resolve(target).toString()), Map.of()));
+            }
+            Files.delete(lock);
+            assertThat(new ProcessBuilder("mkfifo", lock.toString()).start().waitFor()).isZero();
+            try {
+                BackupScheduler backups = node.routes().backups();
+                BackupRun far = backups.begin("far");
+                BackupRun near = backups.begin("near");
+                long end = System.nanoTime() + Duration.ofMinutes(1).toNanos();
+                while (backups.find(near.id()).orElseThrow().state() instanceof BackupRun.Running) {
+                    assertThat(System.nanoTime()).as("the backup to near ends").isLessThan(end);
+                    Thread.sleep(10);
+                }
+                assertThat(backups.find(near.id()).orElseThrow().state()).isInstanceOf(BackupRun.Done.class);
+                assertThat(backups.find(far.id()).orElseThrow().state()).isInstanceOf(BackupRun.Running.class);
+            } finally {
+                try (FileChannel _ = FileChannel.open(lock, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+                    Files.delete(lock);
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,121 @@
+package io.spillway.cloud.b2;
+
+import java.net.URI;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+import io.spillway.cloud.api.CloudKey;
+import io.spillway.cloud.api.CloudStore;
+import io.spillway.cloud.api.network.Network;
+import io.spillway.cloud.api.provider.InvalidTargetException;
+import io.spillway.cloud.api.provider.NetworkSettings;
+import io.spillway.cloud.api.provider.TargetCredentials;
+import io.spillway.cloud.api.provider.TargetOptions;
+import io.spillway.cloud.api.provider.TargetProvider;
+import io.spillway.cloud.api.provider.TargetSettings;
+import io.spillway.cloud.b2.B2CloudStore.B2Credentials;
+
+/** Buckets of Backblaze B2. */
+public final class B2TargetProvider implements TargetProvider {
+    private static final String KEY_ID = "applicationKeyId";
+    private static final String KEY = "applicationKey";
+    /** Where the SDK asks without an endpoint: naming it makes no other place. */
+    private static final String BACKBLAZE = "https://api.backblazeb2.com";
+
+    @Override
+    public String type() {
+        return "b2";
+    }
+
+    @Override
+    public Set<String> options() {
+        return Set.of(TargetOptions.BUCKET, TargetOptions.PREFIX, TargetOptions.ENDPOINT, TargetOptions.CLASS,
+                TargetOptions.PROXY, TargetOptions.CA);
+    }
+
+    @Override
+    public Map<String, String> settings(TargetOptions request) throws InvalidTargetException {
+        requireKey(request.credentials());
+        Map<String, String> settings = new HashMap<>(Map.of(TargetOptions.BUCKET,
+                request.required(TargetOptions.BUCKET, "my-archive"), TargetOptions.PREFIX, request.prefix()));
+        settings.putAll(NetworkSettings.of(request));
+        Optional<String> endpoint = request.setting(TargetOptions.ENDPOINT);
+        if (endpoint.isPresent()) {
+            String url = TargetSettings.endpoint(endpoint.get());
+            if (!url.equals(BACKBLAZE)) {
+                settings.put(TargetOptions.ENDPOINT, url);
+            }
+        }
+        try {
+            target(settings);
+            return settings;
+        } catch (IllegalArgumentException e) {
+            throw new InvalidTargetException("the target cannot be described so: " + e.getMessage(), e);
+        }
+    }
+
+    private static void requireKey(TargetCredentials credentials) throws InvalidTargetException {
+        String wanted = "a file with the lines " + KEY_ID + " = ... and " + KEY + " = ... of an application key";
+        if (credentials.isEmpty()) {
+            throw new InvalidTargetException("a target of type b2 needs --credentials FILE, " + wanted);
+        }
+        for (String name : List.of(KEY_ID, KEY)) {
+            if (credentials.find(name).filter(value -> !value.isBlank()).isEmpty()) {
+                throw new InvalidTargetException(
+                        "the credentials of a target of type b2 have no " + name + "; --credentials takes "
+                                + wanted);
+            }
+        }
+    }
+
+    @Override
+    public CloudStore open(Map<String, String> settings, Supplier<TargetCredentials> credentials,
+            Predicate<CloudKey> holdsObjectData) {
+        return new B2CloudStore(target(settings), B2Settings.DEFAULT, network(settings, credentials.get()),
+                () -> credentials(credentials.get()));
+    }
+
+    private static Network network(Map<String, String> settings, TargetCredentials secrets) {
+        return NetworkSettings.network(settings, secrets,
+                new TargetSettings(settings).endpoint().orElse(URI.create(BACKBLAZE)));
+    }
+
+    @Override
+    public Optional<String> newerThanFormat23(Map<String, String> settings) {
+        return NetworkSettings.newerThanFormat23(settings);
+    }
+
+    @Override
+    public List<String> details(Map<String, String> settings, TargetCredentials credentials) {
+        return NetworkSettings.details(network(settings, credentials));
+    }
+
+    @Override
+    public String where(Map<String, String> settings) {
+        TargetSettings kept = new TargetSettings(settings);
+        return kept.bucket() + kept.endpoint().map(url -> " at " + url).orElse(" of Backblaze B2");
+    }
+
+    /** Prices do not differ between regions, and the SDK does not say which one it is. */
+    @Override
+    public Optional<PriceKey> priceKey(Map<String, String> settings) {
+        return new TargetSettings(settings).endpoint().isPresent()
+                ? Optional.empty()
+                : Optional.of(new PriceKey("b2", "us-west", "standard"));
+    }
+
+    private static B2Target target(Map<String, String> settings) {
+        TargetSettings kept = new TargetSettings(settings);
+        return new B2Target(kept.get(TargetOptions.BUCKET), kept.endpoint(), kept.get(TargetOptions.PREFIX));
+    }
+
+    private static B2Credentials credentials(TargetCredentials secrets) {
+        return new B2Credentials(secrets.find(KEY_ID).orElse(""),
+                secrets.find(KEY).orElse(""));
+    }
+}

@@ -1,0 +1,188 @@
+package io.spillway.cloud.directory;
+
+import java.io.IOException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+import io.spillway.cloud.api.CloudKey;
+import io.spillway.cloud.api.CloudStore;
+import io.spillway.cloud.api.provider.InvalidTargetException;
+import io.spillway.cloud.api.provider.TargetCredentials;
+import io.spillway.cloud.api.provider.TargetOptions;
+import io.spillway.cloud.api.provider.TargetProvider;
+
+/** Folders: a local disk, a mounted share, the front of a tape library. */
+public final class DirectoryTargetProvider implements TargetProvider {
+    private static final String TYPE = "directory";
+    private static final String ID = "id";
+
+    @Override
+    public String type() {
+        return TYPE;
+    }
+
+    @Override
+    public Set<String> options() {
+        return Set.of(TargetOptions.PATH, TargetOptions.PREFIX, TargetOptions.CLASS);
+    }
+
+    /** Whether the folder of a target has its marker on this node. */
+    @Override
+    public boolean isMounted(Map<String, String> settings) {
+        DirectoryTarget target = target(settings);
+        try {
+            return DirectoryCloudStore.idOf(target.root()).equals(Optional.of(target.id()));
+        } catch (IOException _) {
+            return false;
+        }
+    }
+
+    @Override
+    public Map<String, String> settings(TargetOptions request) throws InvalidTargetException {
+        return settings(request, DirectoryCloudStore::mark);
+    }
+
+    /** Only reads. An empty mount point must not be made a target in the place of the one that is not mounted. */
+    @Override
+    public Map<String, String> settingsOfExisting(TargetOptions request) throws InvalidTargetException {
+        return settings(request, path -> DirectoryCloudStore.idOf(path).orElseThrow(() -> new IOException(
+                "it is no target of a Spillway node; mount the right folder, or correct --path")));
+    }
+
+    /** Finds or makes the id that a folder has as a target. */
+    @FunctionalInterface
+    private interface Marking {
+        String idOf(Path path) throws IOException;
+    }
+
+    private Map<String, String> settings(TargetOptions request, Marking marking) throws InvalidTargetException {
+        if (!request.credentials().isEmpty()) {
+            throw new InvalidTargetException("a target of type directory takes no --credentials; leave them out");
+        }
+        if (request.setting(TargetOptions.LAYOUT).equals(Optional.of("native"))) {
+            throw new InvalidTargetException(
+                    "--layout native needs a target that keeps versions, and a folder keeps none; leave it"
+                            + " out, or take a bucket of S3 or B2");
+        }
+        Path path = path(request);
+        try {
+            // A prefix that is not legal is refused before the folder is made.
+            var _ = new DirectoryTarget(path, "", request.prefix());
+            Map<String, String> settings = new HashMap<>(Map.of(TargetOptions.PATH, path.toString(), ID,
+                    marking.idOf(path), TargetOptions.PREFIX, request.prefix()));
+            target(settings);
+            return settings;
+        } catch (IOException e) {
+            throw new InvalidTargetException("the folder " + path + " cannot be used as a target: "
+                    + (e instanceof FileSystemException
+                            ? e + "; see that it is a folder and may be written"
+                            : e.getMessage()),
+                    e);
+        } catch (IllegalArgumentException e) {
+            throw new InvalidTargetException("--prefix " + request.prefix() + ": " + e.getMessage(), e);
+        }
+    }
+
+    @Override
+    public void requireApart(TargetOptions request, Map<String, Map<String, String>> others)
+            throws InvalidTargetException {
+        Path path = path(request);
+        for (Map.Entry<String, Map<String, String>> other : others.entrySet()) {
+            Path theirs = Path.of(setting(other.getValue(), TargetOptions.PATH));
+            if (!isApart(path, theirs)) {
+                throw new InvalidTargetException("--path " + path + " and the folder of target " + other.getKey() + ", "
+                        + theirs + ", lie in each other; take a folder beside it, or the same one with a --prefix");
+            }
+        }
+    }
+
+    private static boolean isApart(Path one, Path other) throws InvalidTargetException {
+        try {
+            Path first = real(one);
+            Path second = real(other);
+            return first.equals(second) || !(first.startsWith(second) || second.startsWith(first));
+        } catch (IOException e) {
+            throw new InvalidTargetException("the folders " + one + " and " + other + " cannot be compared: " + e, e);
+        }
+    }
+
+    private Path path(TargetOptions request) throws InvalidTargetException {
+        String given = request.required(TargetOptions.PATH, "/mnt/archive");
+        try {
+            Path path = Path.of(given).normalize();
+            if (!path.isAbsolute()) {
+                throw new InvalidTargetException(
+                        "--path " + given + " is not absolute; the appliance runs in another folder");
+            }
+            Path real = real(path);
+            for (Path folder : request.reserved()) {
+                Path ours = real(folder);
+                if (real.startsWith(ours) || ours.startsWith(real)) {
+                    throw new InvalidTargetException(
+                            "--path " + path + (real.equals(path) ? "" : ", which is " + real + ",")
+                                    + " shares its folder with the appliance's own " + folder + "; take another");
+                }
+            }
+            return path;
+        } catch (IOException e) {
+            throw new InvalidTargetException("--path " + given + " cannot be followed: " + e + "; take another", e);
+        } catch (InvalidPathException e) {
+            throw new InvalidTargetException("--path " + given + " is no path: " + e.getReason(), e);
+        }
+    }
+
+    /** Where a path leads behind all links, also those of folders above one that is still to be made. */
+    private static Path real(Path path) throws IOException {
+        try {
+            return path.toRealPath();
+        } catch (NoSuchFileException _) {
+            Path parent = path.getParent();
+            if (Files.isSymbolicLink(path)) {
+                return real(path.resolveSibling(Files.readSymbolicLink(path)).normalize());
+            }
+            return parent == null ? path : real(parent).resolve(path.getFileName());
+        }
+    }
+
+    @Override
+    public CloudStore open(Map<String, String> settings, Supplier<TargetCredentials> credentials,
+            Predicate<CloudKey> holdsObjectData) {
+        return new DirectoryCloudStore(target(settings));
+    }
+
+    /** Disks of one's own are as well guarded as the volumes. */
+    @Override
+    public boolean encryptsByDefault() {
+        return false;
+    }
+
+    @Override
+    public Optional<String> newerThanFormat23(Map<String, String> settings) {
+        return Optional.empty();
+    }
+
+    @Override
+    public String where(Map<String, String> settings) {
+        String prefix = setting(settings, TargetOptions.PREFIX);
+        return setting(settings, TargetOptions.PATH) + (prefix.isEmpty() ? "" : "/" + prefix);
+    }
+
+    private static DirectoryTarget target(Map<String, String> settings) {
+        return new DirectoryTarget(Path.of(setting(settings, TargetOptions.PATH)), setting(settings, ID),
+                setting(settings, TargetOptions.PREFIX));
+    }
+
+    private static String setting(Map<String, String> settings, String key) {
+        return Objects.requireNonNull(settings.get(key), key);
+    }
+}

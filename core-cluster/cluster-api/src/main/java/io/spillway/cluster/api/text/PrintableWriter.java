@@ -1,0 +1,48 @@
+package io.spillway.cluster.api.text;
+
+import java.io.FilterWriter;
+import java.io.IOException;
+import java.io.Writer;
+
+/** Shows control characters as {@code ?}: whoever names an object must not control the terminal that prints the name. */
+public final class PrintableWriter extends FilterWriter {
+    public PrintableWriter(Writer terminal) {
+        super(terminal);
+    }
+
+    @Override
+    public void write(int one) throws IOException {
+        out.write(printable((char) one));
+    }
+
+    @Override
+    public void write(char[] text, int offset, int length) throws IOException {
+        write(new String(text, offset, length), 0, length);
+    }
+
+    @Override
+    public void write(String text, int offset, int length) throws IOException {
+        char[] printable = new char[length];
+        for (int i = 0; i < length; i++) {
+            printable[i] = printable(text.charAt(offset + i));
+        }
+        out.write(printable, 0, length);
+    }
+
+    /** A name that has to stay on its line: one with a line break would look like a row of its own. */
+    public static String line(String name) {
+        return name.codePoints().map(one -> Character.isISOControl(one) ? '?' : printable(one))
+                .collect(StringBuilder::new, StringBuilder::appendCodePoint, StringBuilder::append).toString();
+    }
+
+    private static char printable(char one) {
+        return (char) printable((int) one);
+    }
+
+    private static int printable(int one) {
+        boolean control = Character.isISOControl(one) && one != '\n' && one != '\r' && one != '\t';
+        // What turns the direction of a text can make it look like another one.
+        boolean turning = (one >= 0x202a && one <= 0x202e) || (one >= 0x2066 && one <= 0x2069);
+        return control || turning || one == 0x2028 || one == 0x2029 ? '?' : one;
+    }
+}

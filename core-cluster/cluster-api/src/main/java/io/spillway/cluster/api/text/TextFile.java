@@ -1,0 +1,91 @@
+package io.spillway.cluster.api.text;
+
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+
+/** Reads the small text files that people write: policies, price books, lifecycle rules and configurations. */
+public final class TextFile {
+
+    /** The administration API takes no longer text either. */
+    private static final int MOST_BYTES = 512 << 10;
+
+    private TextFile() {}
+
+    /** The message names the file, the cause and the remedy. */
+    public static final class UnreadableException extends IOException {
+        private static final long serialVersionUID = 1;
+
+        UnreadableException(String message) {
+            super(message);
+        }
+    }
+
+    /**
+     * The text without its byte order mark. It is UTF-8, or UTF-16 as PowerShell and Notepad write it. Other encodings are
+     * refused, since a wrong guess would change the keys that a rule names.
+     *
+     * @param what the file is, such as {@code policy file}
+     */
+    public static String read(Path file, String what) throws UnreadableException {
+        String name = "the " + what + " " + file;
+        Charset charset;
+        byte[] bytes;
+        try (InputStream in = new BufferedInputStream(Files.newInputStream(file))) {
+            charset = unicode(in).orElse(StandardCharsets.UTF_8);
+            bytes = in.readNBytes(MOST_BYTES + 1);
+        } catch (NoSuchFileException _) {
+            throw new UnreadableException("there is no " + what + " " + file);
+        } catch (AccessDeniedException _) {
+            throw new UnreadableException(name + " cannot be read: permission denied");
+        } catch (IOException e) {
+            throw new UnreadableException(name + " cannot be read: " + e.getMessage());
+        }
+        if (bytes.length > MOST_BYTES) {
+            throw new UnreadableException(name + " is over " + (MOST_BYTES >> 10) + " KiB; is it the right file?");
+        }
+        CharBuffer text = CharBuffer.allocate(bytes.length);
+        boolean malformed = charset.newDecoder().decode(ByteBuffer.wrap(bytes), text, true).isError();
+        String read = text.flip().toString();
+        if (malformed) {
+            throw new UnreadableException(
+                    "%s is not %s text: line %d has a byte of another encoding, such as Windows-1252; save it as UTF-8"
+                            .formatted(name, charset, (read + "x").lines().count()));
+        }
+        return read;
+    }
+
+    /**
+     * The encoding that the first bytes show, if they do. A byte order mark is consumed.
+     *
+     * @param in supports {@link InputStream#mark}
+     */
+    public static Optional<Charset> unicode(InputStream in) throws IOException {
+        in.mark(4);
+        String head = HexFormat.of().formatHex(in.readNBytes(4));
+        in.reset();
+        for (Charset charset : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_32LE, StandardCharsets.UTF_32BE,
+                StandardCharsets.UTF_16LE, StandardCharsets.UTF_16BE)) {
+            byte[] mark = "\ufeff".getBytes(charset);
+            if (head.startsWith(HexFormat.of().formatHex(mark))) {
+                in.skipNBytes(mark.length);
+                return Optional.of(charset);
+            }
+        }
+        if (head.matches("((?!00)..00){2}")) {
+            return Optional.of(StandardCharsets.UTF_16LE);
+        }
+        return Optional.of(StandardCharsets.UTF_16BE).filter(_ -> head.matches("(00(?!00)..){2}"));
+    }
+}

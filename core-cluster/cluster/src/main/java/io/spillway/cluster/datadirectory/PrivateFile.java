@@ -1,0 +1,70 @@
+package io.spillway.cluster.datadirectory;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Set;
+
+/** Small files that only their owner may read (mode 0600), written whole or not at all. */
+public final class PrivateFile {
+    static final String TEMPORARY_SUFFIX = ".tmp";
+    private static final FileAttribute<Set<PosixFilePermission>> OWNER_ONLY = PosixFilePermissions
+            .asFileAttribute(PosixFilePermissions.fromString("rw-------"));
+
+    private PrivateFile() {}
+
+    /** Puts the file in place of any earlier one; when this returns, the file survives a power cut. */
+    public static void write(Path path, String text) throws IOException {
+        write(path, text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** The same with the content of another file, whoever may read that. */
+    public static void copy(Path from, Path to) throws IOException {
+        write(to, Files.readAllBytes(from));
+    }
+
+    /** The same with bytes. */
+    public static void write(Path path, byte[] content) throws IOException {
+        Path temporary = path.resolveSibling("." + path.getFileName() + TEMPORARY_SUFFIX);
+        Files.deleteIfExists(temporary);
+        try (FileChannel channel = FileChannel.open(temporary,
+                Set.of(StandardOpenOption.WRITE, StandardOpenOption.CREATE_NEW), OWNER_ONLY)) {
+            ByteBuffer bytes = ByteBuffer.wrap(content);
+            while (bytes.hasRemaining()) {
+                channel.write(bytes);
+            }
+            channel.force(true);
+        }
+        // Other nodes take the newer file, also if the clock was ahead when the former one was written.
+        long former = Files.exists(path) ? Files.getLastModifiedTime(path).toMillis() : 0;
+        if (Files.getLastModifiedTime(temporary).toMillis() <= former) {
+            Files.setLastModifiedTime(temporary, FileTime.fromMillis(former + 1));
+        }
+        move(temporary, path);
+    }
+
+    /** Renames within a folder, durably. */
+    static void move(Path from, Path to) throws IOException {
+        Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
+        syncFolderOf(to);
+    }
+
+    /** A renamed file may come back under its old name after a power cut unless its folder is synced. */
+    static void syncFolderOf(Path path) throws IOException {
+        Path folder = path.toAbsolutePath().getParent();
+        if (folder != null) {
+            try (FileChannel channel = FileChannel.open(folder, StandardOpenOption.READ)) {
+                channel.force(true);
+            }
+        }
+    }
+}

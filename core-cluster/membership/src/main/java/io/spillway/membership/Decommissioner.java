@@ -1,0 +1,54 @@
+package io.spillway.membership;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+
+import io.spillway.cluster.ClusterNode;
+import io.spillway.cluster.api.name.NodeId;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.conscience.Mark;
+import io.spillway.cluster.directory.engine.DirectoryEngine;
+import io.spillway.cluster.directory.engine.GroupMember;
+import io.spillway.cluster.directory.raft.ReplicatedLog.Peer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Removes decommissioned nodes once they are drained, and moves leadership off locked nodes. */
+final class Decommissioner {
+    private static final Logger LOG = LoggerFactory.getLogger(Decommissioner.class);
+
+    /** Looks whether it is time; only the node that leads does anything, and it never takes itself out. */
+    void look(ClusterNode own, NodeId self) {
+        DirectoryEngine directory = own.directory();
+        if (!directory.leads()) {
+            return;
+        }
+        if (own.conscience().mark(self).filter(new Mark.Locked(0)::equals).isPresent()) {
+            directory.handOver();
+            return;
+        }
+        List<Peer> members = directory.members();
+        for (Peer member : members) {
+            NodeId node = GroupMember.nodeOf(member.name());
+            if (own.conscience().mark(node).filter(new Mark.Draining(true)::equals).isPresent()) {
+                if (node.equals(self)) {
+                    directory.handOver();
+                } else if (own.repair().isEmpty(node)) {
+                    leave(own, members, member, node);
+                }
+                return;
+            }
+        }
+    }
+
+    private static void leave(ClusterNode own, List<Peer> members, Peer member, NodeId node) {
+        try {
+            own.directory().change(members.stream().filter(other -> !other.equals(member)).toList());
+            own.mark(node.toString(), Optional.empty());
+            LOG.info("node {} is empty, and has left", node);
+        } catch (IOException | ObjectStoreException e) {
+            LOG.warn("node {} is empty, and cannot leave now: {}", node, e.getMessage());
+        }
+    }
+}

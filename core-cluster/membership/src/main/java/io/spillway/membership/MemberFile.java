@@ -1,0 +1,75 @@
+package io.spillway.membership;
+
+import java.io.IOException;
+import java.io.StringReader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+import io.spillway.cluster.datadirectory.PrivateFile;
+import io.spillway.cluster.link.NodeAddress;
+
+/**
+ * What a data directory knows of its node's place among others, in the file {@code cluster/member}. A node that is alone has none.
+ *
+ * @param name of it as a member; empty if that is the id of the node
+ * @param address where the others reach this node
+ * @param joining the nodes that it still has to join; empty once it has
+ * @param replaced the member whose place it then takes; empty for none
+ */
+record MemberFile(String name, NodeAddress address, List<NodeAddress> joining, String replaced) {
+    static final String FOLDER = "cluster";
+    private static final String FILE = "member";
+    private static final String CERTIFICATES = "node.p12";
+
+    MemberFile {
+        joining = List.copyOf(joining);
+    }
+
+    static Path certificates(Path data) {
+        return data.resolve(FOLDER).resolve(CERTIFICATES);
+    }
+
+    static Optional<MemberFile> read(Path data) throws IOException {
+        Path file = data.resolve(FOLDER).resolve(FILE);
+        if (!Files.exists(file)) {
+            return Optional.empty();
+        }
+        Properties lines = new Properties();
+        lines.load(new StringReader(Files.readString(file)));
+        try {
+            return Optional.of(
+                    new MemberFile(lines.getProperty("name", ""), NodeAddress.parse(lines.getProperty("address", "")),
+                            addresses(lines.getProperty("joining", "")), lines.getProperty("replaced", "")));
+        } catch (IllegalArgumentException e) {
+            throw new IOException(file + " is damaged (" + e.getMessage() + "); put back a good copy", e);
+        }
+    }
+
+    static List<NodeAddress> addresses(String text) {
+        return Stream.of(text.split(",", -1)).filter(address -> !address.isBlank()).map(NodeAddress::parse).toList();
+    }
+
+    static String text(List<NodeAddress> addresses) {
+        return addresses.stream().map(NodeAddress::toString).collect(Collectors.joining(","));
+    }
+
+    void write(Path data) throws IOException {
+        Files.createDirectories(data.resolve(FOLDER));
+        PrivateFile.write(data.resolve(FOLDER).resolve(FILE), """
+                # This node's place among the others.
+                name=%s
+                address=%s
+                joining=%s
+                replaced=%s
+                """.formatted(name, address, text(joining), replaced));
+    }
+
+    MemberFile joined() {
+        return new MemberFile(name, address, List.of(), "");
+    }
+}

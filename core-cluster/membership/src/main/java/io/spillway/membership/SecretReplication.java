@@ -1,0 +1,145 @@
+package io.spillway.membership;
+
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+import io.spillway.cluster.account.MasterKey;
+import io.spillway.cluster.datadirectory.PrivateFile;
+import io.spillway.cluster.datadirectory.SecretFiles;
+
+/** Replicates key and token files between nodes. They stay out of the directory, because that is backed up. */
+final class SecretReplication {
+    private static final String MASTER_KEY = "master.key";
+    private static final List<String> NAMES = List.of(MASTER_KEY, "credentials", "admin-token", SecretFiles.ADMIN_KEYS);
+    private static final int LARGEST = 1 << 20;
+
+    private final Path data;
+
+    SecretReplication(Path data) {
+        this.data = data;
+    }
+
+    byte[] read() throws IOException {
+        List<Path> files = new ArrayList<>(NAMES.stream().map(data::resolve).filter(Files::exists).toList());
+        files.addAll(encryption());
+        ByteArrayOutputStream all = new ByteArrayOutputStream();
+        DataOutputStream out = new DataOutputStream(all);
+        for (Path file : files) {
+            byte[] bytes = Files.readAllBytes(file);
+            out.writeUTF(data.relativize(file).toString());
+            out.writeLong(time(file));
+            out.writeInt(bytes.length);
+            out.write(bytes);
+        }
+        return all.toByteArray();
+    }
+
+    private List<Path> encryption() throws IOException {
+        Path folder = data.resolve(SecretFiles.ACCOUNT_KEYS);
+        if (!Files.exists(folder)) {
+            return List.of();
+        }
+        try (Stream<Path> files = Files.list(folder)) {
+            return files.filter(file -> !file.getFileName().toString().startsWith(".")).sorted().toList();
+        }
+    }
+
+    private record Sent(long time, byte[] bytes) {}
+
+    /**
+     * Takes over what is newer, and every key that is not here. Only the mark of a key that was destroyed takes one away: whoever
+     * sends these files may have been away when a key was made.
+     *
+     * @return whether anything has changed
+     */
+    boolean merge(byte[] all) throws IOException {
+        Map<String, Sent> files = sent(all);
+        Path master = data.resolve(MASTER_KEY);
+        if (files.containsKey(MASTER_KEY) && Files.exists(master)
+                && !MasterKey.opens(files.get(MASTER_KEY).bytes, Files.readAllBytes(master))) {
+            // Somebody has put back an old copy there. Here it would leave secrets that nobody can open.
+            files.remove(MASTER_KEY);
+        }
+        return take(files);
+    }
+
+    /** The same with any newer master key, for a node whose own one opens nothing. */
+    boolean catchUp(byte[] all) throws IOException {
+        return take(sent(all));
+    }
+
+    /** The master key comes last by its name: until then, the former one is there for the files that it seals. */
+    private boolean take(Map<String, Sent> files) throws IOException {
+        boolean changed = false;
+        for (Map.Entry<String, Sent> file : files.entrySet()) {
+            Path path = data.resolve(file.getKey());
+            Sent sent = file.getValue();
+            if (!Files.exists(path) && !isDestroyed(file.getKey(), files)
+                    || Files.exists(path) && time(path) < sent.time
+                            && !Arrays.equals(Files.readAllBytes(path), sent.bytes)) {
+                Files.createDirectories(path.getParent());
+                PrivateFile.write(path, sent.bytes);
+                Files.setLastModifiedTime(path, FileTime.fromMillis(sent.time));
+                changed = true;
+            }
+        }
+        for (Path key : encryption()) {
+            if (isDestroyed(SecretFiles.ACCOUNT_KEYS + "/" + key.getFileName(), files)) {
+                PrivateFile.write(key, new byte[0]);
+                Files.delete(key);
+                changed = true;
+            }
+        }
+        return changed;
+    }
+
+    private static Map<String, Sent> sent(byte[] all) throws IOException {
+        Map<String, Sent> files = new TreeMap<>();
+        DataInputStream in = new DataInputStream(new ByteArrayInputStream(all));
+        while (in.available() > 0) {
+            String name = in.readUTF();
+            long time = in.readLong();
+            int length = in.readInt();
+            if (length < 0 || length > LARGEST || name.contains("..")) {
+                throw new IOException("the other node sends no shared files");
+            }
+            byte[] bytes = new byte[length];
+            in.readFully(bytes);
+            files.put(name, new Sent(time, bytes));
+        }
+        return files;
+    }
+
+    /** Whether another node has exactly what is here; when the files were written may differ. */
+    boolean isSame(byte[] theirs) throws IOException {
+        return contents(theirs).equals(contents(read()));
+    }
+
+    private static Map<String, ByteBuffer> contents(byte[] all) throws IOException {
+        Map<String, ByteBuffer> contents = new TreeMap<>();
+        sent(all).forEach((name, file) -> contents.put(name, ByteBuffer.wrap(file.bytes)));
+        return contents;
+    }
+
+    private boolean isDestroyed(String name, Map<String, Sent> files) {
+        return SecretFiles.tombstoneOf(name)
+                .filter(mark -> files.containsKey(mark) || Files.exists(data.resolve(mark))).isPresent();
+    }
+
+    private static long time(Path file) throws IOException {
+        return Files.getLastModifiedTime(file).toMillis();
+    }
+}

@@ -1,0 +1,106 @@
+package io.spillway.membership;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+
+import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.datadirectory.DataDirectory;
+import io.spillway.cluster.datadirectory.NodeIdentity;
+import io.spillway.cluster.directory.NamespaceCommand;
+import io.spillway.cluster.directory.Outcome;
+import io.spillway.cluster.link.RefusedCall;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Raises the format level once every node runs a release that supports it. Any node can do so, also beside an older leader. */
+public final class Upgrade {
+    /** Answers the highest level that a node supports. */
+    static final String SUPPORTED = "/format-level";
+    private static final Logger LOG = LoggerFactory.getLogger(Upgrade.class);
+    private static final Duration TIMEOUT = Duration.ofSeconds(3);
+
+    private final ClusterMembership nodes;
+    private final Path data;
+    private NodeIdentity identity;
+
+    Upgrade(ClusterMembership nodes, Path data, NodeIdentity identity) {
+        this.nodes = nodes;
+        this.data = data;
+        this.identity = identity;
+    }
+
+    static byte[] supportedHere() {
+        return Integer.toString(FormatLevel.NEWEST.number()).getBytes(StandardCharsets.US_ASCII);
+    }
+
+    /** The format level in force, the highest of this release, and what each node supports. */
+    public record Status(int level, int newest, List<NodeLevel> nodes) {
+        public boolean isFinished() {
+            return level >= newest;
+        }
+
+        public boolean allNodesSupportNewest() {
+            return !nodes.isEmpty()
+                    && nodes.stream().allMatch(node -> node.supports() != null && node.supports() >= newest);
+        }
+    }
+
+    /** The highest level that a node supports; null if the node does not answer. */
+    public record NodeLevel(String node, String address, @Nullable Integer supports) {}
+
+    /** Asks every node, each time: one may have been downgraded since it was last asked. */
+    public Status status() {
+        List<NodeLevel> levels = nodes.isTogether()
+                ? nodes.nodes().stream()
+                        .map(node -> new NodeLevel(node.node().toString(), node.address().toString(),
+                                supportedBy(node)))
+                        .toList()
+                : List.of(new NodeLevel(nodes.self().toString(), "", FormatLevel.NEWEST.number()));
+        int level = nodes.cluster().directory().levels().current().number();
+        return new Status(level, FormatLevel.NEWEST.number(), levels);
+    }
+
+    private @Nullable Integer supportedBy(ClusterMembership.NodeState node) {
+        if (node.node().equals(nodes.self())) {
+            return FormatLevel.NEWEST.number();
+        }
+        try {
+            return Integer.valueOf(new String(nodes.client(node.address()).call("GET", SUPPORTED, new byte[0], TIMEOUT),
+                    StandardCharsets.US_ASCII));
+        } catch (IOException e) {
+            // The release of format 23 does not know the question.
+            return e instanceof RefusedCall refused && refused.status() == RefusedCall.NOT_FOUND
+                    ? Integer.valueOf(FormatLevel.BASE.number())
+                    : null;
+        }
+    }
+
+    /** Raises the level to this release's. Returns an unfinished status if a node is down or runs an older release. */
+    public Status finish() throws ObjectStoreException, IOException {
+        Status before = status();
+        if (!before.isFinished()) {
+            if (!before.allNodesSupportNewest()) {
+                return before;
+            }
+            Outcome.Applied _ = nodes.cluster().directory().propose(new NamespaceCommand.RaiseLevel(before.newest()))
+                    .applied();
+        }
+        recordLevel();
+        return status();
+    }
+
+    /** Has this node's identity file name the level in force. */
+    synchronized void recordLevel() throws IOException {
+        FormatLevel level = nodes.cluster().directory().levels().current();
+        if (identity.format() < level.number()) {
+            DataDirectory.raiseFormat(data, identity, level);
+            identity = identity.withFormat(level.number());
+            LOG.info("The data directory has format {}; earlier releases refuse it", level.number());
+        }
+    }
+}

@@ -1,0 +1,183 @@
+package io.spillway.notifications;
+
+import java.io.IOException;
+import java.net.Inet6Address;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+import io.spillway.cluster.api.text.PrintableWriter;
+import io.spillway.cluster.registry.SealedWebhooks.Webhook;
+import org.apache.hc.client5.http.DnsResolver;
+import org.apache.hc.client5.http.classic.methods.HttpPost;
+import org.apache.hc.client5.http.config.ConnectionConfig;
+import org.apache.hc.client5.http.config.RequestConfig;
+import org.apache.hc.client5.http.impl.classic.CloseableHttpClient;
+import org.apache.hc.client5.http.impl.classic.HttpClients;
+import org.apache.hc.client5.http.impl.io.PoolingHttpClientConnectionManagerBuilder;
+import org.apache.hc.core5.http.ClassicHttpResponse;
+import org.apache.hc.core5.http.ContentType;
+import org.apache.hc.core5.http.HttpEntity;
+import org.apache.hc.core5.http.io.entity.ByteArrayEntity;
+import org.apache.hc.core5.io.CloseMode;
+import org.apache.hc.core5.util.Timeout;
+
+/**
+ * Sends messages to one webhook. The address is checked when a connection is made, and the connection goes to the very
+ * address that was checked: a name that points elsewhere a moment later gains nothing. Redirects are not followed.
+ */
+public final class WebhookClient implements AutoCloseable {
+    private static final Duration CONNECT = Duration.ofSeconds(5);
+    /** From the first byte sent to the status of the answer. */
+    static final Duration ANSWER = Duration.ofSeconds(15);
+    /** Bytes of an answer's body that are kept as a reason. */
+    private static final int REASON = 200;
+
+    private final Webhook webhook;
+    private final Duration patience;
+    private final CloseableHttpClient http;
+
+    /**
+     * @param connections at most, at a time
+     * @param patience for a whole request
+     */
+    public WebhookClient(Webhook webhook, int connections, Duration patience) {
+        this.webhook = webhook;
+        this.patience = patience;
+        ConnectionConfig connecting = ConnectionConfig.custom().setConnectTimeout(Timeout.of(CONNECT))
+                .setSocketTimeout(Timeout.of(patience)).build();
+        this.http = HttpClients.custom()
+                .setConnectionManager(PoolingHttpClientConnectionManagerBuilder.create()
+                        .setDnsResolver(new CheckedAddresses(webhook.inside())).setDefaultConnectionConfig(connecting)
+                        .setMaxConnPerRoute(connections).setMaxConnTotal(connections).build())
+                .setDefaultRequestConfig(RequestConfig.custom().setResponseTimeout(Timeout.of(patience)).build())
+                .disableRedirectHandling().disableAutomaticRetries().disableCookieManagement().disableAuthCaching()
+                .setUserAgent("Spillway").build();
+    }
+
+    /**
+     * Sends a message; when this returns, the receiver has taken it. Only the status of the answer counts: a body may never end.
+     *
+     * @throws IOException if it has not, and why
+     */
+    public void post(byte[] message) throws IOException {
+        HttpPost request = new HttpPost(webhook.url());
+        request.setEntity(new ByteArrayEntity(message, ContentType.APPLICATION_JSON));
+        webhook.token().ifPresent(token -> request.setHeader("Authorization", "Bearer " + token.reveal()));
+        send(request);
+    }
+
+    /** Timeouts of the client are for each read, and a receiver may send a byte now and then: so the whole has an end too. */
+    private void send(HttpPost request) throws IOException {
+        CompletableFuture<Boolean> late = new CompletableFuture<Boolean>().completeOnTimeout(true, patience.toMillis(),
+                TimeUnit.MILLISECONDS);
+        CompletableFuture<Void> _ = late.thenRun(request::cancel);
+        try {
+            ClassicHttpResponse answer = http.executeOpen(null, request, null);
+            HttpEntity body = answer.getEntity();
+            String reason = "";
+            if (body == null || body.getContentLength() == 0) {
+                // The connection goes back to the pool, and stays open.
+                answer.close();
+            } else {
+                reason = isTaken(answer) ? "" : begin(body);
+                request.cancel();
+            }
+            if (!isTaken(answer)) {
+                throw new IOException("it answered with status " + answer.getCode() + reason);
+            }
+        } catch (IOException e) {
+            throw late.isDone()
+                    ? new IOException("it did not answer within " + patience.toSeconds() + " seconds", e)
+                    : e;
+        } finally {
+            late.cancel(false);
+        }
+    }
+
+    private static boolean isTaken(ClassicHttpResponse answer) {
+        return answer.getCode() / 100 == 2;
+    }
+
+    /** What came first of a body, which mostly says what is wrong. */
+    private static String begin(HttpEntity body) {
+        byte[] bytes = new byte[REASON];
+        try {
+            int length = body.getContent().read(bytes);
+            return length <= 0
+                    ? ""
+                    : ": " + PrintableWriter.line(new String(bytes, 0, length, StandardCharsets.UTF_8).strip());
+        } catch (IOException _) {
+            return "";
+        }
+    }
+
+    @Override
+    public void close() {
+        http.close(CloseMode.IMMEDIATE);
+    }
+
+    /** Finds addresses, and refuses those inside the network unless the operator has permitted them. */
+    record CheckedAddresses(boolean inside) implements DnsResolver {
+        @Override
+        public InetAddress[] resolve(String host) throws UnknownHostException {
+            InetAddress[] addresses = InetAddress.getAllByName(host);
+            for (InetAddress address : addresses) {
+                if (!inside && isInside(address)) {
+                    throw new InsideException(host + " is " + address.getHostAddress()
+                            + ", an address inside the network; if it may be told, add the webhook with --inside");
+                }
+            }
+            return addresses;
+        }
+
+        /**
+         * Looks where a name leads now. One that leads nowhere may do so later, and each connection is checked again.
+         *
+         * @throws IllegalArgumentException if that is inside the network
+         */
+        void requirePermitted(String host) {
+            try {
+                InetAddress[] _ = resolve(host);
+            } catch (InsideException e) {
+                throw new IllegalArgumentException(e.getMessage(), e);
+            } catch (UnknownHostException _) {
+                // Nobody is reached by it.
+            }
+        }
+
+        private static final class InsideException extends UnknownHostException {
+            private static final long serialVersionUID = 1;
+
+            InsideException(String message) {
+                super(message);
+            }
+        }
+
+        @Override
+        public String resolveCanonicalHostname(String host) {
+            return host;
+        }
+
+        /** Whether an address is none of the public Internet: IANA's special-purpose registries. */
+        static boolean isInside(InetAddress address) {
+            if (address.isAnyLocalAddress() || address.isLoopbackAddress() || address.isLinkLocalAddress()
+                    || address.isSiteLocalAddress() || address.isMulticastAddress()) {
+                return true;
+            }
+            byte[] bytes = address.getAddress();
+            int first = bytes[0] & 0xff;
+            int second = bytes[1] & 0xff;
+            if (address instanceof Inet6Address) {
+                // Of all of IPv6, only 2000::/3 is public; in it, 2002::/16 and 2001::/32 carry addresses of IPv4.
+                return first >> 5 != 1 || (first == 0x20 && second == 2)
+                        || (first == 0x20 && second == 1 && bytes[2] == 0 && bytes[3] == 0);
+            }
+            return first == 0 || first >= 240 || (first == 100 && second >> 6 == 1)
+                    || (first == 192 && second == 0 && bytes[2] == 0) || (first == 198 && second >> 1 == 9);
+        }
+    }
+}

@@ -1,0 +1,269 @@
+package io.spillway.notifications;
+
+import java.io.IOException;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+import io.spillway.cluster.api.change.ChangeLog;
+import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.event.MissedEvent;
+import io.spillway.cluster.api.event.NotificationRule;
+import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
+import io.spillway.cluster.directory.engine.DirectoryEngine;
+import io.spillway.cluster.registry.SealedWebhooks;
+import io.spillway.cluster.registry.SealedWebhooks.Webhook;
+import io.spillway.notifications.WebhookClient.CheckedAddresses;
+import io.spillway.notifications.WebhookDelivery.Patience;
+import io.spillway.tier.alarm.AlarmBook;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The webhooks that operators have added, and how each of them is told of events. */
+public final class Webhooks implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Webhooks.class);
+    /** A webhook that restarts is away for some seconds, which is worth no alarm. */
+    private static final int FAILURES_BEFORE_ALARM = 4;
+    private static final int BUCKETS = 1000;
+    private static final Duration LOOK_EVERY = Duration.ofSeconds(2);
+    /** Events come within seconds; what waits for longer does so for a reason. */
+    private static final Duration LATE = Duration.ofMinutes(15);
+    /** A start does not know whether somebody has read of what was missed. */
+    private static final Duration TOLD_AGAIN = Duration.ofDays(7);
+
+    private final SealedWebhooks records;
+    private final DirectoryEngine directory;
+    private final AlarmBook alarms;
+    private final String region;
+    private final Clock clock;
+    private final Map<String, WebhookDelivery> deliveries = new HashMap<>();
+    /** What each has answered since it last took an event. */
+    private final Map<String, Failures> failures = new ConcurrentHashMap<>();
+    private final Set<String> late = ConcurrentHashMap.newKeySet();
+
+    /** Looks whether another node has changed them. */
+    private final Thread watch;
+
+    private record Failures(int count, String reason) {}
+
+    /**
+     * How a webhook does.
+     *
+     * @param delivered events since the start
+     * @param waitingSeconds how old the oldest event is that it has not taken; 0 if it has all
+     * @param problem why it takes nothing now
+     */
+    public record Standing(Webhook webhook, long delivered, long waitingSeconds, Optional<String> problem) {}
+
+    /** Begins to tell all webhooks. */
+    public Webhooks(SealedWebhooks records, DirectoryEngine directory, AlarmBook alarms, String region,
+            Clock clock) {
+        this.records = records;
+        this.directory = directory;
+        this.alarms = alarms;
+        this.region = region;
+        this.clock = clock;
+        for (Webhook webhook : records.list()) {
+            records.missed(webhook.name()).stream().findFirst()
+                    .filter(event -> event.time().isAfter(clock.instant().minus(TOLD_AGAIN)))
+                    .ifPresent(event -> new Told().raise(webhook, event));
+            begin(webhook);
+        }
+        this.watch = Thread.ofVirtual().name("webhooks-watch").start(this::watch);
+    }
+
+    private void watch() {
+        try {
+            while (true) {
+                Thread.sleep(LOOK_EVERY);
+                try {
+                    takeOver();
+                } catch (RuntimeException e) {
+                    LOG.warn("webhooks that another node has changed cannot be read now: {}", e.toString());
+                }
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Tells those that were added or changed on another node, in case this one leads next. */
+    private synchronized void takeOver() {
+        for (Webhook webhook : records.list()) {
+            WebhookDelivery known = deliveries.get(webhook.name());
+            if (known == null || !known.webhook().equals(webhook)) {
+                end(webhook.name());
+                begin(webhook);
+            }
+        }
+        List.copyOf(deliveries.keySet()).stream().filter(name -> records.find(name).isEmpty()).forEach(this::end);
+    }
+
+    private void begin(Webhook webhook) {
+        deliveries.put(webhook.name(), new WebhookDelivery(webhook, region, directory, new Told(), Patience.USUAL));
+    }
+
+    private synchronized void end(String name) {
+        WebhookDelivery delivery = deliveries.remove(name);
+        if (delivery != null) {
+            delivery.close();
+        }
+        new Told().clear(name);
+    }
+
+    /** All of them, by name. */
+    public synchronized List<Standing> list() {
+        return records.list().stream().map(this::standing).toList();
+    }
+
+    private Standing standing(Webhook webhook) {
+        Optional<WebhookDelivery> delivery = Optional.ofNullable(deliveries.get(webhook.name()));
+        return new Standing(webhook, delivery.map(WebhookDelivery::delivered).orElse(0L),
+                delivery.flatMap(WebhookDelivery::waitingSince)
+                        .map(since -> Math.max(0, clock.instant().getEpochSecond() - since.getEpochSecond()))
+                        .orElse(0L),
+                Optional.ofNullable(failures.get(webhook.name())).map(Failures::reason));
+    }
+
+    /**
+     * Adds a webhook, or gives a known one another address or token.
+     *
+     * @throws IllegalArgumentException if there is no such account, the webhook belongs to another one, or its address is inside the
+     *         network and that is not permitted
+     */
+    public Standing put(Webhook webhook) {
+        // Names may take long to resolve, and others want to look at the list.
+        new CheckedAddresses(webhook.inside()).requirePermitted(webhook.url().getHost());
+        return keep(webhook);
+    }
+
+    private synchronized Standing keep(Webhook webhook) {
+        webhook.account().filter(account -> !account.equals(AccountName.DEFAULT)
+                && !directory.accounts().contains(account)).ifPresent(account -> {
+                    throw new IllegalArgumentException("there is no account " + account + "; its first key makes it");
+                });
+        records.find(webhook.name()).filter(known -> !known.account().equals(webhook.account())).ifPresent(known -> {
+            String owner = known.account().map(AccountName::value).orElse("*");
+            throw new IllegalArgumentException("webhook " + webhook.name() + " belongs to account " + owner
+                    + "; change it with --account '" + owner + "', or choose another name");
+        });
+        records.put(webhook);
+        end(webhook.name());
+        begin(webhook);
+        return standing(webhook);
+    }
+
+    /** Forgets a webhook, unless a bucket's rules name it. */
+    public synchronized void remove(String name) throws WebhookException, ObjectStoreException {
+        require(name);
+        List<String> buckets = new ArrayList<>();
+        for (AccountName account : directory.accounts()) {
+            for (ContainerEntry bucket : directory.containersOf(account)) {
+                if (directory.notifications(bucket.ref()).stream().anyMatch(rule -> rule.webhook().equals(name))) {
+                    buckets.add(bucket.name().value());
+                }
+            }
+        }
+        if (!buckets.isEmpty()) {
+            throw new WebhookException("buckets tell webhook " + name + " of events: " + String.join(", ", buckets)
+                    + "; remove it from their notification configurations first");
+        }
+        end(name);
+        records.remove(name);
+        // Buckets that were removed wait for it still.
+        ChangeLog log = directory.changeLog();
+        String follower = NotificationRule.follower(name);
+        for (ContainerRef bucket : log.pending(follower, Optional.empty(), BUCKETS)) {
+            log.leave(follower, bucket);
+        }
+    }
+
+    /** Sends a test event. If the webhook takes it, alarms about it end. */
+    public void test(String name) throws WebhookException {
+        try (WebhookClient client = new WebhookClient(require(name), 1, WebhookClient.ANSWER)) {
+            client.post(EventMessage.test(clock.instant()));
+            new Told().clear(name);
+        } catch (IOException e) {
+            throw new WebhookException("webhook " + name + " does not take events: " + e.getMessage());
+        }
+    }
+
+    /** What a webhook will never get, and why; newest first. */
+    public List<MissedEvent> missed(String name) throws WebhookException {
+        return records.missed(require(name).name());
+    }
+
+    private Webhook require(String name) throws WebhookException {
+        return records.find(name).orElseThrow(
+                () -> new WebhookException("there is no webhook " + name + "; see: spillway webhook list"));
+    }
+
+    @Override
+    public synchronized void close() {
+        watch.interrupt();
+        deliveries.values().forEach(WebhookDelivery::close);
+        deliveries.clear();
+    }
+
+    /** Turns what deliveries meet into alarms and the list of what was missed. */
+    private final class Told implements WebhookDelivery.Listener {
+        @Override
+        public void missed(Webhook webhook, MissedEvent event) {
+            records.miss(webhook.name(), event);
+            raise(webhook, event);
+        }
+
+        private void raise(Webhook webhook, MissedEvent event) {
+            alarms.raise("webhook " + webhook.name() + ", missed events", "has missed events of bucket "
+                    + event.bucket() + " (" + event.reason() + "); see spillway webhook failures " + webhook.name()
+                    + ". This alarm ends with: spillway webhook test " + webhook.name());
+        }
+
+        @Override
+        public void takesNothing(Webhook webhook, String reason) {
+            Failures now = failures.merge(webhook.name(), new Failures(1, reason),
+                    (before, _) -> new Failures(before.count + 1, reason));
+            if (now.count >= FAILURES_BEFORE_ALARM) {
+                alarms.raise("webhook " + webhook.name(), "takes no events: " + reason
+                        + ". They wait, and are sent when it does; try: spillway webhook test " + webhook.name());
+            }
+        }
+
+        @Override
+        public void takesEvents(Webhook webhook) {
+            if (failures.remove(webhook.name()) != null) {
+                alarms.clear("webhook " + webhook.name());
+            }
+        }
+
+        @Override
+        public void waits(Webhook webhook, Optional<Instant> since) {
+            String subject = "webhook " + webhook.name() + ", late events";
+            if (since.filter(clock.instant().minus(LATE)::isAfter).isEmpty()) {
+                if (late.remove(webhook.name())) {
+                    alarms.clear(subject);
+                }
+            } else if (late.add(webhook.name())) {
+                alarms.raise(subject, "events have waited for more than " + LATE.toMinutes()
+                        + " minutes: it is away, slow, or takes those of some buckets only; see spillway webhook list");
+            }
+        }
+
+        void clear(String name) {
+            failures.remove(name);
+            late.remove(name);
+            alarms.clear("webhook " + name + ", late events");
+            alarms.clear("webhook " + name);
+            alarms.clear("webhook " + name + ", missed events");
+        }
+    }
+}

@@ -1,0 +1,475 @@
+package io.spillway.replication;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+
+import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
+import io.spillway.cluster.directory.SealedSite.Role;
+import io.spillway.cluster.directory.engine.DirectoryStream;
+import io.spillway.cluster.registry.SealedSites;
+import io.spillway.cluster.registry.SealedSites.Site;
+import io.spillway.replication.failover.DivergentWrites;
+import io.spillway.replication.failover.FailoverDrill;
+import io.spillway.replication.failover.SiteRoles;
+import io.spillway.replication.failover.SwitchoverCheck;
+import io.spillway.replication.protocol.Link;
+import io.spillway.replication.protocol.Message;
+import io.spillway.replication.protocol.Message.Answered;
+import io.spillway.replication.protocol.Message.Said;
+import io.spillway.replication.protocol.MessageFormat;
+import io.spillway.replication.protocol.MessageFormat.Numbered;
+import io.spillway.replication.site.Intervals;
+import io.spillway.replication.site.SiteContext;
+import io.spillway.replication.status.BucketProgress;
+import io.spillway.replication.status.DrillReport;
+import io.spillway.replication.status.PairStatus;
+import io.spillway.replication.status.ReplicationLag;
+import io.spillway.replication.status.VerificationReport;
+import io.spillway.replication.stream.ChangeReceiver;
+import io.spillway.replication.stream.ChangeSender;
+import io.spillway.replication.stream.PointerVerifier;
+import io.spillway.replication.stream.Replicator;
+import io.spillway.replication.transport.LongPollLink;
+import io.spillway.replication.transport.PairKey;
+import io.spillway.replication.transport.PeerCall;
+import io.spillway.replication.transport.PeerSiteClient;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The session between two paired sites: heartbeats, the primary's change stream, and role changes. */
+final class ReplicationSession implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(ReplicationSession.class);
+    private static final String SAY = PeerCall.PREFIX + "say";
+    private static final String LISTEN = PeerCall.PREFIX + "listen";
+    private static final Duration ANSWER = Duration.ofSeconds(30);
+    /** While nothing changes here. So old may be the time up to which the other site has everything. */
+    private static final Duration REST = Duration.ofMillis(500);
+    /** The first change after a rest is seldom alone. */
+    private static final Duration GATHERING = Duration.ofMillis(20);
+    /** So many messages wait at a site that cannot call, while others are carried out. */
+    private static final int LISTENERS = 4;
+
+    private final SiteContext members;
+    private final SealedSites sites;
+    private final PairKey key;
+    private final Optional<PeerSiteClient> dialled;
+    private final LongPollLink awaited;
+    private final SiteRoles roles;
+    private final Replicator replicator;
+    private final ChangeReceiver receiver;
+    private final DivergentWrites leftBehind;
+    private final PeerOutageAlarm silence;
+    private final SiteAlarms alarms;
+    private final SwitchoverCheck lastComparison;
+    private final FailoverDrill drill;
+    private final RetainedCopies copies;
+    private final Link link;
+    private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+    private volatile @Nullable String problem;
+    private Instant lastBeat = Instant.EPOCH;
+    private Message.Age accountsAsOf = new Message.Age(0, 0);
+
+    /** @param doubt for how long it is not sure that the roles are as they were */
+    ReplicationSession(SiteContext members, Site site, ChangeSender.Patience patience, Duration doubt) {
+        this.members = members;
+        this.sites = members.sites();
+        this.key = new PairKey(site.secret(), members.random());
+        this.dialled = site.endpoints().isEmpty()
+                ? Optional.empty()
+                : Optional.of(new PeerSiteClient(site.endpoints(), key));
+        this.awaited = new LongPollLink(members.random().nextLong());
+        Link link = dialled.isPresent() ? this::call : awaited;
+        members.node().arriving().forget();
+        this.receiver = new ChangeReceiver(members.node(), members.keys(),
+                new PointerVerifier(members.targets().chunks(), threads));
+        this.replicator = new Replicator(members, link, receiver, patience, threads);
+        this.leftBehind = new DivergentWrites(members, link, replicator::hasGoneBack);
+        this.roles = new SiteRoles(members, site, replicator, leftBehind, patience.silence(), doubt);
+        this.link = link;
+        this.copies = new RetainedCopies(members, link, roles, replicator);
+        this.drill = new FailoverDrill(members, threads);
+        this.silence = new PeerOutageAlarm(roles, members.clock(), patience.silence(),
+                () -> Optional.ofNullable(problem));
+        this.alarms = new SiteAlarms(members, roles, replicator, leftBehind, silence);
+        this.lastComparison = new SwitchoverCheck(this::verify, threads);
+        threads.execute(() -> untilClosed(link));
+        threads.execute(alarms::watch);
+        if (dialled.isPresent()) {
+            for (int i = 0; i < LISTENERS; i++) {
+                threads.execute(this::listen);
+            }
+        }
+    }
+
+    PairKey key() {
+        return key;
+    }
+
+    SiteRoles roles() {
+        return roles;
+    }
+
+    private Answered call(Said said) throws IOException {
+        Answered answer = MessageFormat.decode(
+                dialled.orElseThrow().call(SAY, ANSWER, MessageFormat.encode(said)), Answered.class);
+        roles.hearNow();
+        return answer;
+    }
+
+    private void untilClosed(Link link) {
+        DirectoryStream stream = members.node().directory().stream();
+        while (!threads.isShutdown()) {
+            long seen = stream.lastChange();
+            Duration pause = Intervals.PAUSE;
+            Duration rest = Duration.ZERO;
+            try {
+                if (round(link)) {
+                    rest = REST;
+                    pause = GATHERING;
+                }
+                problem = null;
+            } catch (IOException | ObjectStoreException e) {
+                problem = e.getMessage();
+                pause = Intervals.RETRY;
+            } catch (RuntimeException e) {
+                if (!threads.isShutdown() && members.node().directory().leads()) {
+                    LOG.error("the work for the other site has met a defect; it is tried again", e);
+                    problem = "a defect, see the appliance's log: " + e;
+                }
+                pause = Intervals.RETRY;
+            }
+            if (!stream.awaitChange(seen, rest) || !Intervals.sleep(pause)) {
+                return;
+            }
+        }
+    }
+
+    // What the site says that takes the writes.
+
+    /** Answers whether there is nothing more to say until something changes here. */
+    private boolean round(Link link) throws IOException, ObjectStoreException {
+        roles.settle();
+        return switch (roles.site().role()) {
+            case WRITES -> tell(link);
+            case HANDS_OVER -> {
+                roles.handOver(link);
+                yield false;
+            }
+            case RESTORED -> throw new IOException(SiteRoles.restored(roles.site()));
+            // It is told.
+            case FOLLOWS -> true;
+        };
+    }
+
+    private boolean tell(Link link) throws IOException, ObjectStoreException {
+        Instant now = members.clock().instant();
+        if (lastBeat.plus(Intervals.BEAT).isBefore(now)) {
+            lastBeat = now;
+            Optional<Message.Finding> finding = lastComparison.finding();
+            Message.Heard other = roles.hear(link.say(roles.beat(finding)));
+            replicator.readable(other.readable());
+            replicator.levelThere(other.level().orElse(FormatLevel.BASE.number()));
+            if (lastComparison.allows(other.wish(), finding) && replicator.isReady(roles.complete())) {
+                roles.seal();
+            }
+        }
+        Site site = roles.site();
+        if (site.role() == Role.WRITES) {
+            roles.completeUpTo(replicator.round(site));
+        }
+        return replicator.isQuiet();
+    }
+
+    // What the site hears that follows.
+
+    DivergentWrites leftBehind() {
+        return leftBehind;
+    }
+
+    /** Answers a call of a site that calls this one. It is sealed, and has not come before. */
+    ByteBuffer[] answer(String path, ByteBuffer message) throws IOException {
+        if (roles.site().role() == Role.RESTORED) {
+            throw new IOException("the other site was restored from a backup, and waits for a person");
+        }
+        roles.hearNow();
+        return switch (path) {
+            case SAY -> MessageFormat.encode(hear(MessageFormat.decode(message, Said.class)));
+            case LISTEN -> {
+                roles.hearFollower();
+                yield MessageFormat.encode(awaited.listen(MessageFormat.decodeNumbered(message, Answered.class)));
+            }
+            default -> throw new IOException("the other site asks for " + path + ", which this release does not know");
+        };
+    }
+
+    private void listen() {
+        Optional<Numbered<Answered>> reply = Optional.empty();
+        long awaited = 0;
+        while (!threads.isShutdown()) {
+            try {
+                if (roles.site().role() == Role.FOLLOWS) {
+                    // If the last call has failed, the other site may still wait for the answer that it brought.
+                    ByteBuffer[] last = MessageFormat
+                            .encode(System.nanoTime() - awaited < 0 ? reply : Optional.empty());
+                    Optional<Numbered<Said>> heard = MessageFormat
+                            .decodeNumbered(dialled.orElseThrow().call(LISTEN, ANSWER, last), Said.class);
+                    roles.hearNow();
+                    if (heard.isEmpty()) {
+                        roles.hearFollower();
+                    }
+                    reply = Optional.empty();
+                    awaited = System.nanoTime() + LongPollLink.PATIENCE.toNanos();
+                    reply = heard.map(said -> new Numbered<>(said.number(), hear(said.message())));
+                } else if (!Intervals.sleep(Intervals.BEAT)) {
+                    return;
+                }
+            } catch (IOException | RuntimeException e) {
+                LOG.debug("the other site was not heard", e);
+                if (!Intervals.sleep(Intervals.RETRY)) {
+                    return;
+                }
+            }
+        }
+    }
+
+    private Answered hear(Said said) {
+        try {
+            return switch (said) {
+                case Message.Beat beat -> roles.hear(beat);
+                case Message.Offer offer -> roles.hear(offer);
+                case Said _ when roles.site().role() != Role.FOLLOWS -> new Message.Failed(
+                        "the other site takes writes itself, in epoch " + roles.site().epoch());
+                case Message.Accounts accounts -> take(accounts);
+                case Message.Where(ContainerRef container) -> receiver.where(container);
+                case Message.Take(ContainerRef container, var section, var targets) ->
+                    receiver.take(container, section, targets);
+                case Message.Places places -> receiver.take(places);
+                case Message.TargetKeys(String keys) -> {
+                    members.targets().takeKeys(keys, receiver.sharedAccounts());
+                    yield new Message.Here(0);
+                }
+                case Message.Compare(ContainerRef container, var check) -> receiver.compare(container, check);
+                case Message.GoBack(ContainerRef container, long position) -> {
+                    Answered stands = receiver.goBack(container, position);
+                    leftBehind.count(container);
+                    yield stands;
+                }
+                case Message.Bytes bytes -> receiver.take(bytes);
+                case Message.Lend(ContainerRef container, var key, var slot) -> receiver.lend(container, key, slot);
+                case Message.LendBytes wanted when receiver.isShared(wanted.container()) -> replicator.lend(wanted);
+                case Message.LendBytes _ -> new Message.Failed("the bucket is not shared");
+                case Message.BeginDrill(long number) -> new Message.Drilled(drill.of(number, roles.complete()));
+                case Message.LookAtCopies asked -> copies.answer(asked);
+                case Message.ListLeft wanted -> leftBehind.answer(wanted);
+                case Message.ReadLeft wanted -> leftBehind.answer(wanted);
+                case Message.DropLeft wanted -> leftBehind.answer(wanted);
+            };
+        } catch (IOException | ObjectStoreException | RuntimeException e) {
+            LOG.warn("what the other site said could not be done", e);
+            return new Message.Failed(String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** One that somebody held up on its way would bring back what was removed since. */
+    private synchronized Answered take(Message.Accounts accounts) throws IOException, ObjectStoreException {
+        // What is to be left behind here is no bucket that the other site has deleted.
+        roles.settle();
+        if (accounts.as().isBefore(accountsAsOf)) {
+            return new Message.Failed("later news of the accounts has come already");
+        }
+        accountsAsOf = accounts.as();
+        replicator.chosen().keepOwn();
+        if (accounts.targetKeys().isPresent()) {
+            members.targets().takeKeys(accounts.targetKeys().get(), receiver.sharedAccounts());
+        }
+        sites.change(same -> same.buckets().equals(accounts.patterns()) && same.strict().equals(accounts.strict())
+                ? same
+                : same.getting(accounts.patterns()).inOrder(accounts.strict()));
+        return receiver.take(accounts);
+    }
+
+    Optional<Instant> asOf() {
+        return sites.find().filter(site -> site.role() == Role.FOLLOWS).map(_ -> roles.complete());
+    }
+
+    /** Buckets of which the other site, chosen while this one was lost, has not told yet from where on it has written. */
+    List<ContainerName> uncompared() throws IOException {
+        List<ContainerName> uncompared = new ArrayList<>();
+        DirectoryStream stream = members.node().directory().stream();
+        // A site that was just started may not have heard yet that the other one was chosen.
+        boolean unsure = roles.site().role() == Role.WRITES && roles.acting().orElseThrow().role() != Role.WRITES;
+        try {
+            for (ContainerEntry container : replicator.chosen().containers()) {
+                if (unsure
+                        ? stream.isFollowed(container.ref(), ChangeSender.FOLLOWER)
+                        : roles.site().role() == Role.FOLLOWS && !replicator.chosen().keepsCopy(container)
+                                && (!stream.isWriting(container.ref())
+                                        || stream.isFollowed(container.ref(), ChangeSender.FOLLOWER))
+                                && roles.isOwn(stream.standing(container.ref()))) {
+                    uncompared.add(container.name());
+                }
+            }
+        } catch (ObjectStoreException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+        return uncompared;
+    }
+
+    ReplicationLag lag() {
+        Duration behind = Duration.between(roles.complete(), members.clock().instant());
+        long there = sites.find().filter(site -> site.role() == Role.WRITES).map(_ -> leftBehind.countedThere())
+                .orElse(0L);
+        return new ReplicationLag(behind.isNegative() ? Duration.ZERO : behind, replicator.late(),
+                leftBehind.counted() + there);
+    }
+
+    RetainedCopies copies() {
+        return copies;
+    }
+
+    Site replicate(List<String> patterns, List<String> strict, List<String> again, Predicate<ContainerRef> concerned)
+            throws IOException {
+        replicator.chosen().replicate(roles.site().getting(patterns).inOrder(strict), again, concerned);
+        return roles.site();
+    }
+
+    List<String> ending(List<String> patterns) throws IOException {
+        return replicator.chosen().ending(roles.site(), patterns).stream().map(container -> container.name().value())
+                .toList();
+    }
+
+    void end(List<String> buckets) throws IOException {
+        replicator.chosen().end(roles.site(), buckets);
+    }
+
+    VerificationReport verify() throws IOException {
+        Site site = roles.site();
+        if (site.role() != Role.WRITES) {
+            throw new IOException(site.role() == Role.FOLLOWS
+                    ? "clients write at site " + site.name() + ", so compare there: spillway site verify"
+                            + silence.now(site).map(silent -> ". But it " + silent).orElse("")
+                    : "it is not settled yet whether clients write here; spillway site status tells more");
+        }
+        Optional<String> split = roles.split();
+        if (split.isPresent()) {
+            throw new IOException(split.get());
+        }
+        return silence.during(site, () -> replicator.verify(site));
+    }
+
+    /** The site that follows proves that it could take the writes; it is asked to, if that is the other one. */
+    DrillReport drill() throws IOException {
+        if (roles.site().role() == Role.FOLLOWS) {
+            return drill.run(roles.complete());
+        }
+        return silence.during(roles.site(), this::askForDrill);
+    }
+
+    private DrillReport askForDrill() throws IOException {
+        long number = members.random().nextLong();
+        while (true) {
+            switch (link.say(new Message.BeginDrill(number))) {
+                case Message.Drilled(Optional<DrillReport> certificate) when certificate.isPresent() -> {
+                    return certificate.get();
+                }
+                case Message.Drilled _ -> {
+                    if (!Intervals.sleep(Intervals.PAUSE)) {
+                        throw new IOException("the appliance stops");
+                    }
+                }
+                case Message.Failed(String reason) -> throw new IOException(reason);
+                case Answered other -> throw new IOException("the other site answered " + other);
+            }
+        }
+    }
+
+    PairStatus status() {
+        Map<String, BucketProgress> buckets = new TreeMap<>();
+        List<String> alone = new ArrayList<>();
+        List<String> kept = new ArrayList<>();
+        List<String> troubles = new ArrayList<>();
+        Site site = roles.acting().orElseThrow();
+        Optional<String> silent = silence.now(site).map(since -> "site " + site.name() + " " + since);
+        roles.split().or(() -> silent).or(() -> Optional.ofNullable(problem)).ifPresent(troubles::add);
+        for (ContainerEntry container : replicator.chosen().containers()) {
+            String name = container.name().value();
+            try {
+                if (replicator.chosen().keepsCopy(container)) {
+                    kept.add(name);
+                    continue;
+                }
+                Optional<BucketProgress> progress = replicator.progress(container.ref());
+                DirectoryStream stream = members.node().directory().stream();
+                if (site.role() == Role.WRITES && !stream.isWriting(container.ref())
+                        && !stream.standing(container.ref()).whole()) {
+                    troubles.add("bucket " + name
+                            + ": it had not come here whole when this site was chosen, so it takes"
+                            + " no writes. When the other site is back, run there: spillway site promote. If that is gone"
+                            + " for good, run here: spillway site remove");
+                }
+                if (progress.isPresent()) {
+                    buckets.put(name, progress.get());
+                } else if (replicator.chosen().isCopied(container.ref())) {
+                    kept.add(name);
+                } else if (silent.isEmpty() && replicator.isComing(site, container)) {
+                    buckets.put(name, BucketProgress.BEGINS);
+                } else {
+                    alone.add(name);
+                }
+            } catch (ObjectStoreException e) {
+                troubles.add("bucket " + name + ": " + e.getMessage());
+            }
+            if (silent.isEmpty()) {
+                replicator.problem(container.ref())
+                        .ifPresent(trouble -> troubles.add("bucket " + name + ": " + trouble));
+            }
+        }
+        if (site.role() != Role.FOLLOWS) {
+            kept.addAll(replicator.chosen().keptThere());
+        }
+        replicator.stillThere().forEach((bucket, trouble) -> troubles.add("bucket " + bucket + ": " + trouble));
+        return new PairStatus(site, roles.heard(), roles.complete(), buckets, alone, kept,
+                troubles.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", troubles)));
+    }
+
+    /** The sites go their own ways, once this is closed. */
+    void part(Site site) {
+        replicator.part();
+        alarms.clear(site);
+    }
+
+    /** Another node looks after them, once this is closed. */
+    void clearAlarms(Site site) {
+        alarms.clear(site);
+    }
+
+    @Override
+    public void close() {
+        threads.shutdownNow();
+        roles.close();
+        awaited.close();
+        replicator.close();
+        dialled.ifPresent(PeerSiteClient::close);
+        try {
+            boolean _ = threads.awaitTermination(ANSWER.toSeconds(), TimeUnit.SECONDS);
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

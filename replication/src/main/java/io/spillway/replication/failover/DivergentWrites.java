@@ -1,0 +1,509 @@
+package io.spillway.replication.failover;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.name.VersionId;
+import io.spillway.cluster.api.object.Checksum;
+import io.spillway.cluster.api.object.Checksum.ChecksumAlgorithm;
+import io.spillway.cluster.api.object.KeyRights;
+import io.spillway.cluster.api.object.ObjectContent;
+import io.spillway.cluster.api.object.ObjectContent.ByteRange;
+import io.spillway.cluster.api.object.ObjectRef;
+import io.spillway.cluster.api.object.ObjectSource;
+import io.spillway.cluster.api.object.ObjectStat;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.object.ObjectWriter.PutRequest;
+import io.spillway.cluster.api.object.ObjectWriter.WriteCondition;
+import io.spillway.cluster.api.object.RequestContext;
+import io.spillway.cluster.api.object.RequestContext.Principal;
+import io.spillway.cluster.api.transition.Expiry.Expired;
+import io.spillway.cluster.api.transition.Expiry.Position;
+import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
+import io.spillway.cluster.directory.ObjectHead;
+import io.spillway.cluster.directory.ObjectVersion;
+import io.spillway.cluster.directory.SealedSite.Role;
+import io.spillway.cluster.directory.Section;
+import io.spillway.cluster.directory.Section.Standing;
+import io.spillway.cluster.directory.engine.DirectoryEngine;
+import io.spillway.cluster.registry.SealedSites.Site;
+import io.spillway.replication.protocol.DivergenceCursor;
+import io.spillway.replication.protocol.DivergencePage;
+import io.spillway.replication.protocol.DivergenceQuery;
+import io.spillway.replication.protocol.DivergentVersion;
+import io.spillway.replication.protocol.Link;
+import io.spillway.replication.protocol.Message;
+import io.spillway.replication.site.SiteContext;
+import io.spillway.replication.stream.ObjectUploader;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The writes that a former primary had not replicated at failover ({@code site left-behind}). They are kept aside
+ * until an operator recovers them into the primary or drops them.
+ */
+public final class DivergentWrites {
+    private static final Logger LOG = LoggerFactory.getLogger(DivergentWrites.class);
+    private static final int PAGE = 200;
+    /** Whoever asks is answered by then, and goes on with the next page. */
+    private static final Duration PAGE_TIME = Duration.ofMinutes(1);
+    /** The other site says each second how many it has. */
+    private static final Duration SILENCE = Duration.ofSeconds(10);
+    private static final int PIECE_BYTES = 1 << 20;
+    /** For the largest object that one PUT may write, over a slow line. */
+    private static final Duration PATIENCE = Duration.ofDays(1);
+
+    private final SiteContext members;
+    private final DirectoryEngine directory;
+    private final Link link;
+    private final Map<ContainerRef, Long> counts = new ConcurrentHashMap<>();
+    private volatile long there;
+    private volatile Instant heard = Instant.EPOCH;
+    private final Predicate<ContainerRef> told;
+
+    /** @param told whether the other site has gone back to where this one was chosen, so that it says what it had alone */
+    public DivergentWrites(SiteContext members, Link link, Predicate<ContainerRef> told) {
+        this.told = told;
+        this.members = members;
+        this.directory = members.node().directory();
+        this.link = link;
+    }
+
+    /**
+     * What became of a page.
+     *
+     * @param done objects that were taken or dropped
+     * @param kept what stays as it is, and why
+     */
+    public record Decided(List<DivergentVersion> done, List<Kept> kept, Optional<DivergenceCursor> next) {}
+
+    public record Kept(DivergentVersion object, String reason) {}
+
+    /** What this site has, and then, where clients write here, what the other one has. */
+    public DivergencePage list(DivergenceQuery wanted, Optional<DivergenceCursor> after) throws IOException {
+        if (after.isPresent() && !after.get().here()) {
+            return there(wanted, after);
+        }
+        DivergencePage here = here(wanted, after);
+        if (here.next().isPresent() || members.sites().find().filter(site -> site.role() == Role.WRITES).isEmpty()) {
+            return here;
+        }
+        if (!unheard(wanted).isEmpty() && heard.plus(SILENCE).isBefore(members.clock().instant())) {
+            // Nobody would answer, and whoever asks would wait for that.
+            return here;
+        }
+        DivergencePage there = there(wanted, Optional.empty());
+        List<DivergentVersion> all = new ArrayList<>(here.objects());
+        all.addAll(there.objects());
+        return new DivergencePage(all, there.next());
+    }
+
+    private Stream<ContainerEntry> containers(DivergenceQuery wanted) {
+        return directory.accounts().stream().flatMap(account -> directory.containersOf(account).stream())
+                .filter(container -> wanted.bucket().map(container.name()::equals).orElse(true));
+    }
+
+    /** Buckets of which the other site has not said yet what it had alone when this one was chosen. */
+    public List<ContainerName> unheard(DivergenceQuery wanted) throws IOException {
+        List<ContainerName> unheard = new ArrayList<>();
+        try {
+            for (ContainerEntry container : containers(wanted).toList()) {
+                if (directory.stream().isFollowed(container.ref(), Section.SINCE_CHOSEN)
+                        && !told.test(container.ref())) {
+                    unheard.add(container.name());
+                }
+            }
+        } catch (ObjectStoreException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+        return unheard;
+    }
+
+    private DivergencePage here(DivergenceQuery wanted, Optional<DivergenceCursor> after) throws IOException {
+        List<ContainerEntry> containers = containers(wanted)
+                .filter(container -> after
+                        .map(place -> container.name().value().compareTo(place.bucket().value()) >= 0).orElse(true))
+                .sorted(Comparator.comparing(container -> container.name().value())).toList();
+        String prefix = wanted.key().map(ObjectKey::value).orElse(wanted.prefix());
+        List<DivergentVersion> found = new ArrayList<>();
+        try {
+            for (ContainerEntry container : containers) {
+                List<Expired> page = directory.stream().leftBehind(container.ref(), prefix,
+                        after.filter(place -> place.bucket().equals(container.name())).map(DivergenceCursor::last),
+                        PAGE);
+                page.stream().filter(wanted::includes).forEach(left -> found.add(new DivergentVersion(/* here= */ true,
+                        container, left.key(), left.version(), left.bytes(), left.at(),
+                        left.rule().equals(Section.LEFT_EARLIER))));
+                if (page.size() == PAGE) {
+                    Expired last = page.getLast();
+                    return new DivergencePage(found,
+                            Optional.of(new DivergenceCursor(/* here= */ true, container.name(),
+                                    new Position(last.key(), last.version()))));
+                }
+            }
+        } catch (ObjectStoreException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+        return new DivergencePage(found, Optional.empty());
+    }
+
+    private DivergencePage there(DivergenceQuery wanted, Optional<DivergenceCursor> after) throws IOException {
+        if (!(ask(new Message.ListLeft(wanted, after)) instanceof Message.LeftPage(DivergencePage page))) {
+            throw new IOException("the other site does not say what was left behind there");
+        }
+        return new DivergencePage(
+                page.objects().stream()
+                        .map(left -> new DivergentVersion(/* here= */ false, left.container(), left.key(),
+                                left.version(), left.bytes(), left.since(), left.earlier()))
+                        .toList(),
+                page.next().map(place -> new DivergenceCursor(/* here= */ false, place.bucket(), place.last())));
+    }
+
+    private Message.Answered ask(Message.Said said) throws IOException {
+        Message.Answered answer = link.say(said);
+        if (answer instanceof Message.Failed(String reason)) {
+            throw new IOException("the other site: " + reason);
+        }
+        return answer;
+    }
+
+    /**
+     * Puts one page of them into their buckets, as new objects, and drops them where they were left. What clients have written or
+     * deleted since is right: such an object stays where it is unless its key is named, and nothing that is newer is ever replaced.
+     *
+     * @param as another key for a single one
+     * @throws IOException if clients write at the other site, so that it has to be done there
+     */
+    public Decided take(DivergenceQuery wanted, Optional<ObjectKey> as, Optional<DivergenceCursor> after)
+            throws IOException {
+        Optional<Site> other = members.sites().find().filter(site -> site.role() != Role.WRITES);
+        if (other.isPresent()) {
+            throw new IOException(
+                    "clients write at site " + other.get().name() + "; take there what was left behind here");
+        }
+        DivergencePage page = list(wanted, after);
+        if (page.objects().isEmpty() && !unheard(wanted).isEmpty()) {
+            throw new IOException("the lost site has not said yet what it had alone in bucket "
+                    + unheard(wanted).getFirst() + "; try it again when that site is back");
+        }
+        if (as.isPresent() && page.objects().size() > 1) {
+            throw new IOException(page.objects().size()
+                    + " objects are meant, and one of them only can get another key; name its version too");
+        }
+        ChangesSinceFailover since;
+        try {
+            since = new ChangesSinceFailover(directory, page.objects());
+        } catch (ObjectStoreException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+        Map<String, VersionId> latest = new HashMap<>();
+        return decide(page, left -> {
+            Optional<String> reason = wanted.key().isPresent() ? Optional.empty() : since.reason(left);
+            if (reason.isPresent()) {
+                throw new IOException(reason.get());
+            }
+            if (wanted.version().isEmpty()) {
+                // Asked once: when the latest is taken, the next one would seem to be.
+                String place = left.bucket() + "/" + left.key();
+                if (!latest.containsKey(place)) {
+                    latest.put(place, latest(left, page.objects()));
+                }
+                if (!left.version().equals(latest.get(place))) {
+                    throw new IOException(
+                            "a later version of it was left behind too; take this one with --version-id and --as");
+                }
+            }
+            put(left, as.orElse(left.key()), as.isEmpty() && since.isLatest(left));
+        }, /* taken= */ true);
+    }
+
+    /** The latest version of its key that was left behind. They may stand on several pages. */
+    private VersionId latest(DivergentVersion left, List<DivergentVersion> page) throws IOException {
+        boolean alone = left != page.getFirst() && left != page.getLast()
+                && page.stream().filter(other -> other.key().equals(left.key()) && other.bucket().equals(left.bucket()))
+                        .count() == 1;
+        VersionId latest = left.version();
+        if (alone) {
+            return latest;
+        }
+        DivergenceQuery same = new DivergenceQuery(Optional.of(left.bucket()), Optional.of(left.key()), "",
+                Optional.empty());
+        Instant modified = piece(left, left.bytes()).modified();
+        Optional<DivergenceCursor> next = Optional.empty();
+        do {
+            DivergencePage versions = list(same, next);
+            for (DivergentVersion other : versions.objects()) {
+                Instant then = piece(other, other.bytes()).modified();
+                // Of the same millisecond any one, but always the same.
+                if (then.isAfter(modified)
+                        || then.equals(modified) && other.version().value().compareTo(latest.value()) > 0) {
+                    latest = other.version();
+                    modified = then;
+                }
+            }
+            next = versions.next();
+        } while (next.isPresent());
+        return latest;
+    }
+
+    private Message.LeftPiece piece(DivergentVersion left, long from) throws IOException {
+        Message.ReadLeft wanted = new Message.ReadLeft(left.container().ref(), left.bucket(), left.key(),
+                left.version(),
+                from);
+        if ((left.here() ? answer(wanted) : ask(wanted)) instanceof Message.LeftPiece found) {
+            return found;
+        }
+        throw new IOException("it cannot be read where it was left");
+    }
+
+    /** Removes one page of them for good. */
+    public Decided drop(DivergenceQuery wanted, Optional<DivergenceCursor> after) throws IOException {
+        return decide(list(wanted, after), _ -> {}, /* taken= */ false);
+    }
+
+    private void remove(ContainerRef container, List<VersionId> versions, boolean taken)
+            throws IOException, ObjectStoreException {
+        if (!directory.stream().dropLeftBehind(container, versions, taken)) {
+            throw new IOException("it is locked, so nobody can drop it yet; take it, and it stays locked");
+        }
+        count(container);
+    }
+
+    private interface Deed {
+        void on(DivergentVersion left) throws IOException, ObjectStoreException;
+    }
+
+    private Decided decide(DivergencePage page, Deed first, boolean taken) {
+        List<DivergentVersion> done = new ArrayList<>();
+        List<Kept> kept = new ArrayList<>();
+        Instant end = members.clock().instant().plus(PAGE_TIME);
+        for (DivergentVersion left : page.objects()) {
+            if (members.clock().instant().isAfter(end)) {
+                DivergentVersion last = page.objects().get(done.size() + kept.size() - 1);
+                return new Decided(done, kept, Optional.of(
+                        new DivergenceCursor(last.here(), last.bucket(), new Position(last.key(), last.version()))));
+            }
+            try {
+                first.on(left);
+                ContainerRef container = left.container().ref();
+                if (left.here()) {
+                    remove(container, List.of(left.version()), taken);
+                } else {
+                    Message.Answered _ = ask(new Message.DropLeft(container, List.of(left.version()), taken));
+                }
+                done.add(left);
+            } catch (ObjectStoreException.PreconditionFailed _) {
+                kept.add(new Kept(left, "another object stands there; take it under another key, with --as"));
+            } catch (IOException | ObjectStoreException e) {
+                kept.add(new Kept(left, String.valueOf(e.getMessage())));
+            }
+        }
+        return new Decided(done, kept, page.next());
+    }
+
+    /** The lost site may have made the bucket alone too. */
+    private void makeBucket(ContainerEntry of) throws IOException, ObjectStoreException {
+        Optional<ContainerEntry> here = directory.findContainer(of.name());
+        if (here.isEmpty()) {
+            members.node().store().createContainer(as(of.account()), of.name(), of.storagePolicy());
+        } else if (!here.get().account().equals(of.account())) {
+            throw new IOException(
+                    "it is of account " + of.account() + ", and the bucket of this name is now of account "
+                            + here.get().account() + "; drop it, or delete that bucket first");
+        }
+    }
+
+    /** @param latest whether it is newer than what stands under its key */
+    private void put(DivergentVersion left, ObjectKey key, boolean latest) throws IOException, ObjectStoreException {
+        makeBucket(left.container());
+        WriteCondition condition = latest ? asItIs(left) : WriteCondition.IF_ABSENT;
+        Coming bytes = new Coming(left);
+        ObjectHead head = bytes.head;
+        ObjectStat _ = members.node().store().put(as(left.container().account()),
+                new PutRequest(left.bucket(), key, head.attributes(), head.tags(),
+                        head.checksums().stream().map(Checksum::algorithm).collect(Collectors.toSet()),
+                        Optional.of(head.storagePolicy()), condition, head.lock()),
+                bytes);
+    }
+
+    /** A client may write in this very moment. */
+    private WriteCondition asItIs(DivergentVersion left) throws ObjectStoreException {
+        return directory.current(left.container().ref(), left.key())
+                .<WriteCondition>map(older -> new WriteCondition.IfMatch(older.head().etag()))
+                .orElse(WriteCondition.IF_ABSENT);
+    }
+
+    /** It is written for the account that has the bucket, within its quota. */
+    private RequestContext as(AccountName account) {
+        return new RequestContext(new Principal.AccountPrincipal(account, ChangesSinceFailover.TAKEN, KeyRights.ALL),
+                "left-behind",
+                members.clock().instant().plus(PATIENCE));
+    }
+
+    /** The bytes of one, piece by piece. */
+    private final class Coming implements ObjectSource {
+        private final DivergentVersion left;
+        private final ObjectHead head;
+        private ByteBuffer piece;
+        private long read;
+
+        Coming(DivergentVersion left) throws IOException {
+            this.left = left;
+            Message.LeftPiece first = next();
+            this.head = first.head();
+            this.piece = ByteBuffer.wrap(first.bytes());
+        }
+
+        private Message.LeftPiece next() throws IOException {
+            return piece(left, read);
+        }
+
+        @Override
+        public OptionalLong length() {
+            return OptionalLong.of(head.size());
+        }
+
+        @Override
+        public int read(ByteBuffer target) throws IOException {
+            if (read == head.size()) {
+                return -1;
+            }
+            if (!piece.hasRemaining()) {
+                piece = ByteBuffer.wrap(next().bytes());
+            }
+            int count = Math.min(piece.remaining(), target.remaining());
+            target.put(piece.slice(piece.position(), count));
+            piece.position(piece.position() + count);
+            read += count;
+            return count;
+        }
+
+        /** What its client gave or got for it. */
+        @Override
+        public Map<ChecksumAlgorithm, byte[]> expected() {
+            Map<ChecksumAlgorithm, byte[]> expected = new EnumMap<>(ChecksumAlgorithm.class);
+            head.checksums().stream().filter(checksum -> checksum.kind() == Checksum.Kind.FULL_OBJECT)
+                    .forEach(checksum -> expected.put(checksum.algorithm(), checksum.bytes()));
+            if (head.partSizes().isEmpty() && head.etag().length() == 2 * ChecksumAlgorithm.MD5.length()) {
+                expected.put(ChecksumAlgorithm.MD5, HexFormat.of().parseHex(head.etag()));
+            }
+            return expected;
+        }
+    }
+
+    // What the other site asks.
+
+    public Message.Answered answer(Message.ListLeft ask) throws IOException {
+        return new Message.LeftPage(here(ask.wanted(), ask.after()));
+    }
+
+    public Message.Answered answer(Message.DropLeft ask) throws IOException, ObjectStoreException {
+        remove(ask.container(), ask.versions(), ask.taken());
+        return new Message.Here(ask.versions().size());
+    }
+
+    public Message.Answered answer(Message.ReadLeft ask) throws IOException {
+        try {
+            ObjectVersion version = directory.kept(ask.container(), ask.key(), ask.version())
+                    .filter(_ -> isLeft(ask)).orElseThrow(() -> new IOException("it is gone"));
+            long length = Math.min(PIECE_BYTES, version.head().size() - ask.from());
+            byte[] bytes = new byte[(int) length];
+            if (length > 0) {
+                RequestContext context = new RequestContext(new Principal.SystemPrincipal("site"), "site", Instant.MAX);
+                try (ObjectContent content = members.reader().get(context,
+                        new ObjectRef(ask.bucket(), ask.key(), Optional.of(ask.version())))) {
+                    content.select(new ByteRange(ask.from(), length));
+                    ObjectUploader.fill(content, ByteBuffer.wrap(bytes));
+                }
+            }
+            return new Message.LeftPiece(version.head(), version.modified(), bytes);
+        } catch (ObjectStoreException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+
+    /** The other site reads nothing else by this. */
+    private boolean isLeft(Message.ReadLeft ask) {
+        try {
+            Optional<Position> after = Optional.empty();
+            while (true) {
+                List<Expired> page = directory.stream().leftBehind(ask.container(), ask.key().value(), after, PAGE);
+                if (page.stream().anyMatch(left -> left.version().equals(ask.version()))) {
+                    return true;
+                }
+                if (page.size() < PAGE) {
+                    return false;
+                }
+                after = Optional.of(new Position(page.getLast().key(), page.getLast().version()));
+            }
+        } catch (ObjectStoreException e) {
+            LOG.warn("what was left behind in container {} cannot be read", ask.container(), e);
+            return false;
+        }
+    }
+
+    /** Leaves all behind that a bucket holds which the other site has never heard of. */
+    void leave(ContainerRef container) throws ObjectStoreException {
+        Standing _ = directory.stream().goBack(container, 0);
+        count(container);
+    }
+
+    /** Counts them in a bucket. It reads the bucket's file, so it is done when something may have changed. */
+    public void count(ContainerRef container) {
+        try {
+            counts.put(container, directory.stream().countLeftBehind(container));
+        } catch (ObjectStoreException e) {
+            LOG.warn("what was left behind in container {} could not be counted", container, e);
+        }
+    }
+
+    public void countAll() {
+        directory.accounts().forEach(
+                account -> directory.containersOf(account).forEach(container -> count(container.ref())));
+    }
+
+    /** How many this site has. */
+    public long counted() {
+        return counts.values().stream().mapToLong(Long::longValue).sum();
+    }
+
+    /** The other site has said how many it has. */
+    void countThere(long number) {
+        there = number;
+        heard = members.clock().instant();
+    }
+
+    public long countedThere() {
+        return there;
+    }
+
+    /** Keeps the log of what clients do no longer where nothing is left to decide. */
+    public void forgetChanges() throws ObjectStoreException, IOException {
+        ChangesSinceFailover.forget(directory.changeLog(), container -> {
+            Optional<ContainerName> bucket = directory.findContainer(container).map(ContainerEntry::name);
+            return told.test(container)
+                    && list(new DivergenceQuery(bucket, Optional.empty(), "", Optional.empty()), Optional.empty())
+                            .objects()
+                            .isEmpty();
+        });
+    }
+}

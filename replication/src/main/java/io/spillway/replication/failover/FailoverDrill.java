@@ -1,0 +1,135 @@
+package io.spillway.replication.failover;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+
+import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.object.ObjectContent;
+import io.spillway.cluster.api.object.ObjectContent.ByteRange;
+import io.spillway.cluster.api.object.ObjectRef;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.object.RequestContext;
+import io.spillway.cluster.api.object.RequestContext.Principal;
+import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
+import io.spillway.cluster.directory.ObjectVersion;
+import io.spillway.cluster.directory.Section.Standing;
+import io.spillway.cluster.directory.engine.DirectoryEngine;
+import io.spillway.cluster.directory.engine.DirectoryStream;
+import io.spillway.replication.site.SiteContext;
+import io.spillway.replication.status.BucketDrill;
+import io.spillway.replication.status.DrillReport;
+import io.spillway.replication.stream.ChangeSender;
+
+/**
+ * Verifies that the standby could become primary, without interrupting replication. It writes to copies of the bucket
+ * files, and checks a random sample of objects against the primary's checksums.
+ */
+public final class FailoverDrill {
+    /** Buckets that are tried, drawn by chance; a file of ten million objects takes a minute. Of the others it is known how far they are. */
+    private static final int BUCKETS = 100;
+    private static final int OBJECTS = 10;
+    /** Of a larger object, so much is read. */
+    private static final long MOST_BYTES = 64L << 20;
+
+    private final SiteContext members;
+    private final DirectoryEngine directory;
+    private final Executor threads;
+    private long number;
+    private Optional<DrillReport> last = Optional.empty();
+
+    public FailoverDrill(SiteContext members, Executor threads) {
+        this.members = members;
+        this.directory = members.node().directory();
+        this.threads = threads;
+    }
+
+    /** The result of the drill with this number, which begins now if it is a new one; empty as long as it runs. */
+    public synchronized Optional<DrillReport> of(long asked, Instant complete) {
+        if (asked != number) {
+            number = asked;
+            last = Optional.empty();
+            threads.execute(() -> end(asked, run(complete)));
+        }
+        return last;
+    }
+
+    private synchronized void end(long asked, DrillReport certificate) {
+        if (asked == number) {
+            last = Optional.of(certificate);
+        }
+    }
+
+    public DrillReport run(Instant complete) {
+        Instant begun = members.clock().instant();
+        List<ContainerEntry> containers = new ArrayList<>(directory.accounts().stream()
+                .flatMap(account -> directory.containersOf(account).stream()).toList());
+        Collections.shuffle(containers, members.random());
+        List<BucketDrill> buckets = new ArrayList<>();
+        for (ContainerEntry container : containers) {
+            buckets.add(look(container, buckets.size() < BUCKETS));
+        }
+        buckets.sort((one, other) -> one.name().compareTo(other.name()));
+        return new DrillReport(begun, complete, Duration.between(begun, members.clock().instant()),
+                members.keys().list().size(), buckets);
+    }
+
+    private BucketDrill look(ContainerEntry container, boolean isTried) {
+        DirectoryStream stream = directory.stream();
+        List<String> problems = new ArrayList<>();
+        boolean takesWrites = false;
+        long read = 0;
+        long bytes = 0;
+        try {
+            Standing standing = stream.standing(container.ref());
+            if (!standing.whole()) {
+                problems.add("it has not come whole, and could only be read");
+            }
+            if (standing.late() > 0) {
+                problems.add(standing.late() + " objects have not come; spillway site status names them");
+            }
+            if (isTried) {
+                takesWrites = !stream.keepsCopy(container.ref(), ChangeSender.FOLLOWER);
+                if (takesWrites) {
+                    stream.rehearse(container.ref());
+                }
+                for (ObjectVersion version : stream.sample(container.ref(), OBJECTS, members.random())) {
+                    bytes += read(container.name(), version, problems);
+                    read++;
+                }
+            }
+        } catch (ObjectStoreException | IOException e) {
+            problems.add(String.valueOf(e.getMessage()));
+        }
+        return new BucketDrill(container.name().value(), takesWrites, read, bytes, problems);
+    }
+
+    /** Each block is compared with its checksum. Answers how much was read. */
+    private long read(ContainerName container, ObjectVersion version, List<String> problems) {
+        RequestContext context = new RequestContext(new Principal.SystemPrincipal("drill"), "drill", Instant.MAX);
+        long length = Math.min(version.head().size(), MOST_BYTES);
+        try (ObjectContent content = members.reader().get(context,
+                new ObjectRef(container, version.key(), Optional.of(version.version())))) {
+            if (length > 0) {
+                content.select(new ByteRange(0, length));
+                ByteBuffer buffer = ByteBuffer.allocate(ObjectContent.PREFERRED_BUFFER);
+                while (content.read(buffer.clear()) >= 0) {
+                    // What is wrong ends it.
+                }
+            }
+            return length;
+        } catch (ObjectStoreException.NoSuchVersion _) {
+            // It was deleted meanwhile.
+            return 0;
+        } catch (ObjectStoreException | IOException e) {
+            problems.add(version.key() + " cannot be read: " + e.getMessage());
+            return 0;
+        }
+    }
+}

@@ -1,0 +1,64 @@
+package io.spillway.replication.failover;
+
+import java.util.Optional;
+
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.directory.SealedSite.Role;
+import io.spillway.cluster.directory.engine.DirectoryEngine;
+import io.spillway.cluster.registry.SealedSites;
+import io.spillway.cluster.registry.SealedSites.Site;
+
+/**
+ * The site's role as followers see it in the directory. A new leader cannot know yet whether the peer site was
+ * promoted meanwhile, so followers wait for its confirmation.
+ */
+public final class FollowerRoleView {
+    /** The term and the epoch of which it is sure. */
+    private static final String SURE = "site.sure";
+
+    private final DirectoryEngine directory;
+    private final SealedSites sites;
+    /** What was read or written last, so that a write of a client reads nothing. */
+    private volatile String known = "";
+
+    public FollowerRoleView(DirectoryEngine directory, SealedSites sites) {
+        this.directory = directory;
+        this.sites = sites;
+    }
+
+    private static String text(long term, Site site) {
+        return term + " " + site.epoch();
+    }
+
+    /** The other site, and what this one does now. */
+    public Optional<Site> acting() {
+        return sites.find().map(site -> site.role() != Role.WRITES || isSure(text(directory.term(), site))
+                ? site
+                : site.in(Role.HANDS_OVER, site.epoch()));
+    }
+
+    private boolean isSure(String now) {
+        if (!now.equals(known)) {
+            known = directory.texts().find(SURE).orElse("");
+        }
+        return now.equals(known);
+    }
+
+    /**
+     * Tells the other nodes, if there are any.
+     *
+     * @param term in which this node leads
+     * @param writing the other site, while this one is sure that it takes the writes
+     */
+    public void tell(long term, Site writing) {
+        String now = text(term, writing);
+        if (!now.equals(known) && !directory.members().isEmpty()) {
+            try {
+                directory.texts().keep(SURE, now);
+                known = now;
+            } catch (ObjectStoreException e) {
+                throw new IllegalStateException("the other nodes are not told now: " + e.getMessage(), e);
+            }
+        }
+    }
+}

@@ -1,0 +1,45 @@
+package io.spillway.replication.failover;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+import io.spillway.cluster.api.object.Authoriser;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.object.RequestContext;
+import io.spillway.cluster.registry.SealedSites.Site;
+
+/** Decorates an authoriser to refuse writes at the standby. */
+public final class SiteAuthoriser implements Authoriser {
+    private static final Duration SOON = Duration.ofSeconds(1);
+
+    private final Authoriser next;
+    private volatile Supplier<Optional<Site>> site = Optional::empty;
+
+    public SiteAuthoriser(Authoriser next) {
+        this.next = next;
+    }
+
+    /** The store is opened before it can be known whether there is another site. */
+    public void follow(Supplier<Optional<Site>> other) {
+        site = other;
+    }
+
+    @Override
+    public void authorise(RequestContext context, Action action, Resource resource) throws ObjectStoreException {
+        next.authorise(context, action, resource);
+        Optional<Site> other = action.isRead() ? Optional.empty() : site.get();
+        if (other.isPresent()) {
+            switch (other.get().role()) {
+                case WRITES -> {
+                    // As if it were alone.
+                }
+                case HANDS_OVER -> throw new ObjectStoreException.Unavailable(
+                        "it is being settled whether this site or site " + other.get().name() + " takes the writes",
+                        SOON);
+                case RESTORED -> throw new ObjectStoreException.Unavailable(SiteRoles.restored(other.get()), SOON);
+                case FOLLOWS -> throw ObjectStoreException.ReadOnly.follows("site " + other.get().name());
+            }
+        }
+    }
+}

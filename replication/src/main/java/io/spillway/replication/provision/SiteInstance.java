@@ -1,0 +1,233 @@
+package io.spillway.replication.provision;
+
+import java.io.IOException;
+import java.net.URISyntaxException;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.ServiceLoader;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+import io.spillway.cloud.api.CloudException;
+import io.spillway.cloud.api.machine.RentedMachines;
+import io.spillway.cloud.api.machine.RentedMachines.Contents;
+import io.spillway.cloud.api.machine.RentedMachines.Cost;
+import io.spillway.cloud.api.machine.RentedMachines.Machine;
+import io.spillway.cloud.api.machine.RentedMachines.Size;
+import io.spillway.cloud.api.machine.RentedMachines.State;
+import io.spillway.cluster.api.text.DataSize;
+
+/** The cloud instance of one site. Every step can be repeated after a failure, since the cloud holds all the state. */
+public final class SiteInstance implements AutoCloseable {
+    private static final int PORT = 9320;
+    /** A small instance needs some minutes to boot and install the package. */
+    private static final Duration TIMEOUT = Duration.ofMinutes(15);
+    private static final long POLL_SECONDS = 2;
+
+    private final String name;
+    private final RentedMachines machines;
+    private final Consumer<String> progress;
+
+    /** Connects to the cloud. {@code cluster} is the id of the primary site, which tags what is created. */
+    public SiteInstance(String name, String provider, Optional<String> region, String cluster,
+            Consumer<String> progress) throws CloudException, ProvisioningException {
+        this.name = name;
+        this.machines = cloud(provider).machines(region, cluster);
+        this.progress = progress;
+    }
+
+    /** One attempt to pair the primary site with the instance. */
+    @FunctionalInterface
+    public interface PairingAttempt<E extends Exception> {
+        /** Returns why the pairing was refused, or empty on success. */
+        Optional<String> pair(String endpoint, String token) throws E;
+    }
+
+    public boolean exists() throws CloudException {
+        return machines.find(name).isPresent();
+    }
+
+    /** Returns the instance, or fails if this region has none. */
+    public Machine require() throws CloudException, ProvisioningException {
+        return machines.find(name).orElseThrow(() -> new ProvisioningException("there is no machine of site " + name
+                + " here; perhaps it is in another region, which --region names"));
+    }
+
+    /** Parses an instance type and a disk size. */
+    public static Size size(String type, String volume) throws ProvisioningException {
+        try {
+            long gigabytes = DataSize.parse(volume).bytes() / 1_000_000_000;
+            if (gigabytes >= 10 && gigabytes <= 16_000) {
+                return new Size(type, (int) gigabytes);
+            }
+        } catch (IllegalArgumentException _) {
+            // Told below.
+        }
+        throw new ProvisioningException(
+                "--volume " + volume + " is no size of a disk; write 10GB to 16TB, such as 200GB");
+    }
+
+    /** Describes the monthly cost of an instance. */
+    public String quote(Size size) throws CloudException {
+        Cost cost = machines.cost(size);
+        String what = "A " + size.type() + " with " + size.gigabytes() + " GB in " + cost.region();
+        if (cost.machine().isEmpty() || cost.disk().isEmpty()) {
+            return "What " + what.substring(0, 1).toLowerCase(Locale.ROOT) + what.substring(1)
+                    + " costs is not known here. See https://aws.amazon.com/ec2/pricing/on-demand/";
+        }
+        double hours = 730;
+        double running = (cost.machine().getAsDouble() + cost.address()) * hours;
+        double disk = cost.disk().getAsDouble();
+        return what + String.format(Locale.ROOT,
+                " costs about %.2f dollars a month while it runs, and %.2f while it is stopped.%n", running + disk,
+                disk)
+                + "That is without tax and traffic, by prices of " + cost.date() + ", which are "
+                + ChronoUnit.DAYS.between(LocalDate.parse(cost.date()), LocalDate.now(ZoneOffset.UTC))
+                + " days old.";
+    }
+
+    /**
+     * Creates the instance.
+     *
+     * @param from the only address that may reach it; by default this machine's public address
+     * @param file the package to install; by default the running build
+     */
+    public void launch(Size size, Optional<String> from, Optional<Path> file)
+            throws CloudException, ProvisioningException, IOException, InterruptedException {
+        String clients = from.isPresent() ? from.get() : machines.clients();
+        Path scratch = Files.createTempDirectory("spillway-launch-");
+        Path packed = scratch.resolve("spillway.tar.gz");
+        try {
+            Path archive = file.isPresent() ? file.get() : SitePackage.thisBuild(packed);
+            machines.launch(name, size, new Contents(archive, SitePackage.processor(archive),
+                    SitePackage.sha256(archive), invitation(), PORT, clients), progress);
+        } finally {
+            Files.deleteIfExists(packed);
+            Files.delete(scratch);
+        }
+    }
+
+    /** Retries the pairing until the instance has installed the package, reports a failure, or times out. */
+    public <E extends Exception> void pair(PairingAttempt<E> attempt)
+            throws E, CloudException, ProvisioningException, InterruptedException {
+        Machine machine = awaitRunning();
+        long end = System.nanoTime() + TIMEOUT.toNanos();
+        while (true) {
+            Optional<String> refusal = attempt.pair(endpoint(machine), machine.invitation());
+            if (refusal.isEmpty()) {
+                return;
+            }
+            String last = last(machines, machine);
+            if (last.startsWith("failed: ") || System.nanoTime() - end > 0) {
+                throw new ProvisioningException("site " + name + " does not join: " + refusal.get()
+                        + (last.isEmpty() ? "" : "\nIts machine said: " + last)
+                        + "\nRemove it, then launch it again: spillway site terminate " + name);
+            }
+            progress.accept("the machine installs the package" + (last.isEmpty() ? "" : ": " + last));
+            TimeUnit.SECONDS.sleep(POLL_SECONDS);
+        }
+    }
+
+    /** Deletes the temporary cloud resources of a launch. */
+    public void cleanUp() throws CloudException {
+        machines.clean();
+    }
+
+    /** Starts a stopped instance, admits {@code from} at its firewall, and returns its new endpoint. */
+    public String start(Optional<String> from) throws CloudException, ProvisioningException, InterruptedException {
+        Machine _ = require();
+        machines.admit(name, PORT, from.isPresent() ? from.get() : machines.clients());
+        return endpoint(awaitRunning());
+    }
+
+    public void stop() throws CloudException, ProvisioningException {
+        machines.stop(require());
+    }
+
+    /** Deletes the instance and its disk. */
+    public void terminate() throws CloudException {
+        machines.terminate(name);
+    }
+
+    @Override
+    public void close() {
+        machines.close();
+    }
+
+    /** The machine once it runs and has an address. */
+    private Machine awaitRunning() throws CloudException, ProvisioningException, InterruptedException {
+        long end = System.nanoTime() + TIMEOUT.toNanos();
+        while (System.nanoTime() - end < 0) {
+            Optional<Machine> found = machines.find(name);
+            if (found.isPresent() && found.get().state() == State.STOPPED) {
+                machines.start(found.get());
+            } else if (found.isPresent() && found.get().state() == State.RUNNING
+                    && found.get().address().isPresent()) {
+                return found.get();
+            }
+            progress.accept("the machine is starting");
+            TimeUnit.SECONDS.sleep(POLL_SECONDS);
+        }
+        throw new ProvisioningException(
+                "the machine does not start; look at it in the cloud's own console, and then run"
+                        + " this command again");
+    }
+
+    /** The last thing that the machine said. It only explains, so it may be missing: not all keys may read it. */
+    private static String last(RentedMachines machines, Machine machine) {
+        try {
+            String said = machines.said(machine);
+            return said.substring(said.lastIndexOf('\n') + 1);
+        } catch (CloudException _) {
+            return "";
+        }
+    }
+
+    private static String endpoint(Machine machine) {
+        return "http://" + machine.address().orElseThrow() + ":" + PORT;
+    }
+
+    /** It stands in the machine's user data, and opens nothing once it was used. */
+    private static String invitation() {
+        byte[] random = new byte[20];
+        new SecureRandom().nextBytes(random);
+        return HexFormat.of().formatHex(random);
+    }
+
+    /** Loads the connector of a cloud, which has a folder of its own beside the appliance's libraries. */
+    private static RentedMachines.Cloud cloud(String provider) throws ProvisioningException {
+        List<URL> jars = new ArrayList<>();
+        try {
+            Path ours = Path.of(RentedMachines.class.getProtectionDomain().getCodeSource().getLocation().toURI());
+            Path folder = ours.resolveSibling("../lib-" + provider).normalize();
+            if (provider.matches("[a-z0-9]+") && Files.isDirectory(folder)) {
+                try (Stream<Path> files = Files.list(folder)) {
+                    for (Path file : files.toList()) {
+                        jars.add(file.toUri().toURL());
+                    }
+                }
+            }
+        } catch (IOException | URISyntaxException e) {
+            throw new ProvisioningException("the libraries for " + provider + " cannot be read: " + e.getMessage());
+        }
+        // It stays open until the process ends, as the command does.
+        @SuppressWarnings("resource")
+        ClassLoader loader = new URLClassLoader(jars.toArray(URL[]::new), RentedMachines.class.getClassLoader());
+        return ServiceLoader.load(RentedMachines.Cloud.class, loader).stream().map(ServiceLoader.Provider::get)
+                .filter(cloud -> cloud.name().equals(provider)).findFirst()
+                .orElseThrow(() -> new ProvisioningException("there is no cloud \"" + provider + "\" here; write ec2"));
+    }
+}

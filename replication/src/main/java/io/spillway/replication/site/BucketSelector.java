@@ -1,0 +1,14 @@
+package io.spillway.replication.site;
+
+import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.name.ContainerName;
+
+/** Selects buckets for replication by policy, in addition to the operator's patterns. */
+public interface BucketSelector {
+    boolean isChosen(String site, AccountName account, ContainerName bucket);
+
+    /** Whether no change of it may pass an earlier one, as with {@code site replicate}. */
+    default boolean isStrict(String site, AccountName account, ContainerName bucket) {
+        return false;
+    }
+}

@@ -1,0 +1,70 @@
+package io.spillway.replication.site;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+import io.spillway.cluster.api.location.RemoteChunks;
+import io.spillway.cluster.api.name.AccountName;
+
+/** The targets of this site. What both sites can read goes from one to the other as a pointer. */
+public interface LocalTargets {
+    /** Of a site without any. */
+    LocalTargets NONE = new LocalTargets() {
+        @Override
+        public Map<String, String> fingerprints() {
+            return Map.of();
+        }
+
+        @Override
+        public List<String> readOnly() {
+            return List.of();
+        }
+
+        @Override
+        public void lookAgain() {
+            // There is nothing to look at.
+        }
+
+        @Override
+        public RemoteChunks chunks() {
+            return RemoteChunks.NONE;
+        }
+
+        @Override
+        public String keys(Set<AccountName> accounts) {
+            return "";
+        }
+
+        @Override
+        public void takeKeys(String keys, Set<AccountName> shared) {
+            // Nothing is encrypted with them here.
+        }
+    };
+
+    /** What each target is, by its name. */
+    Map<String, String> fingerprints();
+
+    /** Names of those that are the other site's, and are only read from here. */
+    List<String> readOnly();
+
+    /** Finds out soon which targets are whose: the other site may have taken some over. */
+    void lookAgain();
+
+    /** Reads for the appliance's own work. */
+    RemoteChunks chunks();
+
+    /**
+     * What these accounts' bytes in targets are encrypted with, and which keys were ever destroyed, of whatever account. It is secret, and
+     * equal as long as nothing changes.
+     */
+    String keys(Set<AccountName> accounts) throws IOException;
+
+    /**
+     * Has the other site's {@link #keys} besides its own.
+     *
+     * @param shared accounts of which that site decides: what was destroyed of them there is destroyed here
+     */
+    void takeKeys(String keys, Set<AccountName> shared) throws IOException;
+}

@@ -1,0 +1,51 @@
+package io.spillway.replication.site;
+
+import java.security.SecureRandom;
+import java.time.Clock;
+import java.util.List;
+
+import io.spillway.cluster.ClusterNode;
+import io.spillway.cluster.account.SealedAccessKeys;
+import io.spillway.cluster.api.name.ClusterId;
+import io.spillway.cluster.api.object.ObjectReader;
+import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
+import io.spillway.cluster.registry.SealedSites;
+import io.spillway.cluster.registry.SealedSites.Site;
+
+/**
+ * The local services that replication uses.
+ *
+ * @param reader the store's reads for the appliance's own work
+ * @param choice of buckets by policies
+ * @param leader the way to the node that leads, for when another one does
+ */
+public record SiteContext(ClusterNode node, ObjectReader reader, SealedSites sites, SealedAccessKeys keys,
+        LocalTargets targets, ClusterId self, BucketSelector choice, AlarmSink alarms, LeaderRelay leader, Clock clock,
+        SecureRandom random) {
+    /** Whether the other site gets a bucket: since an operator has named it, or its policy does. */
+    public boolean isChosen(Site site, List<String> patterns, ContainerEntry container) {
+        return patterns.stream().anyMatch(pattern -> matches(pattern, container.name().value()))
+                || choice.isChosen(site.name(), container.account(), container.name());
+    }
+
+    /** {@code *} is any text, as in a shell. Each part counts where it comes first, so that no pattern takes long. */
+    public static boolean matches(String pattern, String name) {
+        String[] parts = pattern.split("\\*", -1);
+        String last = parts[parts.length - 1];
+        if (parts.length == 1) {
+            return name.equals(pattern);
+        }
+        if (!name.startsWith(parts[0])) {
+            return false;
+        }
+        int end = parts[0].length();
+        for (int i = 1; i < parts.length - 1; i++) {
+            int begin = name.indexOf(parts[i], end);
+            if (begin < 0) {
+                return false;
+            }
+            end = begin + parts[i].length();
+        }
+        return name.length() - last.length() >= end && name.endsWith(last);
+    }
+}

@@ -1,0 +1,12 @@
+package io.spillway.replication.status;
+
+import java.time.Duration;
+
+/**
+ * The replication lag, for metrics.
+ *
+ * @param behind how much time the site that follows lacks
+ * @param late objects whose bytes are missing there, as far as they are known
+ * @param left objects that a site had alone when the other one was chosen; where clients write, of both sites
+ */
+public record ReplicationLag(Duration behind, long late, long left) {}

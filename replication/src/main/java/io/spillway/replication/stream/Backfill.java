@@ -1,0 +1,98 @@
+package io.spillway.replication.stream;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+
+import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.directory.Section.Item;
+import io.spillway.cluster.directory.Section.LateSlot;
+import io.spillway.cluster.directory.engine.DirectoryStream;
+import io.spillway.replication.protocol.Link;
+import io.spillway.replication.protocol.Message;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Fetches from the former primary the object data that had not arrived at failover. Until then, that site has the only
+ * copy.
+ */
+final class Backfill {
+    private static final Logger LOG = LoggerFactory.getLogger(Backfill.class);
+    private static final int PAGE = 100;
+
+    private final DirectoryStream stream;
+    private final ChangeReceiver receiver;
+    private final Link link;
+    private final Duration pause;
+    /** Containers that lack something, and when they are tried next. */
+    private final Map<ContainerRef, Instant> lacking = new ConcurrentHashMap<>();
+
+    /** @param pause between two tries: what the other site cannot read now, it may read later */
+    Backfill(DirectoryStream stream, ChangeReceiver receiver, Link link, Duration pause) {
+        this.stream = stream;
+        this.receiver = receiver;
+        this.link = link;
+        this.pause = pause;
+    }
+
+    /** Looks whether a container lacks anything, as its role may have changed. */
+    void look(ContainerRef container) {
+        try {
+            if (stream.isWriting(container) && stream.standing(container).late() > 0) {
+                lacking.putIfAbsent(container, Instant.EPOCH);
+            } else {
+                lacking.remove(container);
+            }
+        } catch (ObjectStoreException e) {
+            // Whoever sends it says so to people.
+            LOG.debug("it is not known whether container {} lacks anything", container, e);
+        }
+    }
+
+    List<ContainerRef> due(Instant now) {
+        return lacking.entrySet().stream().filter(entry -> entry.getValue().isBefore(now)).map(Map.Entry::getKey)
+                .toList();
+    }
+
+    /** Fetches what a container lacks, as far as the other site has it. That one follows the container up to its last change. */
+    void fetch(ContainerRef container, Instant now) throws IOException, ObjectStoreException {
+        if (lacking.containsKey(container)) {
+            lacking.put(container, now.plus(pause));
+            Optional<LateSlot> after = Optional.empty();
+            List<LateSlot> page = stream.late(container, after, PAGE);
+            while (!page.isEmpty()) {
+                for (LateSlot slot : page) {
+                    if (ask(new Message.Lend(container, slot.key(),
+                            slot.slot())) instanceof Message.Lent(Optional<Item.Version> lent)
+                            && lent.isPresent()) {
+                        receiver.take(container, lent.get(), this::bytes);
+                    }
+                }
+                after = Optional.of(page.getLast());
+                page = stream.late(container, after, PAGE);
+            }
+            look(container);
+        }
+    }
+
+    private Message.Bytes bytes(Message.LendBytes wanted) throws IOException {
+        if (ask(wanted) instanceof Message.Bytes bytes) {
+            return bytes;
+        }
+        throw new IOException("the other site does not send what is missing here");
+    }
+
+    private Message.Answered ask(Message.Said said) throws IOException {
+        Message.Answered answer = link.say(said);
+        if (answer instanceof Message.Failed(String reason)) {
+            throw new IOException("what is missing here does not come from the other site: " + reason);
+        }
+        return answer;
+    }
+}

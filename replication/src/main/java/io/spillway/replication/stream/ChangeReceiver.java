@@ -1,0 +1,422 @@
+package io.spillway.replication.stream;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+import io.spillway.cluster.ClusterNode;
+import io.spillway.cluster.account.SealedAccessKeys;
+import io.spillway.cluster.api.account.Limit;
+import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.location.Location;
+import io.spillway.cluster.api.location.Location.RemoteCopy;
+import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.name.VersionId;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
+import io.spillway.cluster.directory.ContainerCommand.Arrived;
+import io.spillway.cluster.directory.ContainerCommand.BeginWrite;
+import io.spillway.cluster.directory.ContainerCommand.StageMetachunks;
+import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
+import io.spillway.cluster.directory.Metachunk;
+import io.spillway.cluster.directory.NamespaceCommand.LimitAccount;
+import io.spillway.cluster.directory.Outcome;
+import io.spillway.cluster.directory.Refusal;
+import io.spillway.cluster.directory.Section;
+import io.spillway.cluster.directory.Section.Check;
+import io.spillway.cluster.directory.Section.Item;
+import io.spillway.cluster.directory.Section.Pointer;
+import io.spillway.cluster.directory.Section.Standing;
+import io.spillway.cluster.directory.engine.DirectoryEngine;
+import io.spillway.cluster.directory.engine.DirectoryStream;
+import io.spillway.cluster.directory.engine.DirectoryStream.Arrival;
+import io.spillway.cluster.store.ArrivingChunks;
+import io.spillway.replication.protocol.Message;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Applies the primary's account and container changes at the standby. */
+public final class ChangeReceiver {
+    /** Late slots told with each answer. */
+    private static final int LATE = 100;
+    private static final Logger LOG = LoggerFactory.getLogger(ChangeReceiver.class);
+
+    private final DirectoryEngine directory;
+    private final DirectoryStream stream;
+    private final ArrivingChunks chunks;
+    private final SealedAccessKeys keys;
+    /** Whether the other site sends a container, as far as its file knows it too: it is not read each time. */
+    private final Map<ContainerRef, Boolean> sent = new ConcurrentHashMap<>();
+    private final PointerVerifier proofs;
+
+    public ChangeReceiver(ClusterNode node, SealedAccessKeys keys, PointerVerifier proofs) {
+        this.directory = node.directory();
+        this.stream = directory.stream();
+        this.chunks = node.arriving();
+        this.keys = keys;
+        this.proofs = proofs;
+    }
+
+    private interface Work {
+        Message.Answered run() throws ObjectStoreException;
+    }
+
+    /** The other site may speak of a container before this one has made it. Its file would seem to be lost. */
+    private Message.Answered in(ContainerRef container, Work work) {
+        try {
+            if (!isHere(container)) {
+                return new Message.Failed("the bucket has not been made there yet");
+            }
+            return isShared(container)
+                    ? work.run()
+                    : new Message.Failed("that bucket is not replicated there");
+        } catch (ObjectStoreException e) {
+            return failed(e);
+        }
+    }
+
+    /** Whether a container may change here by what the other site sends. */
+    public boolean isShared(ContainerRef container) throws ObjectStoreException {
+        return !stream.isWriting(container);
+    }
+
+    /** Accounts of which the other site decides over something here. */
+    public Set<AccountName> sharedAccounts() {
+        return directory.accounts().stream()
+                .filter(account -> directory.containersOf(account).stream()
+                        .anyMatch(container -> !isOwn(container.ref())))
+                .collect(Collectors.toCollection(HashSet::new));
+    }
+
+    /** One that is just being made comes from the other site. */
+    private boolean isOwn(ContainerRef container) {
+        try {
+            return stream.isWriting(container);
+        } catch (ObjectStoreException _) {
+            return false;
+        }
+    }
+
+    public Message.Answered where(ContainerRef container) {
+        return in(container, () -> stands(container, stream.standing(container)));
+    }
+
+    private Message.Answered stands(ContainerRef container, Standing there) throws ObjectStoreException {
+        return new Message.Stands(there,
+                there.late() == 0 ? List.of() : stream.late(container, Optional.empty(), LATE),
+                stream.sectionBytes());
+    }
+
+    private static Message.Failed failed(ObjectStoreException e) {
+        return new Message.Failed(String.valueOf(e.getMessage()));
+    }
+
+    /** @param targets fingerprints of those in which the other site may remove something */
+    public Message.Answered take(ContainerRef container, Section section, Set<String> targets) {
+        return in(container, () -> {
+            List<Arrived> arrived = new ArrayList<>();
+            List<Message.Lacking> lacking = new ArrayList<>();
+            List<Item.Version> pointed = new ArrayList<>();
+            for (Item item : section.items()) {
+                if (item instanceof Item.Version version && version.metachunks() > 0) {
+                    Optional<Metachunk> held = held(container, version);
+                    if (version.pointer().isPresent()) {
+                        if (!version.pointer().get().first().equals(held.orElse(null))) {
+                            pointed.add(version);
+                        }
+                    } else if (version.body().isEmpty()
+                            && held.filter(metachunk -> stays(metachunk, targets)).isEmpty()) {
+                        find(container, version, arrived, lacking);
+                    }
+                }
+            }
+            List<Message.Reason> unreadable = unreadable(pointed);
+            if (!unreadable.isEmpty()) {
+                return new Message.Unreadable(unreadable);
+            }
+            for (Item.Version version : pointed) {
+                if (version.metachunks() > 1) {
+                    find(container, version, arrived, lacking);
+                }
+            }
+            if (!lacking.isEmpty()) {
+                return new Message.Lacks(lacking);
+            }
+            Standing there = stream.take(container, section, arrived);
+            arrived.forEach(each -> chunks.taken(container, each.write()));
+            return stands(container, there);
+        });
+    }
+
+    /** The first metachunk of a version, if that is here. */
+    private Optional<Metachunk> held(ContainerRef container, Item.Version version) throws ObjectStoreException {
+        return directory.kept(container, version.key(), version.version()).isPresent()
+                ? directory.metachunks(container, version.version(), 0, 1).stream().findFirst()
+                : Optional.empty();
+    }
+
+    /** What the other site keeps on its disks is kept here too, if it could remove what this one reads from a target. */
+    private static boolean stays(Metachunk held, Set<String> targets) {
+        return !(held.location() instanceof Location.Remote(RemoteCopy copy)
+                && Stream.of(copy.fingerprint().split("\\+", -1)).anyMatch(targets::contains));
+    }
+
+    private List<Message.Reason> unreadable(List<Item.Version> pointed) {
+        Map<RemoteObject, Pointer> pointers = new HashMap<>();
+        pointed.forEach(version -> version.pointer().ifPresent(pointer -> pointers.put(pointer.object(), pointer)));
+        Map<RemoteObject, String> problems = proofs.unreadable(pointers);
+        return pointed.stream()
+                .flatMap(version -> Optional.ofNullable(problems.get(version.pointer().orElseThrow().object()))
+                        .map(problem -> new Message.Reason(version.version(), problem)).stream())
+                .toList();
+    }
+
+    /** Notes where metachunks are in a target, behind those that are known of the version. */
+    public Message.Answered take(Message.Places places) {
+        return in(places.container(), () -> {
+            if (!places.metachunks().stream().allMatch(place -> place.location() instanceof Location.Remote)) {
+                // They would be taken for bytes on this site's volumes.
+                return new Message.Failed("only places in a target can be told");
+            }
+            Arrival arrival = stream.arrival(places.container(), places.version());
+            if (!arrival.begun()) {
+                Outcome.Applied _ = directory
+                        .propose(new BeginWrite(places.container(), arrival.write(), places.key())).applied();
+            }
+            Outcome.Applied _ = directory
+                    .propose(new StageMetachunks(places.container(), arrival.write(), places.metachunks())).applied();
+            return new Message.Here(stream.arrival(places.container(), places.version()).staged());
+        });
+    }
+
+    private void find(ContainerRef container, Item.Version version, List<Arrived> arrived,
+            List<Message.Lacking> lacking) throws ObjectStoreException {
+        Arrival arrival = stream.arrival(container, version.version());
+        Optional<Metachunk> waiting = version.metachunks() == 1
+                ? chunks.waiting(container, arrival.write())
+                : Optional.empty();
+        if (waiting.isPresent() || arrival.staged() == version.metachunks()) {
+            arrived.add(new Arrived(version.version(), arrival.write(), waiting.stream().toList()));
+        } else {
+            lacking.add(new Message.Lacking(version.version(), arrival.staged()));
+        }
+    }
+
+    public Message.Answered lend(ContainerRef container, ObjectKey key, VersionId slot) {
+        return in(container, () -> new Message.Lent(stream.lend(container, key, slot)));
+    }
+
+    /** Whoever has the bytes of a version that this site lacks. */
+    interface Lender {
+        Message.Bytes lend(Message.LendBytes wanted) throws IOException;
+    }
+
+    /** Takes over a version that a container waits for which clients write to here. */
+    void take(ContainerRef container, Item.Version version, Lender lender) throws IOException, ObjectStoreException {
+        List<Arrived> arrived = new ArrayList<>();
+        if (version.body().isEmpty() && version.metachunks() > 0) {
+            long offset = 0;
+            while (offset < version.head().size()) {
+                offset = takeMetachunk(container, version, offset, lender);
+            }
+            List<Message.Lacking> lacking = new ArrayList<>();
+            find(container, version, arrived, lacking);
+            if (!lacking.isEmpty()) {
+                throw new IOException(version.key() + " has not come whole from the other site");
+            }
+        }
+        Standing _ = stream.takeLate(container, version, arrived);
+        arrived.forEach(each -> chunks.taken(container, each.write()));
+    }
+
+    /** Answers where the next one begins. */
+    private long takeMetachunk(ContainerRef container, Item.Version version, long offset, Lender lender)
+            throws IOException {
+        long at = 0;
+        while (true) {
+            Message.Bytes bytes = lender.lend(new Message.LendBytes(container, version, offset, at));
+            int length = bytes.bytes().remaining();
+            if (length == 0 || !(take(bytes) instanceof Message.Here(long here)
+                    && here == at + length)) {
+                throw new IOException(version.key() + " does not come whole from the other site");
+            }
+            at = here;
+            if (at == bytes.piece().length()) {
+                return offset + at;
+            }
+        }
+    }
+
+    public Message.Answered compare(ContainerRef container, Check check) {
+        return in(container, () -> new Message.Compared(stream.check(container, check.stretch())));
+    }
+
+    public Message.Answered goBack(ContainerRef container, long position) {
+        return in(container, () -> stands(container, stream.goBack(container, position)));
+    }
+
+    public Message.Answered take(Message.Bytes piece) {
+        try {
+            ContainerEntry container = directory.findContainer(piece.container())
+                    .orElseThrow(() -> new ObjectStoreException.Damaged("container " + piece.container()
+                            + " is not here"));
+            Arrival arrival = stream.arrival(piece.container(), piece.version());
+            return new Message.Here(
+                    chunks.take(container, piece.version(), arrival.write(), !arrival.begun(), piece.piece(),
+                            piece.bytes()));
+        } catch (ObjectStoreException e) {
+            return failed(e);
+        }
+    }
+
+    public Message.Answered take(Message.Accounts accounts) {
+        Set<AccountName> shared = sharedAccounts();
+        accounts.containers().forEach(container -> shared.add(container.account()));
+        keys.takeOver(accounts.keys(),
+                account -> shared.contains(account) || directory.containersOf(account).isEmpty());
+        Map<String, String> problems = new TreeMap<>();
+        List<String> kept = new ArrayList<>();
+        remove(accounts, problems, kept);
+        for (ContainerEntry container : accounts.containers()) {
+            String name = container.name().value();
+            if (directory.findContainer(container.ref()).isEmpty()) {
+                problem(directory.adoptContainer(container)).ifPresent(problem -> problems.put(name,
+                        kept.contains(name)
+                                ? "the other site keeps the copy of a deleted bucket of this name; to have this one"
+                                        + " replicated, make it again under another name"
+                                : problem));
+            } else if (isOwn(container.ref()) && !keepsCopy(container.ref())) {
+                problems.put(name,
+                        "the other site has a bucket of this name itself, which was never replicated; to have this"
+                                + " one replicated, make it again under another name");
+            }
+        }
+        sent.keySet().retainAll(there(accounts));
+        for (ContainerEntry container : accounts.containers()) {
+            // It takes no changes as long as it keeps its copy, so the other site has to say this again.
+            settle(container.ref(), /* isSent= */ true)
+                    .ifPresent(problem -> problems.putIfAbsent(container.name().value(), problem));
+        }
+        for (ContainerRef other : accounts.others()) {
+            Optional<String> _ = settle(other, /* isSent= */ false);
+        }
+        accounts.limits().forEach((account, limits) -> limit(new AccountName(account), limits));
+        return new Message.Adopted(problems, kept, accounts.others().stream()
+                .filter(other -> Boolean.FALSE.equals(sent.get(other)) && isHere(other)).toList());
+    }
+
+    private static Optional<String> problem(Outcome made) {
+        return switch (made) {
+            case Outcome.Applied _ -> Optional.empty();
+            case Outcome.Refused(Refusal.NameTaken(AccountName owner)) ->
+                Optional.of("the other site has another bucket of this name, of account " + owner);
+            case Outcome.Refused(Refusal.ContainerNotEmpty _) ->
+                Optional.of("it is deleted at the other site, and not everything in it has gone here yet");
+            case Outcome.Refused(Refusal refusal) -> Optional.of(refusal.reason());
+            case Outcome.Unknown(String reason) -> Optional.of(reason);
+        };
+    }
+
+    /** A bucket goes when it is gone at the other site and everything in it is; until then this is tried again. */
+    private void remove(Message.Accounts accounts, Map<String, String> problems, List<String> kept) {
+        Set<ContainerRef> there = there(accounts);
+        for (AccountName account : directory.accounts()) {
+            for (ContainerEntry container : directory.containersOf(account)) {
+                if (!there.contains(container.ref()) && isFollowing(container.ref())) {
+                    problem(container).ifPresent(problem -> {
+                        if (keepsCopy(container.ref())) {
+                            kept.add(container.name().value());
+                        } else {
+                            problems.put(container.name().value(), problem);
+                        }
+                    });
+                }
+            }
+        }
+    }
+
+    /** Removes a bucket, unless a person has to decide over something in it. Answers why it is still there. */
+    private Optional<String> problem(ContainerEntry container) {
+        long left;
+        try {
+            left = stream.countLeftBehind(container.ref());
+        } catch (ObjectStoreException e) {
+            return Optional.of(String.valueOf(e.getMessage()));
+        }
+        return left == 0
+                ? problem(directory.deleteContainer(container.ref()))
+                : Optional.of("only the site that follows has it, where " + left
+                        + " objects were left behind; take or drop them, with: spillway site left-behind take "
+                        + container.name() + " --all");
+    }
+
+    private boolean isHere(ContainerRef container) {
+        return directory.findContainer(container).filter(entry -> !entry.state().isCreating()).isPresent();
+    }
+
+    private static Set<ContainerRef> there(Message.Accounts accounts) {
+        Set<ContainerRef> there = new HashSet<>(accounts.others());
+        accounts.containers().forEach(container -> there.add(container.ref()));
+        return there;
+    }
+
+    /** What the other site does not send stays here as it is, until it sends it again. */
+    private Optional<String> settle(ContainerRef container, boolean isSent) {
+        if (Boolean.valueOf(isSent).equals(sent.get(container)) || !isHere(container)) {
+            return Optional.empty();
+        }
+        try {
+            boolean kept = stream.keepsCopy(container, ChangeSender.FOLLOWER);
+            if (isSent && kept) {
+                stream.endCopy(container, ChangeSender.FOLLOWER);
+            } else if (!isSent && !kept) {
+                if (stream.isWriting(container)) {
+                    // It is this site's own, for now.
+                    return Optional.empty();
+                }
+                stream.keepCopy(container, ChangeSender.FOLLOWER);
+            }
+            sent.put(container, isSent);
+            return Optional.empty();
+        } catch (ObjectStoreException e) {
+            LOG.warn("bucket {} does not hear yet whether it is replicated", container, e);
+            return Optional.of(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private boolean keepsCopy(ContainerRef container) {
+        try {
+            return stream.keepsCopy(container, ChangeSender.FOLLOWER);
+        } catch (ObjectStoreException _) {
+            return false;
+        }
+    }
+
+    private boolean isFollowing(ContainerRef container) {
+        try {
+            return !stream.isWriting(container);
+        } catch (ObjectStoreException _) {
+            return false;
+        }
+    }
+
+    private void limit(AccountName account, Map<Limit, Long> limits) {
+        Map<Limit, Long> now = directory.ownLimits(account);
+        for (Limit limit : Limit.values()) {
+            if (!Optional.ofNullable(now.get(limit)).equals(Optional.ofNullable(limits.get(limit)))) {
+                Outcome _ = directory.propose(
+                        new LimitAccount(account, limit, Optional.ofNullable(limits.get(limit))));
+            }
+        }
+    }
+}

@@ -1,0 +1,450 @@
+package io.spillway.replication.stream;
+
+import java.io.IOException;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+import io.spillway.cluster.api.change.ChangeLog.Mark;
+import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.name.VersionId;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.directory.Section;
+import io.spillway.cluster.directory.Section.Ask;
+import io.spillway.cluster.directory.Section.Check;
+import io.spillway.cluster.directory.Section.Item;
+import io.spillway.cluster.directory.Section.LateSlot;
+import io.spillway.cluster.directory.Section.Standing;
+import io.spillway.cluster.directory.engine.DirectoryEngine;
+import io.spillway.cluster.directory.engine.DirectoryStream;
+import io.spillway.replication.protocol.Link;
+import io.spillway.replication.protocol.Message;
+import io.spillway.replication.status.VerificationReport.OfBucket;
+
+/** Sends a container's changes to the standby: object data first, then the change batch that refers to it. */
+public final class ChangeSender {
+    /** What the other site follows the change logs as. */
+    public static final String FOLLOWER = Section.SITE;
+    /** No key of more than one character is before it. */
+    private static final String LOWEST = "\u0001";
+    /** Of one object: each time, it was overwritten meanwhile. */
+    private static final int TRIES = 5;
+    /** Slots that are compared at a time; they fit a few sections if they differ. */
+    private static final int COMPARED = 1_000;
+    /** Until both are seen at the same position, while clients write. */
+    private static final int LOOKS = 1_000;
+
+    private final DirectoryEngine directory;
+    private final Link link;
+    private final Patience patience;
+    private final Clock clock;
+    private final Predicate<ContainerRef> strict;
+    private final SharedTargets shared;
+    private final Map<ContainerRef, Progress> progress = new ConcurrentHashMap<>();
+    /** Where the last list of a container ended; empty at its end. */
+    private final Map<ContainerRef, Optional<Mark>> listed = new ConcurrentHashMap<>();
+    /** The targets that this site had when it knew of all remote objects of a container that the other one reads. */
+    private final Map<ContainerRef, Set<String>> compared = new ConcurrentHashMap<>();
+    private final ObjectUploader transfers;
+
+    /**
+     * How long things are waited for.
+     *
+     * @param bytes until a section goes without them, so that one large object does not hold up the rest
+     * @param late until what could not be sent is tried again
+     * @param silence after which a site does not answer any more
+     * @param turn until a container that has more to send lets others go first
+     * @param large bytes of an object that may take long, and then holds up no smaller one
+     */
+    public record Patience(Duration bytes, Duration late, Duration silence, Duration turn, long large) {
+        public static final Patience USUAL = new Patience(Duration.ofSeconds(10), Duration.ofSeconds(30),
+                Duration.ofSeconds(5), Duration.ofSeconds(10), 16 << 20);
+    }
+
+    /**
+     * What the other site has of a container.
+     *
+     * @param late slots that it waits for, the first of them
+     * @param lateSince when they were tried last
+     * @param most bytes that a section may have
+     */
+    record Progress(Standing there, List<LateSlot> late, Instant lateSince, int most) {
+        boolean isWhole() {
+            return there.whole() && late.isEmpty();
+        }
+    }
+
+    /** Which targets this site and the other one have. */
+    interface SharedTargets {
+        /** Fingerprints of this site's. */
+        Set<String> here();
+
+        /** The same of those that both read, by name; empty as long as the other site has not said. */
+        Optional<Map<String, String>> both();
+
+        /** Tells the other site what bytes in targets are encrypted with. */
+        void tellKeys() throws IOException;
+    }
+
+    /** The format level of the other site, as it said last. */
+    private volatile int levelThere = FormatLevel.BASE.number();
+
+    /**
+     * @param strict whether a container's changes wait for the bytes of those before them, however long that takes
+     */
+    ChangeSender(DirectoryEngine directory, ObjectUploader transfers, Link link, Patience patience, Clock clock,
+            Predicate<ContainerRef> strict, SharedTargets shared) {
+        this.shared = shared;
+        this.strict = strict;
+        this.directory = directory;
+        this.transfers = transfers;
+        this.link = link;
+        this.patience = patience;
+        this.clock = clock;
+    }
+
+    Map<ContainerRef, Progress> progress() {
+        return Map.copyOf(progress);
+    }
+
+    /** Forgets containers that are deleted or no longer sent. */
+    void keepOnly(Set<ContainerRef> containers) {
+        progress.keySet().retainAll(containers);
+    }
+
+    void forget(ContainerRef container) {
+        progress.remove(container);
+    }
+
+    /**
+     * Sends what waits in a container, as far as that does not take long. One thread at a time for each. What clients write
+     * meanwhile waits for the next turn: so it travels together, and a container that is written to all the time holds up no other.
+     *
+     * @return whether that was all
+     */
+    boolean send(ContainerRef container) throws IOException, ObjectStoreException {
+        return send(container, directory.stream().standing(container).position());
+    }
+
+    /** @param enough the change after which the turn ends */
+    private boolean send(ContainerRef container, long enough) throws IOException, ObjectStoreException {
+        long begun = System.nanoTime();
+        Progress before = progress.get(container);
+        Progress now = before == null ? where(container) : before;
+        boolean points = pointsToTargets();
+        if (shared.both().isPresent() && stream().isPointing(container, FOLLOWER) != points
+                || before == null && points) {
+            // It may have written on by itself, and stands elsewhere then.
+            acknowledge(container, now.there(),
+                    Section.common(now.there().epochs(), stream().standing(container).epochs()));
+        }
+        boolean again = !now.late().isEmpty()
+                && (before == null || now.lateSince().plus(patience.late).isBefore(clock.instant()) || anyArrived(now));
+        List<LateSlot> wanted = again ? now.late() : List.of();
+        Map<VersionId, String> unsendable = new HashMap<>();
+        Map<ObjectKey, Integer> tries = new HashMap<>();
+        boolean toldKeys = false;
+        Optional<Section> next = next(container, now, wanted, unsendable);
+        while (next.isPresent()) {
+            Section section = next.get();
+            requireLevel(section);
+            boolean inOrder = strict.test(container);
+            boolean mayLackKeys = !toldKeys;
+            // Whether the next turn can go on from here. It does not know what could not be sent in this one.
+            boolean canRest = false;
+            if (inOrder) {
+                requireSound(section);
+            }
+            switch (link.say(new Message.Take(container, section, shared.here()))) {
+                case Message.Stands(Standing there, List<LateSlot> _, int _) when Section.common(section.epochs(),
+                        there.epochs()) < there.position() -> {
+                    // It has written on while this one was chosen to. What it wrote since is set aside there.
+                    now = progress(link.say(new Message.GoBack(container,
+                            Section.common(section.epochs(), there.epochs()))));
+                    wanted = now.late();
+                }
+                case Message.Stands(Standing there, List<LateSlot> late, int most) -> {
+                    if (there.equals(now.there())
+                            && (section.to() > there.position() || !section.epochs().equals(there.epochs()))) {
+                        throw new IOException("the other site stands at " + there + " and does not take "
+                                + section.from() + " to " + section.to());
+                    }
+                    // There may be more of them than an answer names.
+                    boolean fewer = !wanted.isEmpty() && there.late() < now.there().late();
+                    Instant tried = fewer ? Instant.EPOCH : clock.instant();
+                    now = new Progress(there, late, wanted.isEmpty() ? now.lateSince() : tried, most);
+                    wanted = fewer ? late : List.of();
+                    unsendable.clear();
+                    tries.clear();
+                    section.stretch().ifPresent(told -> listed.put(container, told.last()));
+                    acknowledge(container, there, there.position());
+                    progress.put(container, now);
+                    canRest = true;
+                }
+                case Message.Lacks(List<Message.Lacking> versions) -> {
+                    Map<VersionId, String> overtaken = inOrder ? Map.of() : overtaken(section, versions, tries);
+                    unsendable.putAll(overtaken);
+                    Map<VersionId, String> left = transfers.send(container, section,
+                            versions.stream().filter(lacking -> !overtaken.containsKey(lacking.version())).toList(),
+                            inOrder ? patience.turn : patience.bytes);
+                    canRest = inOrder;
+                    if (!inOrder) {
+                        unsendable.putAll(left);
+                    } else if (!left.values().stream().allMatch(ObjectUploader.ON_THEIR_WAY::equals)) {
+                        throw inOrder(section.items().stream()
+                                .filter(item -> item instanceof Item.Version version
+                                        && !ObjectUploader.ON_THEIR_WAY
+                                                .equals(left.getOrDefault(version.version(),
+                                                        ObjectUploader.ON_THEIR_WAY)))
+                                .map(Item::key).findFirst(), left.values().toString());
+                    }
+                }
+                case Message.Unreadable _ when mayLackKeys -> {
+                    shared.tellKeys();
+                    toldKeys = true;
+                }
+                case Message.Unreadable(List<Message.Reason> versions) when inOrder -> throw inOrder(
+                        section.items().stream().filter(item -> item instanceof Item.Version version
+                                && version.version().equals(versions.getFirst().version())).map(Item::key).findFirst(),
+                        versions.getFirst().reason());
+                case Message.Unreadable(List<Message.Reason> versions) ->
+                    versions.forEach(each -> unsendable.put(each.version(), each.reason()));
+                case Message.Failed(String reason) -> throw new IOException(reason);
+                case Message.Answered other ->
+                    throw new IOException("the other site answered a section with " + other);
+            }
+            if (canRest && now.there().whole() && now.there().position() >= enough && wanted.isEmpty()) {
+                return true;
+            }
+            next = next(container, now, wanted, unsendable);
+            if (canRest && next.isPresent() && System.nanoTime() - begun > patience.turn.toNanos()) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** What is overwritten faster than it can be sent, so that it holds up no others. */
+    private static Map<VersionId, String> overtaken(Section section, List<Message.Lacking> versions,
+            Map<ObjectKey, Integer> tries) {
+        Set<VersionId> lacking = versions.stream().map(Message.Lacking::version).collect(Collectors.toSet());
+        Map<VersionId, String> overtaken = new HashMap<>();
+        for (Item item : section.items()) {
+            if (item instanceof Item.Version version && lacking.contains(version.version())
+                    && tries.merge(version.key(), 1, Integer::sum) > TRIES) {
+                overtaken.put(version.version(), "it is overwritten faster than it can be sent");
+            }
+        }
+        return overtaken;
+    }
+
+    private boolean pointsToTargets() {
+        return shared.both().filter(both -> !both.isEmpty()).isPresent();
+    }
+
+    private DirectoryStream stream() {
+        return directory.stream();
+    }
+
+    /**
+     * Once this is noted, remote objects stay until the other site needs them no more; before, it gets no pointers.
+     *
+     * @param common the last position that means the same at both
+     */
+    private void acknowledge(ContainerRef container, Standing there, long common) throws ObjectStoreException {
+        Optional<Map<String, String>> both = shared.both();
+        if (both.isEmpty()) {
+            directory.changeLog().acknowledge(FOLLOWER, container, there.position());
+            return;
+        }
+        stream().acknowledge(container, FOLLOWER, Math.min(common, there.position()), !both.get().isEmpty(),
+                there.whole() && there.late() == 0 && common >= there.position() && knowsPointers(container, there));
+    }
+
+    /**
+     * The site that clients wrote to before may read remote objects of whose content this one has bytes of its own. Nothing here would keep
+     * those, so none is removed before both were compared.
+     */
+    private boolean knowsPointers(ContainerRef container, Standing there) {
+        return there.epochs().size() < 2 || shared.here().equals(compared.get(container));
+    }
+
+    /** Compares a container after the sites have changed their roles, if both read a target. Nobody else sends it meanwhile. */
+    void comparePointers(ContainerRef container) throws IOException, ObjectStoreException {
+        if (pointsToTargets() && !knowsPointers(container, known(container).there())) {
+            String name = directory.findContainer(container).map(entry -> entry.name().value())
+                    .orElse(container.value());
+            OfBucket _ = compare(container, name);
+        }
+    }
+
+    /** Small objects come with their section. */
+    private static void requireSound(Section section) throws IOException {
+        for (Item item : section.items()) {
+            if (item instanceof Item.Late(ObjectKey key, VersionId _, String reason)
+                    && reason.equals(Section.DAMAGED)) {
+                throw inOrder(Optional.of(key), reason);
+            }
+        }
+    }
+
+    private static IOException inOrder(Optional<ObjectKey> key, String reason) {
+        return new IOException("it is sent in order, and all waits for " + key.map(ObjectKey::value).orElse("an object")
+                + ": " + reason);
+    }
+
+    /** Compares a container with the other site's, and lists there again what differs. Nobody else sends it meanwhile. */
+    OfBucket compare(ContainerRef container, String name) throws IOException, ObjectStoreException {
+        Optional<Mark> after = Optional.empty();
+        long slots = 0;
+        long bytes = 0;
+        long mended = 0;
+        Set<String> targets = shared.here();
+        boolean points = pointsToTargets();
+        Compared pair;
+        do {
+            pair = compare(container, after);
+            if (!pair.equal()) {
+                mended++;
+                listAgain(container, after, pair.here.stretch().last());
+                pair = compare(container, after);
+                if (!pair.equal() && known(container).late().isEmpty()) {
+                    throw new IOException("bucket " + name + " still differs behind "
+                            + after.map(mark -> mark.key().value()).orElse("its beginning")
+                            + " after it was sent again, which is a defect; please report it");
+                }
+            }
+            if (points && pair.equal() && pair.pointsToMore()) {
+                listAgain(container, after.isPresent() ? after : first(container), pair.here.stretch().last());
+            }
+            slots += pair.here.slots();
+            bytes += pair.here.bytes();
+            after = pair.here.stretch().last();
+        } while (after.isPresent());
+        if (points) {
+            // What the other site goes on reading elsewhere is in no target of this one, or late.
+            compared.put(container, targets);
+            acknowledge(container, known(container).there(), known(container).there().position());
+        }
+        return new OfBucket(name, pair.here.position(), slots, bytes, mended, known(container).there().late());
+    }
+
+    private record Compared(Check here, Check there) {
+        boolean equal() {
+            return here.digest().equals(there.digest());
+        }
+
+        /** Whether the other site reads from a target what this one has on its disks. It gets these bytes when they are listed again. */
+        boolean pointsToMore() {
+            return there.remote() > here.remote();
+        }
+    }
+
+    /** Before the first slot, so that all are behind it. */
+    private Optional<Mark> first(ContainerRef container) throws ObjectStoreException {
+        return directory.changeLog().page(container, Optional.empty(), 1).slots().stream().findFirst()
+                .map(held -> held.slot().key().value())
+                .map(key -> key.substring(0, key.offsetByCodePoints(key.length(), -1)))
+                .map(shorter -> new Mark(new ObjectKey(shorter.isEmpty() ? LOWEST : shorter), 0));
+    }
+
+    /** Lists the slots between two marks once more, in as many sections as that takes. */
+    private void listAgain(ContainerRef container, Optional<Mark> from, Optional<Mark> to)
+            throws IOException, ObjectStoreException {
+        Optional<Mark> at = from;
+        for (int i = 0; i < LOOKS; i++) {
+            Progress known = known(container);
+            Standing there = known.there();
+            listed.remove(container);
+            progress.put(container, new Progress(new Standing(there.epochs(), there.position(), /* whole= */ false, at,
+                    there.late(), there.complete()), known.late(), Instant.EPOCH, known.most()));
+            while (!send(container)) {
+                // Nobody else waits for this thread's turn to end.
+            }
+            Optional<Mark> end = listed.get(container);
+            // Without one, changes went first.
+            if (end != null && (end.isEmpty() || to.isPresent() && !isBefore(end.get(), to.get()))) {
+                return;
+            }
+            at = end == null ? at : end;
+        }
+        throw new IOException("a part of the bucket could not be listed again, since it changes all the time");
+    }
+
+    /** Of each key, the latest comes first. */
+    private static boolean isBefore(Mark one, Mark other) {
+        int keys = Arrays.compareUnsigned(one.key().utf8(), other.key().utf8());
+        return keys < 0 || keys == 0 && one.position() > other.position();
+    }
+
+    private Progress known(ContainerRef container) throws IOException {
+        Progress known = progress.get(container);
+        return known == null ? where(container) : known;
+    }
+
+    /** Both at the same position, so that a write in between is no difference. */
+    private Compared compare(ContainerRef container, Optional<Mark> after) throws IOException, ObjectStoreException {
+        for (int i = 0; i < LOOKS; i++) {
+            while (!send(container, Long.MAX_VALUE)) {
+                // Nobody else waits for this thread's turn to end.
+            }
+            Check here = directory.stream().check(container, after, COMPARED);
+            if (here.position() == known(container).there().position()
+                    && link.say(new Message.Compare(container, here)) instanceof Message.Compared(Check there)
+                    && there.position() == here.position()) {
+                return new Compared(here, there);
+            }
+        }
+        throw new IOException("the two sites could not be compared: one does not answer, or it changes all the time");
+    }
+
+    private Progress where(ContainerRef container) throws IOException {
+        Progress known = progress(link.say(new Message.Where(container)));
+        progress.put(container, known);
+        return known;
+    }
+
+    private static Progress progress(Message.Answered answer) throws IOException {
+        return switch (answer) {
+            case Message.Stands(Standing there, List<LateSlot> late, int most) ->
+                new Progress(there, late, Instant.EPOCH, most);
+            case Message.Failed(String reason) -> throw new IOException(reason);
+            case Message.Answered other -> throw new IOException("the other site answered " + other);
+        };
+    }
+
+    private Optional<Section> next(ContainerRef container, Progress now, List<LateSlot> wanted,
+            Map<VersionId, String> unsendable) throws ObjectStoreException {
+        return directory.stream().next(container,
+                new Ask(FOLLOWER, now.there(), wanted, unsendable, shared.both().orElse(Map.of()), now.most()));
+    }
+
+    private boolean anyArrived(Progress now) {
+        return transfers.anyEnded() && !now.late().isEmpty();
+    }
+
+    void levelThere(int level) {
+        levelThere = level;
+    }
+
+    /** An older site would drop what it does not know, and count as complete. */
+    private void requireLevel(Section section) throws IOException {
+        int needed = section.minimumLevel().number();
+        if (levelThere < needed) {
+            throw new IOException(
+                    "the bucket has settings of format level " + needed + ", and the other site has level "
+                            + levelThere + "; upgrade that site, then run there: spillway upgrade finish");
+        }
+    }
+}

@@ -1,0 +1,120 @@
+package io.spillway.replication.stream;
+
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.zip.CRC32C;
+
+import io.spillway.cluster.api.location.Location;
+import io.spillway.cluster.api.location.Location.RemoteCopy;
+import io.spillway.cluster.api.location.RemoteChunks;
+import io.spillway.cluster.api.object.ObjectContent.ByteRange;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
+import io.spillway.cluster.chunk.BlockChecksums;
+import io.spillway.cluster.directory.Metachunk;
+import io.spillway.cluster.directory.Section.Pointer;
+
+/** Makes sure that a remote object can be read from here, by a block of it, before anything here relies on it. */
+public final class PointerVerifier {
+    /** Remote objects that were read lately; many versions share one. */
+    private static final int KNOWN = 4096;
+    /** Somebody may delete or damage it later. */
+    private static final Duration LATELY = Duration.ofMinutes(1);
+    private static final int AT_ONCE = 16;
+    /** The other site waits for an answer, and no target may keep it. What is not read by then is late, and is tried again. */
+    private static final Duration PATIENCE = Duration.ofSeconds(20);
+
+    private final RemoteChunks chunks;
+    private final ExecutorService threads;
+    private final Semaphore places = new Semaphore(AT_ONCE);
+    private final Map<RemoteObject, Long> known = new LinkedHashMap<>(16, 0.75f, true) {
+        @Override
+        protected boolean removeEldestEntry(Map.Entry<RemoteObject, Long> eldest) {
+            return size() > KNOWN;
+        }
+    };
+
+    public PointerVerifier(RemoteChunks chunks, ExecutorService threads) {
+        this.chunks = chunks;
+        this.threads = threads;
+    }
+
+    /** Why objects cannot be read here; those that can are left out. */
+    Map<RemoteObject, String> unreadable(Map<RemoteObject, Pointer> pointers) {
+        Map<RemoteObject, Future<Optional<String>>> running = new HashMap<>();
+        synchronized (known) {
+            pointers.forEach((object, pointer) -> {
+                Long read = known.get(object);
+                if (read == null || System.nanoTime() - read > LATELY.toNanos()) {
+                    running.put(object, threads.submit(() -> problem(pointer.first())));
+                }
+            });
+        }
+        long end = System.nanoTime() + PATIENCE.toNanos();
+        Map<RemoteObject, String> problems = new HashMap<>();
+        running.forEach((object, proof) -> await(proof, end).ifPresentOrElse(
+                problem -> problems.put(object, "the other site cannot read it: " + problem), () -> {
+                    synchronized (known) {
+                        known.put(object, System.nanoTime());
+                    }
+                }));
+        return problems;
+    }
+
+    private static Optional<String> await(Future<Optional<String>> proof, long end) {
+        try {
+            return proof.get(Math.max(0, end - System.nanoTime()), TimeUnit.NANOSECONDS);
+        } catch (TimeoutException _) {
+            boolean _ = proof.cancel(true);
+            return Optional.of("its target does not answer there");
+        } catch (ExecutionException e) {
+            return Optional.of(String.valueOf(e.getCause()));
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            return Optional.of("that site is stopping");
+        }
+    }
+
+    private Optional<String> problem(Metachunk metachunk) throws InterruptedException {
+        if (!(metachunk.location() instanceof Location.Remote(RemoteCopy copy))) {
+            return Optional.of("it is in no target");
+        }
+        places.acquire();
+        try {
+            return isAsWritten(copy, metachunk)
+                    ? Optional.empty()
+                    : Optional.of("target " + copy.target() + " has other bytes than were written");
+        } catch (ObjectStoreException.Archived _) {
+            // It is there, and is read once somebody has it restored.
+            return Optional.empty();
+        } catch (ObjectStoreException e) {
+            return Optional.of(String.valueOf(e.getMessage()));
+        } finally {
+            places.release();
+        }
+    }
+
+    private boolean isAsWritten(RemoteCopy copy, Metachunk metachunk) throws ObjectStoreException {
+        ByteBuffer block = ByteBuffer.allocate((int) Math.min(metachunk.length(), BlockChecksums.BLOCK_BYTES));
+        try (RemoteChunks.RemoteBytes bytes = chunks.open(copy, new ByteRange(0, block.capacity()))) {
+            int read = 0;
+            while (block.hasRemaining() && read >= 0) {
+                read = bytes.read(block);
+            }
+        }
+        CRC32C crc = new CRC32C();
+        crc.update(block.flip());
+        return block.limit() == block.capacity()
+                && ByteBuffer.wrap(metachunk.blocks().bytes()).getInt() == (int) crc.getValue();
+    }
+}

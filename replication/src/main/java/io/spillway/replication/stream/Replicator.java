@@ -1,0 +1,516 @@
+package io.spillway.replication.stream;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+
+import io.spillway.cluster.api.account.Limit;
+import io.spillway.cluster.api.change.ChangeLog.Change;
+import io.spillway.cluster.api.change.ChangeLog.Feed;
+import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
+import io.spillway.cluster.directory.SealedSite.Role;
+import io.spillway.cluster.directory.Section;
+import io.spillway.cluster.directory.Section.LateSlot;
+import io.spillway.cluster.directory.engine.DirectoryEngine;
+import io.spillway.cluster.directory.engine.DirectoryStream;
+import io.spillway.cluster.registry.SealedSites;
+import io.spillway.cluster.registry.SealedSites.Site;
+import io.spillway.replication.protocol.Link;
+import io.spillway.replication.protocol.Message;
+import io.spillway.replication.protocol.Message.Answered;
+import io.spillway.replication.site.Intervals;
+import io.spillway.replication.site.SiteContext;
+import io.spillway.replication.status.BucketProgress;
+import io.spillway.replication.status.LateObject;
+import io.spillway.replication.status.VerificationReport;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs on the primary, and streams accounts, buckets and their changes to the standby. */
+public final class Replicator implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Replicator.class);
+    /** What went wrong there is tried again so often. */
+    private static final Duration MENDING = Duration.ofSeconds(5);
+    /** What could not be sent for so long will not be, and holds up no hand-over. */
+    private static final Duration HOPELESS = Duration.ofSeconds(60);
+    private static final int BUCKETS_AT_ONCE = 4;
+    private static final int PAGE = 1000;
+
+    private final SiteContext members;
+    private final SealedSites sites;
+    private final DirectoryEngine directory;
+    private final DirectoryStream stream;
+    private final Link link;
+    private final ObjectUploader transfers;
+    private final ChangeSender sender;
+    private final Backfill retrieval;
+    private final SharedTargetSync targets;
+    private final ReplicatedBuckets chosen;
+    private boolean looked;
+    private final Duration silence;
+    private final ExecutorService threads;
+    /** In turn, so that buckets with much to send hold up no others. */
+    private final Semaphore bucketPlaces = new Semaphore(BUCKETS_AT_ONCE, /* fair= */ true);
+    /** Buckets that are being sent. */
+    private final Set<ContainerRef> sending = ConcurrentHashMap.newKeySet();
+    /** What is said of accounts later is newer. */
+    private final Lock telling = new ReentrantLock();
+    private final Map<ContainerRef, String> problems = new ConcurrentHashMap<>();
+    /** Buckets of which the other site has never said how far it is: it did not answer when it was asked. */
+    private final Set<ContainerRef> unheard = ConcurrentHashMap.newKeySet();
+    private volatile Map<String, String> stillThere = Map.of();
+    /** Buckets that the other site could not make, and why. That sending them fails says less. */
+    private volatile Map<ContainerRef, String> refused = Map.of();
+    /** Since when a bucket is behind, at the latest. */
+    private Map<ContainerRef, Instant> behind = new HashMap<>();
+    private Instant lastLook = Instant.EPOCH;
+    private List<String> strict = List.of();
+    private @Nullable Told told;
+    private Instant toldAt = Instant.EPOCH;
+    private boolean troubled;
+
+    public Replicator(SiteContext members, Link link, ChangeReceiver receiver, ChangeSender.Patience patience,
+            ExecutorService threads) {
+        this.members = members;
+        this.threads = threads;
+        this.sites = members.sites();
+        this.directory = members.node().directory();
+        this.stream = directory.stream();
+        this.link = link;
+        this.chosen = new ReplicatedBuckets(members, this::end);
+        this.targets = new SharedTargetSync(members.targets(), link);
+        this.transfers = new ObjectUploader(directory, members.reader(), link, patience.large());
+        this.sender = new ChangeSender(directory, transfers, link, patience, members.clock(), this::isStrict, targets);
+        this.retrieval = new Backfill(stream, receiver, link, patience.late());
+        this.silence = patience.silence();
+    }
+
+    public ReplicatedBuckets chosen() {
+        return chosen;
+    }
+
+    /** Hears which targets the other site reads. */
+    public void readable(Map<String, String> there) throws IOException {
+        targets.readable(there);
+    }
+
+    public void levelThere(int level) {
+        sender.levelThere(level);
+    }
+
+    /** Has all that has changed sent, and answers up to which time nothing is missing there but what is late. */
+    public Instant round(Site site) throws IOException, ObjectStoreException {
+        if (!site.strict().equals(strict)) {
+            strict = site.strict();
+            told = null;
+        }
+        Instant now = members.clock().instant();
+        Told accounts = new Told(directory.namespaceLog().position(), site.buckets(), site.epoch(), chosen.choices(),
+                targets.mark());
+        if (!accounts.equals(told) || troubled && toldAt.plus(MENDING).isBefore(now)) {
+            troubled = !tellAccounts(site);
+            // Which keys the other site gets, depends on the buckets that it gets.
+            told = new Told(accounts.position(), accounts.patterns(), accounts.epoch(), accounts.choices(),
+                    targets.mark());
+            toldAt = now;
+        }
+        if (!looked) {
+            chosen.containers().forEach(container -> retrieval.look(container.ref()));
+            looked = true;
+        }
+        retrieval.due(now).forEach(this::send);
+        Map<ContainerRef, Instant> due = new HashMap<>();
+        for (ContainerRef container : due()) {
+            Instant there = Optional.ofNullable(sender.progress().get(container))
+                    .map(progress -> progress.there().complete()).orElse(Instant.EPOCH);
+            Instant since = behind.getOrDefault(container, lastLook);
+            due.put(container, there.isAfter(since) ? there : since);
+            send(container);
+        }
+        behind = due;
+        lastLook = now;
+        return due.values().stream().min(Comparator.naturalOrder()).orElse(now);
+    }
+
+    /** Whether the last round found nothing to send, so that there is nothing to do until something changes. */
+    public boolean isQuiet() {
+        return behind.isEmpty() && !troubled;
+    }
+
+    /** Buckets in which something waits for the other site, or that it has not seen whole. */
+    private Set<ContainerRef> due() throws ObjectStoreException {
+        Set<ContainerRef> due = changed();
+        unheard.removeIf(container -> sender.progress().containsKey(container) || isDeleted(container));
+        due.addAll(unheard);
+        sender.progress().forEach((container, progress) -> {
+            if (!progress.isWhole() && !isDeleted(container)) {
+                due.add(container);
+            }
+        });
+        return due;
+    }
+
+    private boolean isDeleted(ContainerRef container) {
+        return directory.findContainer(container).filter(entry -> entry.state() != ContainerEntry.State.DRAINING)
+                .isEmpty();
+    }
+
+    /** The other site has removed a deleted bucket when that was empty there, and asks for no more of its changes. */
+    private void leaveDeleted(Set<String> stillThere) throws ObjectStoreException {
+        for (ContainerRef container : changed()) {
+            if (isDeleted(container) && directory.findContainer(container)
+                    .filter(entry -> stillThere.contains(entry.name().value())).isEmpty()) {
+                stream.leave(container, ChangeSender.FOLLOWER);
+                stream.leave(container, Section.SINCE_CHOSEN);
+                sender.forget(container);
+            }
+        }
+    }
+
+    /** All buckets with changes that the other site does not have: how far it is complete depends on each of them. */
+    private Set<ContainerRef> changed() throws ObjectStoreException {
+        Set<ContainerRef> changed = new HashSet<>();
+        List<ContainerRef> page = directory.changeLog().pending(ChangeSender.FOLLOWER, Optional.empty(), PAGE);
+        while (!page.isEmpty()) {
+            changed.addAll(page);
+            page = directory.changeLog().pending(ChangeSender.FOLLOWER, Optional.of(page.getLast()), PAGE);
+        }
+        return changed;
+    }
+
+    private void send(ContainerRef container) {
+        if (!sending.add(container)) {
+            return;
+        }
+        threads.execute(() -> {
+            try {
+                bucketPlaces.acquire();
+                try {
+                    if (sender.send(container)) {
+                        retrieval.fetch(container, members.clock().instant());
+                        sender.comparePointers(container);
+                    }
+                    problems.remove(container);
+                } finally {
+                    bucketPlaces.release();
+                }
+            } catch (IOException | ObjectStoreException e) {
+                problems.put(container, String.valueOf(e.getMessage()));
+                unheard.add(container);
+                boolean _ = Intervals.sleep(Intervals.RETRY);
+            } catch (InterruptedException _) {
+                Thread.currentThread().interrupt();
+            } finally {
+                sending.remove(container);
+            }
+        });
+    }
+
+    /** Clients wait while the writes go over, so nothing but the latest changes may be left to send. */
+    public boolean isReady(Instant complete) throws ObjectStoreException {
+        return complete.plus(silence).isAfter(members.clock().instant()) && unsettled().stream()
+                .allMatch(container -> Optional.ofNullable(sender.progress().get(container))
+                        .filter(progress -> progress.there().whole()).isPresent());
+    }
+
+    /** Buckets of which the other site lacks something that may still come. What cannot be read here never will. */
+    private Set<ContainerRef> unsettled() throws ObjectStoreException {
+        Instant lately = members.clock().instant().minus(HOPELESS);
+        Set<ContainerRef> left = changed();
+        for (ContainerEntry container : chosen.containers()) {
+            ChangeSender.Progress progress = sender.progress().get(container.ref());
+            if (stream.isFollowed(container.ref(), ChangeSender.FOLLOWER)
+                    && (progress == null || !progress.there().whole()
+                            || progress.late().stream().anyMatch(slot -> slot.since().isAfter(lately)))) {
+                left.add(container.ref());
+            }
+        }
+        return left;
+    }
+
+    /** Ends all writes to what the other site gets, and sends it what is left. */
+    public void sendRest(Site site, Instant end) throws IOException, ObjectStoreException {
+        boolean _ = tellAccounts(site);
+        for (ContainerEntry container : chosen.containers()) {
+            if (stream.isFollowed(container.ref(), ChangeSender.FOLLOWER)) {
+                stream.stopWriting(container.ref());
+            }
+        }
+        Set<ContainerRef> left = unsettled();
+        while (!left.isEmpty()) {
+            if (members.clock().instant().isAfter(end)) {
+                throw new IOException("the other site did not get everything in time");
+            }
+            left.forEach(this::send);
+            if (!Intervals.sleep(Intervals.PAUSE)) {
+                throw new IOException("the appliance stops");
+            }
+            left = unsettled();
+        }
+    }
+
+    /**
+     * What accounts and buckets the other site has been told of last.
+     *
+     * @param choices how often somebody has chosen since the start
+     * @param keys tells the keys for targets from others
+     */
+    private record Told(long position, List<String> patterns, long epoch, int choices, int keys) {}
+
+    /** Whether the other site could not make a bucket, such as one whose name is taken there. */
+    public boolean isRefused(ContainerRef container) {
+        return refused.containsKey(container);
+    }
+
+    /** Whether the other site is about to get a bucket, and nothing speaks against it. */
+    public boolean isComing(Site site, ContainerEntry container) throws ObjectStoreException {
+        return site.role() == Role.WRITES && chosen.isSent(site, container) && !isRefused(container.ref());
+    }
+
+    /** Answers whether everything is as it should be there. */
+    private boolean tellAccounts(Site site) throws IOException, ObjectStoreException {
+        telling.lock();
+        try {
+            return tell(site);
+        } finally {
+            telling.unlock();
+        }
+    }
+
+    private boolean tell(Site site) throws IOException, ObjectStoreException {
+        // Read before the rest, which may be newer.
+        Message.Age as = new Message.Age(site.epoch(), directory.namespaceLog().position());
+        List<ContainerEntry> sent = new ArrayList<>();
+        List<ContainerRef> others = new ArrayList<>();
+        Set<AccountName> there = new HashSet<>();
+        Map<String, Map<Limit, Long>> limits = new TreeMap<>();
+        for (AccountName account : directory.accounts()) {
+            limits.put(account.value(), directory.ownLimits(account));
+            for (ContainerEntry container : directory.containersOf(account)) {
+                // Policies are each site's own. What came from the other site goes back there until somebody here chooses.
+                if (chosen.isSent(site, container)) {
+                    sent.add(container);
+                    there.add(account);
+                } else {
+                    others.add(container.ref());
+                    if (chosen.keepsCopy(container) || chosen.isCopied(container.ref())) {
+                        there.add(account);
+                    }
+                }
+            }
+        }
+        Answered answer = link
+                .say(new Message.Accounts(as, members.keys()
+                        .share(account -> there.contains(account) || directory.containersOf(account).isEmpty()), limits,
+                        sent, others, site.buckets(),
+                        site.strict(), targets.keysOf(there)));
+        if (!(answer instanceof Message.Adopted(Map<String, String> troubles, List<String> kept, List<ContainerRef> copied))) {
+            throw new IOException(answer instanceof Message.Failed(String reason)
+                    ? reason
+                    : "the other site answered " + answer);
+        }
+        for (ContainerEntry container : sent) {
+            // Only now: a bucket that the other site has not heard of would be left behind there unseen.
+            // A deleted one was left already, and would hold up a hand-over.
+            if (!troubles.containsKey(container.name().value()) && !isDeleted(container.ref())
+                    && !stream.isFollowed(container.ref(), ChangeSender.FOLLOWER)) {
+                chosen.follow(container);
+            }
+        }
+        chosen.hearOfCopies(copied, kept);
+        leaveDeleted(troubles.keySet());
+        Map<String, String> ofGone = new TreeMap<>(troubles);
+        sent.forEach(container -> ofGone.remove(container.name().value()));
+        stillThere = ofGone;
+        Set<ContainerRef> known = new HashSet<>();
+        Map<ContainerRef, String> notMade = new HashMap<>();
+        for (ContainerEntry container : sent) {
+            known.add(container.ref());
+            Optional.ofNullable(troubles.get(container.name().value()))
+                    .ifPresent(trouble -> notMade.put(container.ref(), trouble));
+        }
+        refused = notMade;
+        sender.keepOnly(known);
+        problems.keySet().retainAll(known);
+        for (ContainerEntry container : sent) {
+            if (!notMade.containsKey(container.ref()) && !sender.progress().containsKey(container.ref())) {
+                send(container.ref());
+            }
+        }
+        return troubles.isEmpty();
+    }
+
+    /** As {@link ReplicatedBuckets.Ends} says. */
+    private void end(ContainerRef container, boolean forGood) throws IOException, ObjectStoreException {
+        if (sender.progress().containsKey(container)) {
+            chosen.hearOfCopy(container);
+        }
+        leave(container, ChangeSender.FOLLOWER);
+        leave(container, Section.SINCE_CHOSEN);
+        sender.forget(container);
+        awaitTurn(container);
+        try {
+            // What was on its way may have found that it was dropped, and begun anew.
+            leave(container, ChangeSender.FOLLOWER);
+            sender.forget(container);
+            problems.remove(container);
+            unheard.remove(container);
+            if (forGood) {
+                stream.keepCopy(container, ChangeSender.FOLLOWER);
+            }
+        } finally {
+            sending.remove(container);
+        }
+    }
+
+    private void leave(ContainerRef container, String follower) throws ObjectStoreException {
+        if (stream.isFollowed(container, follower)) {
+            stream.leave(container, follower);
+        }
+    }
+
+    /** Waits until nothing of the bucket is on its way; then nothing is until it is taken out of {@link #sending}. */
+    private void awaitTurn(ContainerRef container) throws IOException {
+        while (!sending.add(container)) {
+            if (!Intervals.sleep(Intervals.PAUSE)) {
+                throw new IOException("the appliance stops");
+            }
+        }
+    }
+
+    /** Compares each bucket with the other site's, stretch by stretch, and mends what differs. */
+    public VerificationReport verify(Site site) throws IOException {
+        List<VerificationReport.OfBucket> buckets = new ArrayList<>();
+        try {
+            boolean _ = tellAccounts(site);
+            for (ContainerEntry container : chosen.containers()) {
+                if (stream.isFollowed(container.ref(), ChangeSender.FOLLOWER)) {
+                    awaitTurn(container.ref());
+                    try {
+                        buckets.add(sender.compare(container.ref(), container.name().value()));
+                    } finally {
+                        sending.remove(container.ref());
+                    }
+                }
+            }
+        } catch (ObjectStoreException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+        return new VerificationReport(members.clock().instant(), site.name(), buckets,
+                List.copyOf(stillThere.keySet()));
+    }
+
+    private boolean isStrict(ContainerRef container) {
+        return sites.find()
+                .flatMap(site -> directory.findContainer(container).filter(entry -> site.isStrict(entry.name())
+                        || members.choice().isStrict(site.name(), entry.account(), entry.name())))
+                .isPresent();
+    }
+
+    /** What was known of a bucket at the other site, as the roles have changed. */
+    public void forget(ContainerRef container) {
+        sender.forget(container);
+        retrieval.look(container);
+    }
+
+    public Message.Bytes lend(Message.LendBytes wanted) throws IOException, ObjectStoreException {
+        return transfers.lend(wanted);
+    }
+
+    public long late() {
+        return sender.progress().values().stream().mapToLong(progress -> progress.there().late()).sum();
+    }
+
+    /** So many objects at least have been late since then. */
+    public long lateSince(Instant time) {
+        return sender.progress().values().stream().flatMap(progress -> progress.late().stream())
+                .filter(slot -> slot.since().isBefore(time)).count();
+    }
+
+    /** Buckets that are deleted here and not at the other site yet, and why. */
+    public Map<String, String> stillThere() {
+        return stillThere;
+    }
+
+    /** Whether the other site has nothing of its own any more: it has set aside what it wrote alone before this one was chosen. */
+    public boolean hasGoneBack(ContainerRef container) {
+        ChangeSender.Progress known = sender.progress().get(container);
+        try {
+            return known != null && known.there().position() <= Section.common(known.there().epochs(),
+                    stream.standing(container).epochs());
+        } catch (ObjectStoreException _) {
+            // Whoever asks looks again.
+            return false;
+        }
+    }
+
+    /** What does not go on, for a person. */
+    public Optional<String> problem(ContainerRef container) {
+        return Optional.ofNullable(refused.get(container)).or(() -> Optional.ofNullable(problems.get(container)));
+    }
+
+    /** At the site that follows, of what it has; at the other one, of what it knows of that. */
+    public Optional<BucketProgress> progress(ContainerRef container) throws ObjectStoreException {
+        if (!stream.isWriting(container)) {
+            var there = stream.standing(container);
+            return Optional.of(new BucketProgress(there.whole(), 0, there.late(),
+                    objects(stream.late(container, Optional.empty(), PAGE))));
+        }
+        if (!stream.isFollowed(container, ChangeSender.FOLLOWER)) {
+            return Optional.empty();
+        }
+        Optional<ChangeSender.Progress> known = Optional.ofNullable(sender.progress().get(container));
+        long since = directory.changeLog().read(ChangeSender.FOLLOWER, container,
+                1) instanceof Feed.Changes<Change>(var next)
+                && !next.isEmpty()
+                        ? Math.max(0, members.clock().millis() - next.getFirst().time().toEpochMilli())
+                        : 0;
+        return Optional.of(new BucketProgress(known.map(progress -> progress.there().whole()).orElse(false), since,
+                known.map(progress -> progress.there().late()).orElse(0L),
+                known.map(progress -> objects(progress.late())).orElse(List.of())));
+    }
+
+    private static List<LateObject> objects(List<LateSlot> late) {
+        return late.stream().map(slot -> new LateObject(slot.key().value(), slot.slot().toString(), slot.reason(),
+                slot.since())).toList();
+    }
+
+    /** The sites go their own ways: buckets that followed take writes from now on, and no log is kept for the other site. */
+    public void part() {
+        for (ContainerEntry container : chosen.containers()) {
+            try {
+                if (!stream.isWriting(container.ref())) {
+                    stream.startWriting(container.ref(), 0, Optional.empty());
+                }
+                stream.leave(container.ref(), ChangeSender.FOLLOWER);
+                stream.endCopy(container.ref(), ChangeSender.FOLLOWER);
+                stream.leave(container.ref(), Section.SINCE_CHOSEN);
+            } catch (ObjectStoreException e) {
+                LOG.warn("bucket {} could not be parted from the other site", container.name(), e);
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        transfers.close();
+    }
+}

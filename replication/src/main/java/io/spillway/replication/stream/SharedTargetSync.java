@@ -1,0 +1,74 @@
+package io.spillway.replication.stream;
+
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+import io.spillway.cluster.api.name.AccountName;
+import io.spillway.replication.protocol.Link;
+import io.spillway.replication.protocol.Message;
+import io.spillway.replication.site.LocalTargets;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The targets that both sites read, and what bytes there are encrypted with. Only keys of accounts that the other site has something of
+ * go there.
+ */
+final class SharedTargetSync implements ChangeSender.SharedTargets {
+    private final LocalTargets own;
+    private final Link link;
+    /** Fingerprints of the targets that the other site reads, by name; null until it has said so. */
+    private volatile @Nullable Map<String, String> readable;
+    private volatile Set<AccountName> accounts = Set.of();
+    private volatile Optional<String> keys = Optional.empty();
+
+    SharedTargetSync(LocalTargets own, Link link) {
+        this.own = own;
+        this.link = link;
+    }
+
+    /** Hears which targets the other site reads. */
+    void readable(Map<String, String> there) throws IOException {
+        readable = there;
+        keys = currentKeys();
+    }
+
+    /** The keys that the other site needs when it has buckets of these accounts; empty if it reads no target of this one. */
+    Optional<String> keysOf(Set<AccountName> owners) throws IOException {
+        accounts = Set.copyOf(owners);
+        keys = currentKeys();
+        return keys;
+    }
+
+    private Optional<String> currentKeys() throws IOException {
+        return both().filter(both -> !both.isEmpty()).isPresent() ? Optional.of(own.keys(accounts)) : Optional.empty();
+    }
+
+    /** Tells the keys of now from others, without a call. */
+    int mark() {
+        return keys.map(String::hashCode).orElse(0);
+    }
+
+    @Override
+    public void tellKeys() throws IOException {
+        if (link.say(new Message.TargetKeys(own.keys(accounts))) instanceof Message.Failed(String reason)) {
+            throw new IOException(reason);
+        }
+    }
+
+    @Override
+    public Set<String> here() {
+        return Set.copyOf(own.fingerprints().values());
+    }
+
+    @Override
+    public Optional<Map<String, String>> both() {
+        return Optional.ofNullable(readable).map(there -> {
+            Map<String, String> both = new HashMap<>(own.fingerprints());
+            both.entrySet().retainAll(there.entrySet());
+            return both;
+        });
+    }
+}

@@ -1,0 +1,114 @@
+package io.spillway.replication.transport;
+
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+
+import io.spillway.replication.SitePair;
+import io.spillway.replication.site.SiteContext;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Forwards the peer site's calls from a follower to the leader. */
+public final class LeaderForwarder implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(LeaderForwarder.class);
+    private static final byte[] YES = {1};
+    private static final byte[] NO = {0};
+
+    private final SiteContext members;
+    /** A call may wait for something to hear, and would keep a node from stopping. */
+    private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+
+    public LeaderForwarder(SiteContext members) {
+        this.members = members;
+    }
+
+    /**
+     * A call on its way to the node that leads.
+     *
+     * @param sealed as it came; if empty, that node is only asked whether it would let the call in
+     */
+    @SuppressWarnings("ArrayRecordComponent") // sent once, never compared
+    public record Call(String path, String ticket, byte[] sealed) {
+        byte[] encode() throws IOException {
+            ByteArrayOutputStream bytes = new ByteArrayOutputStream(
+                    sealed.length + path.length() + ticket.length() + 2 * Short.BYTES);
+            DataOutputStream out = new DataOutputStream(bytes);
+            out.writeUTF(path);
+            out.writeUTF(ticket);
+            out.write(sealed);
+            return bytes.toByteArray();
+        }
+
+        public static Call decode(byte[] bytes) throws IOException {
+            DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes));
+            return new Call(in.readUTF(), in.readUTF(), in.readAllBytes());
+        }
+
+        public boolean isQuestion() {
+            return sealed.length == 0;
+        }
+
+        public static byte[] answer(boolean letsIn) {
+            return letsIn ? YES : NO;
+        }
+    }
+
+    /** As {@link SitePair#admit}. */
+    public Optional<PeerCall> admit(String path, String ticket) {
+        boolean letsIn = path.equals(PeerCall.PAIR)
+                ? isInvited(path, ticket)
+                : members.sites().find()
+                        .flatMap(site -> new PairKey(site.secret(), members.random()).head(path, ticket)).isPresent();
+        return letsIn ? Optional.of(new PeerCall() {
+            @Override
+            public boolean isNew() {
+                // Only the node that leads can tell.
+                return true;
+            }
+
+            @Override
+            public byte[] answer(byte[] call) throws IOException {
+                return ask(new Call(path, ticket, call));
+            }
+        }) : Optional.empty();
+    }
+
+    /** The node that leads knows the invitation. It is asked first, so that nobody else has this one read a long body. */
+    private boolean isInvited(String path, String ticket) {
+        try {
+            byte[] answer = ask(new Call(path, ticket, new byte[0]));
+            return answer.length == 1 && answer[0] == YES[0];
+        } catch (IOException e) {
+            LOG.debug("whether a site is invited is not known now", e);
+            return false;
+        }
+    }
+
+    private byte[] ask(Call call) throws IOException {
+        try {
+            return threads.submit(() -> members.leader().ask(call.encode())).get();
+        } catch (ExecutionException e) {
+            throw new IOException(Optional.ofNullable(e.getCause()).map(Throwable::getMessage)
+                    .orElse("the node that leads gave no answer"), e);
+        } catch (RejectedExecutionException e) {
+            throw new IOException("this node stops", e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException("interrupted, since this node stops", e);
+        }
+    }
+
+    /** Ends all that are under way. */
+    @Override
+    public void close() {
+        threads.shutdownNow();
+    }
+}

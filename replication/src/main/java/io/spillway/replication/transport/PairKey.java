@@ -1,0 +1,156 @@
+package io.spillway.replication.transport;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import java.security.SecureRandom;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.Optional;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
+
+import io.spillway.cluster.api.account.Secret;
+
+/**
+ * Seals what two sites say to each other, so that nobody on the way reads or changes it, or says it again, whatever the way is.
+ * Each call has a key of its own, derived by HMAC-SHA256, and so has each answer, which fits its call alone.
+ * No clock is compared: whoever is called has drawn a session's number, and takes each call of that session once.
+ */
+public final class PairKey {
+    private static final int SALT = 16;
+    private static final int HEAD = SALT + 2 * Long.BYTES;
+    private static final HexFormat HEX = HexFormat.of();
+
+    private final byte[] call;
+    private final byte[] answer;
+    private final byte[] door;
+    private final SecureRandom random;
+    /** Of the calls that come here. Calls from before a restart belong to another one. */
+    private final long session;
+    private long highest;
+    /** Which calls have come: bit n stands for the one n before the highest. Calls that are under way together may pass each other. */
+    private long come;
+
+    /** @param secret that both sites have */
+    public PairKey(Secret secret, SecureRandom random) {
+        byte[] shared = secret.reveal().getBytes(StandardCharsets.UTF_8);
+        this.call = derive(shared, "call".getBytes(StandardCharsets.US_ASCII));
+        this.answer = derive(shared, "answer".getBytes(StandardCharsets.US_ASCII));
+        this.door = derive(shared, "door".getBytes(StandardCharsets.US_ASCII));
+        this.random = random;
+        this.session = random.nextLong();
+    }
+
+    static byte[] derive(byte[] key, byte[]... parts) {
+        try {
+            Mac mac = Mac.getInstance("HmacSHA256");
+            mac.init(new SecretKeySpec(key, "HmacSHA256"));
+            for (byte[] part : parts) {
+                mac.update(part);
+            }
+            return mac.doFinal();
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("every Java has HMAC-SHA256", e);
+        }
+    }
+
+    /** The place of a call among others: the session that the called site has drawn, and a number that rises. */
+    record Place(long session, long number) {}
+
+    /**
+     * A sealed call.
+     *
+     * @param head what its keys are made of, besides the secret
+     * @param ticket lets it in before its body is read
+     */
+    @SuppressWarnings("ArrayRecordComponent") // sent once, never compared
+    record Call(byte[] head, String ticket, byte[] sealed) {}
+
+    Call seal(String path, Place place, ByteBuffer... message) {
+        byte[] head = ByteBuffer.allocate(HEAD).put(salt()).putLong(place.session).putLong(place.number).array();
+        byte[] whole = join(head, path.getBytes(StandardCharsets.UTF_8));
+        return new Call(whole, HEX.formatHex(head) + ":" + HEX.formatHex(derive(door, whole)),
+                SealedBlocks.seal(derive(call, whole), new byte[0], message));
+    }
+
+    /** The head of a call whose ticket was written by somebody who has the secret, for this very path. */
+    public Optional<byte[]> head(String path, String ticket) {
+        int colon = ticket.indexOf(':');
+        try {
+            if (colon != 2 * HEAD) {
+                return Optional.empty();
+            }
+            byte[] whole = join(HEX.parseHex(ticket.substring(0, colon)), path.getBytes(StandardCharsets.UTF_8));
+            return MessageDigest.isEqual(derive(door, whole), HEX.parseHex(ticket.substring(colon + 1)))
+                    ? Optional.of(whole)
+                    : Optional.empty();
+        } catch (IllegalArgumentException _) {
+            return Optional.empty();
+        }
+    }
+
+    /** Whether a call belongs to this session and comes for the first time. Answers yes once. */
+    public synchronized boolean isNew(byte[] head) {
+        ByteBuffer place = ByteBuffer.wrap(head, SALT, 2 * Long.BYTES);
+        if (place.getLong() != session) {
+            return false;
+        }
+        long number = place.getLong();
+        if (number > highest) {
+            come = number - highest < Long.SIZE ? come << (number - highest) : 0;
+            highest = number;
+        }
+        long before = highest - number;
+        if (before >= Long.SIZE || (come >>> before & 1) != 0) {
+            return false;
+        }
+        come |= 1L << before;
+        return true;
+    }
+
+    /** Whether a session was drawn here: then whoever calls it calls itself. */
+    boolean isOwn(Place place) {
+        return place.session == session;
+    }
+
+    /** Where a caller goes on that does not know, or has called too late. */
+    public synchronized Place next() {
+        return new Place(session, highest + 1);
+    }
+
+    /** @throws SealException if it was not sealed with this key, or has another head */
+    public ByteBuffer openCall(byte[] head, byte[] sealed) throws SealException {
+        return SealedBlocks.open(derive(call, head), sealed, 0);
+    }
+
+    public byte[] sealAnswer(byte[] head, ByteBuffer... message) {
+        byte[] salt = salt();
+        return SealedBlocks.seal(derive(answer, head, salt), salt, message);
+    }
+
+    ByteBuffer openAnswer(Call to, byte[] sealed) throws SealException {
+        if (sealed.length < SALT) {
+            throw new SealException("an answer of " + sealed.length + " bytes is none");
+        }
+        return SealedBlocks.open(derive(answer, to.head, Arrays.copyOf(sealed, SALT)), sealed, SALT);
+    }
+
+    private byte[] salt() {
+        byte[] salt = new byte[SALT];
+        random.nextBytes(salt);
+        return salt;
+    }
+
+    private static byte[] join(byte[] first, byte[] second) {
+        return ByteBuffer.allocate(first.length + second.length).put(first).put(second).array();
+    }
+
+    /** Not a message of this pair. */
+    public static final class SealException extends Exception {
+        SealException(String message) {
+            super(message);
+        }
+    }
+}

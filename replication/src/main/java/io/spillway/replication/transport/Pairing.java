@@ -1,0 +1,64 @@
+package io.spillway.replication.transport;
+
+import java.security.GeneralSecurityException;
+import java.security.KeyFactory;
+import java.security.KeyPair;
+import java.security.KeyPairGenerator;
+import java.security.SecureRandom;
+import java.security.spec.X509EncodedKeySpec;
+import java.util.HexFormat;
+import javax.crypto.KeyAgreement;
+
+import io.spillway.cluster.api.account.Secret;
+import io.spillway.cluster.api.name.ClusterId;
+
+/**
+ * How two sites come to share a secret. A token that is used once proves that they mean each other. The secret itself is agreed on
+ * by X25519, so that a token that is read later, in a shell's history or an instance's user data, opens nothing.
+ */
+public final class Pairing {
+    private static final String CURVE = "X25519";
+
+    private final KeyPair mine;
+
+    public Pairing() {
+        try {
+            mine = KeyPairGenerator.getInstance(CURVE).generateKeyPair();
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("every Java has " + CURVE, e);
+        }
+    }
+
+    /**
+     * What each site says of itself.
+     *
+     * @param name by which the other one is to call it
+     */
+    @SuppressWarnings("ArrayRecordComponent") // sent once, never compared
+    public record Greeting(ClusterId id, String name, byte[] key) {}
+
+    public byte[] key() {
+        return mine.getPublic().getEncoded();
+    }
+
+    public Secret secretWith(byte[] theirs) {
+        try {
+            KeyAgreement agreement = KeyAgreement.getInstance(CURVE);
+            agreement.init(mine.getPrivate());
+            agreement.doPhase(KeyFactory.getInstance(CURVE).generatePublic(new X509EncodedKeySpec(theirs)), true);
+            return new Secret(HexFormat.of().formatHex(PairKey.derive(agreement.generateSecret(), new byte[]{1})));
+        } catch (GeneralSecurityException e) {
+            throw new IllegalArgumentException("the other site has sent no key", e);
+        }
+    }
+
+    /** 25 letters and digits in five groups; people may have to type them. */
+    public static String token(SecureRandom random) {
+        String signs = "ABCDEFGHJKLMNPQRSTUVWXYZ23456789";
+        StringBuilder token = new StringBuilder();
+        for (int i = 0; i < 25; i++) {
+            token.append(i > 0 && i % 5 == 0 ? "-" : "").append(signs.charAt(random.nextInt(signs.length())));
+        }
+        return token.toString();
+    }
+}

@@ -1,0 +1,259 @@
+package io.spillway.replication.transport;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpConnectTimeoutException;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Flow;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+import io.spillway.replication.transport.PairKey.Call;
+import io.spillway.replication.transport.PairKey.Place;
+import io.spillway.replication.transport.PairKey.SealException;
+
+/**
+ * Calls the other site at its S3 port. Each call is one short request, so that it passes proxies and firewalls. Of several addresses, the one
+ * that has answered last is called, and another one when that fails.
+ */
+public final class PeerSiteClient implements AutoCloseable {
+    private static final Pattern REASON = Pattern.compile("<Message>([^<]*)</Message>");
+    /** What an administration port answers, or any other server. */
+    private static final Set<Integer> OTHER_PORT = Set.of(400, 401, 404, 405, 415);
+    private static final Duration CONNECT = Duration.ofSeconds(5);
+
+    /** What the S3 port takes of a call; a site that listens gets the same as an answer. */
+    static final int MAX_ANSWER = 16 << 20;
+    /** Whoever answers at the address may lack the secret, which shows at the end of an answer only. So all that come at once have this. */
+    private static final int ALL_ANSWERS = 2 * MAX_ANSWER;
+    /** Of a refusal, which is for a person. */
+    private static final int REFUSAL = 4 << 10;
+
+    /** The first call after a start of the other site is told its session; another one may come in between. */
+    private static final int TRIES = 3;
+    /** How an answer begins. */
+    private static final byte NOT_NEW = 0;
+    private static final byte DONE = 1;
+
+    private final List<URI> endpoints;
+    private final PairKey key;
+    private final HttpClient http = HttpClient.newBuilder().connectTimeout(CONNECT)
+            .version(HttpClient.Version.HTTP_1_1).build();
+    private final Semaphore room = new Semaphore(ALL_ANSWERS);
+    private Place next = new Place(0, 0);
+    private volatile URI endpoint;
+
+    /** @param endpoints at least one */
+    public PeerSiteClient(List<URI> endpoints, PairKey key) {
+        this.endpoints = endpoints;
+        this.endpoint = endpoints.getFirst();
+        this.key = key;
+    }
+
+    /** Nobody has heard the call. */
+    private static final class Unreachable extends IOException {
+        Unreachable(URI endpoint, Throwable cause) {
+            super(endpoint + " cannot be reached", cause);
+        }
+    }
+
+    /** @throws IOException if no answer came; the call may have been carried out */
+    public ByteBuffer call(String path, Duration patience, ByteBuffer... message) throws IOException {
+        for (int tried = 1;; tried++) {
+            URI called = endpoint;
+            try {
+                return call(called, path, patience, message);
+            } catch (IOException e) {
+                endpoint = endpoints.get((endpoints.indexOf(called) + 1) % endpoints.size());
+                if (!(e instanceof Unreachable) || tried == endpoints.size()) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private ByteBuffer call(URI endpoint, String path, Duration patience, ByteBuffer... message) throws IOException {
+        for (int i = 0; i < TRIES; i++) {
+            ByteBuffer answer = send(endpoint, path, message, patience);
+            if (answer.get() == DONE) {
+                return answer;
+            }
+            Place there = new Place(answer.getLong(), answer.getLong());
+            if (key.isOwn(there)) {
+                throw new IOException("the other site's address " + endpoint
+                        + " leads to this appliance itself; say where the other site is with: spillway site move URL");
+            }
+            goOn(there);
+        }
+        throw new IOException(endpoint + " takes this call for an old one; is there a second site that calls it?");
+    }
+
+    /** What comes back when a call has been carried out. */
+    public static ByteBuffer[] done(ByteBuffer... message) {
+        ByteBuffer[] answer = new ByteBuffer[message.length + 1];
+        answer[0] = ByteBuffer.wrap(new byte[]{DONE});
+        System.arraycopy(message, 0, answer, 1, message.length);
+        return answer;
+    }
+
+    /** What comes back when a call was not new, so that nothing was done: where calls go on. */
+    public static ByteBuffer goOnAt(Place next) {
+        return ByteBuffer.allocate(1 + 2 * Long.BYTES).put(NOT_NEW).putLong(next.session()).putLong(next.number())
+                .flip();
+    }
+
+    private synchronized Place takePlace() {
+        Place taken = next;
+        next = new Place(taken.session(), taken.number() + 1);
+        return taken;
+    }
+
+    /** Several calls may be told at once. */
+    private synchronized void goOn(Place there) {
+        if (there.session() != next.session() || there.number() > next.number()) {
+            next = there;
+        }
+    }
+
+    private ByteBuffer send(URI endpoint, String path, ByteBuffer[] message, Duration patience) throws IOException {
+        Call call = key.seal(path, takePlace(), message);
+        HttpRequest request = HttpRequest.newBuilder(endpoint.resolve(path)).timeout(patience)
+                .header("Authorization", PeerCall.SCHEME + call.ticket())
+                .POST(new Sealed(call.sealed())).build();
+        try (Body body = new Body()) {
+            int status = statusOf(endpoint, request, body, patience);
+            if (status != 200) {
+                Matcher reason = REASON.matcher(body.begin());
+                throw new IOException(endpoint + " answered with status " + status
+                        + (status == 403
+                                ? path.equals(PeerCall.PAIR)
+                                        ? ": the invitation is wrong, used, or older than an hour; make a new one there,"
+                                                + " with: spillway site invite"
+                                        : ": it does not know this site"
+                                : reason.find()
+                                        ? ": " + reason.group(1)
+                                        : OTHER_PORT.contains(status)
+                                                ? ", as no S3 port of a Spillway does; its administration port is another one"
+                                                : ""));
+            }
+            return key.openAnswer(call, body.whole());
+        } catch (SealException e) {
+            throw new IOException(endpoint + " is not the other site of this pair: " + e.getMessage(), e);
+        }
+    }
+
+    /** The client's own publisher copies a body into buffers of 16 KiB, each of which takes a write and a change of threads. */
+    @SuppressWarnings("ArrayRecordComponent") // sent once, never compared
+    private record Sealed(byte[] body) implements HttpRequest.BodyPublisher {
+        /** Of what a write finds no room for, the system copies all again the next time. */
+        private static final int PART = 128 << 10;
+
+        @Override
+        public long contentLength() {
+            return body.length;
+        }
+
+        @Override
+        public void subscribe(Flow.Subscriber<? super ByteBuffer> subscriber) {
+            subscriber.onSubscribe(new Flow.Subscription() {
+                private final AtomicInteger next = new AtomicInteger();
+
+                /** The client asks for one part after the other. */
+                @Override
+                public void request(long parts) {
+                    for (long i = 0; i < parts; i++) {
+                        int at = next.getAndAdd(PART);
+                        if (at < 0 || at >= body.length) {
+                            return;
+                        }
+                        subscriber.onNext(ByteBuffer.wrap(body, at, Math.min(PART, body.length - at)));
+                        if (at + PART >= body.length) {
+                            subscriber.onComplete();
+                        }
+                    }
+                }
+
+                @Override
+                public void cancel() {
+                    next.set(body.length);
+                }
+            });
+        }
+    }
+
+    /** Waits for the whole answer. The client's own time limit ends with the head, and a body may never end. */
+    private int statusOf(URI endpoint, HttpRequest request, Body body, Duration patience) throws IOException {
+        CompletableFuture<HttpResponse<Void>> answer = http.sendAsync(request,
+                HttpResponse.BodyHandlers.ofByteArrayConsumer(body));
+        try {
+            // A message may come when the head was waited for as long as is usual, and then takes its time on a slow line.
+            return answer.get(2 * patience.toMillis(), TimeUnit.MILLISECONDS).statusCode();
+        } catch (TimeoutException e) {
+            throw new IOException(endpoint + " began to answer and did not end", e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException("interrupted, since the appliance stops", e);
+        } catch (ExecutionException e) {
+            Throwable cause = e.getCause();
+            if (cause instanceof ConnectException || cause instanceof HttpConnectTimeoutException) {
+                throw new Unreachable(endpoint, e);
+            }
+            throw new IOException(endpoint + " gave no good answer: " + (cause == null ? "" : cause.getMessage()), e);
+        } finally {
+            answer.cancel(true);
+        }
+    }
+
+    /** Takes memory for what has come, not for what is announced, and gives it back when it is closed. */
+    private final class Body implements Consumer<Optional<byte[]>>, AutoCloseable {
+        private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        private boolean closed;
+
+        @Override
+        public synchronized void accept(Optional<byte[]> part) {
+            int more = part.map(some -> some.length).orElse(0);
+            if (closed || bytes.size() + more > MAX_ANSWER || !room.tryAcquire(more)) {
+                throw new IllegalStateException(
+                        "an answer has at most " + MAX_ANSWER + " bytes, and all at once have twice that");
+            }
+            part.ifPresent(bytes::writeBytes);
+        }
+
+        synchronized byte[] whole() {
+            return bytes.toByteArray();
+        }
+
+        synchronized String begin() {
+            byte[] whole = whole();
+            return new String(whole, 0, Math.min(whole.length, REFUSAL), StandardCharsets.UTF_8);
+        }
+
+        @Override
+        public synchronized void close() {
+            closed = true;
+            room.release(bytes.size());
+        }
+    }
+
+    @Override
+    public void close() {
+        http.shutdownNow();
+    }
+}

@@ -1,0 +1,156 @@
+package io.spillway.tier.schedule;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadFactory;
+
+import io.spillway.cluster.api.transition.Intent;
+import io.spillway.cluster.api.transition.Intent.IntentId;
+import io.spillway.cluster.api.transition.Intent.Movement;
+import io.spillway.tier.move.Progress;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs a bounded number of moves on each route, and never one intent twice. The scan blocks here until a slot is free,
+ * but skips a target that hangs. Moves use platform threads, because file reads would block the carriers that serve
+ * clients.
+ */
+final class MoveWorkers {
+    private static final Logger LOG = LoggerFactory.getLogger(MoveWorkers.class);
+
+    /** For work, each request counts as so many bytes too. */
+    private static final long REQUEST = 64 << 10;
+    /** After a target was passed over, the others go on for so long. */
+    private static final Duration TURN = Duration.ofMinutes(1);
+
+    private final int most;
+    /** As many as there are ways that open intents take. */
+    private final Map<Way, ConcurrencyLimit> slots = new ConcurrentHashMap<>();
+    private volatile boolean passedOver;
+    /** When the first drive began after that. */
+    private volatile OptionalLong others = OptionalLong.empty();
+    private final Set<IntentId> running = ConcurrentHashMap.newKeySet();
+    /** What ran when the scan began. It may end after the scan has read its rows. Other intents are met once in a scan. */
+    private volatile Set<IntentId> earlier = Set.of();
+    private final Drive drive;
+    private final Runnable wake;
+    private final ThreadFactory threads = Thread.ofPlatform().daemon().name("tiering-", 0).factory();
+
+    /** Moves objects that go the same way, and blocks meanwhile. */
+    @FunctionalInterface
+    interface Drive {
+        /** @param partDone to be run after each part, so that many small ones are not taken for a target that hangs */
+        Progress drive(List<Intent> batch, Runnable partDone);
+    }
+
+    /** From one place to another, each a target or, if empty, the local volumes. Either may hang. */
+    private record Way(Optional<String> from, Optional<String> to) {
+        static Way of(Intent intent) {
+            return switch (intent.movement()) {
+                case Movement.Tier tier -> new Way(tier.from(), Optional.of(tier.target()));
+                case Movement.Recall(String from) -> new Way(Optional.of(from), Optional.empty());
+            };
+        }
+    }
+
+    /**
+     * @param most at one time on each way
+     * @param wake called when there is a slot for what was passed over
+     */
+    MoveWorkers(int most, Drive drive, Runnable wake) {
+        this.most = most;
+        this.drive = drive;
+        this.wake = wake;
+    }
+
+    /** A round over all open intents begins. */
+    void roundBegins() {
+        passedOver = false;
+        others = OptionalLong.empty();
+    }
+
+    /** Whether the round had better begin anew: a target was passed over, may have slots again, and others had their turn. */
+    boolean roundIsOver() {
+        return others.isPresent() && System.nanoTime() - others.getAsLong() >= TURN.toNanos();
+    }
+
+    /** A scan over the open intents begins; it has read none of them yet. */
+    void scanBegins() {
+        earlier = Set.copyOf(running);
+    }
+
+    /** Starts a drive if there is a slot before the limit is over, of those intents that are not being driven, nor were when the scan began. */
+    void start(List<Intent> batch, Duration limit) throws InterruptedException {
+        if (batch.stream().allMatch(intent -> running.contains(intent.id()) || earlier.contains(intent.id()))) {
+            return;
+        }
+        ConcurrencyLimit target = slots.computeIfAbsent(Way.of(batch.getFirst()),
+                _ -> new ConcurrencyLimit(most, System::nanoTime));
+        if (!target.take(limit)) {
+            passedOver |= target.hang();
+            return;
+        }
+        List<Intent> free = batch.stream()
+                .filter(intent -> !earlier.contains(intent.id()) && running.add(intent.id())).toList();
+        if (free.isEmpty()) {
+            boolean _ = target.give(0);
+            return;
+        }
+        if (passedOver && others.isEmpty()) {
+            others = OptionalLong.of(System.nanoTime());
+        }
+        threads.newThread(() -> run(free, target)).start();
+    }
+
+    /** Whether nothing has moved for a while on some way, though drives are under way there. */
+    boolean standStill() {
+        return slots.values().stream().anyMatch(ConcurrencyLimit::standStill);
+    }
+
+    /** Whether nothing has moved for a while on the way that an intent takes, though drives are under way there. */
+    boolean standStill(Intent intent) {
+        ConcurrencyLimit way = slots.get(Way.of(intent));
+        return way != null && way.standStill();
+    }
+
+    /** Waits until nothing runs, or the limit is over; no drive may be started meanwhile. */
+    boolean awaitQuiet(Duration limit) throws InterruptedException {
+        long end = System.nanoTime() + limit.toNanos();
+        for (ConcurrencyLimit target : slots.values()) {
+            if (!target.awaitNone(Duration.ofNanos(Math.max(0, end - System.nanoTime())))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private void run(List<Intent> batch, ConcurrencyLimit target) {
+        Intent first = batch.getFirst();
+        long work = 0;
+        try {
+            switch (drive.drive(batch, target::goesOn)) {
+                case Progress.Arrived _ ->
+                    work = REQUEST + batch.stream().mapToLong(intent -> intent.generation().length()).sum();
+                case Progress.Dropped(String reason) ->
+                    LOG.debug("{} of {} was dropped: {}", first.id(), first.generation().key(), reason);
+                case Progress.Waiting(String reason) ->
+                    LOG.debug("{} of {} waits: {}", first.id(), first.generation().key(), reason);
+            }
+        } catch (RuntimeException e) {
+            LOG.error("moving {} failed by a defect; its intent {} stays open, as do {} others",
+                    first.generation().key(),
+                    first.id(), batch.size() - 1, e);
+        } finally {
+            batch.forEach(intent -> running.remove(intent.id()));
+            if (target.give(work)) {
+                wake.run();
+            }
+        }
+    }
+}

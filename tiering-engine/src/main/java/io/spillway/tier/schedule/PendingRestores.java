@@ -1,0 +1,64 @@
+package io.spillway.tier.schedule;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.function.Predicate;
+
+import io.spillway.cluster.api.transition.Intent;
+import io.spillway.cluster.api.transition.Intent.Movement;
+import io.spillway.cluster.api.transition.TransitionState;
+import io.spillway.tier.archive.ArchiveRestores;
+
+/**
+ * Recalls and moves that wait for an archive class to give their bytes back, which takes hours. There may be millions, so they are
+ * not looked at in each round over the open work, but when some restore is done, and from time to time.
+ */
+public final class PendingRestores {
+    private static final Duration LONGEST_REST = Duration.ofMinutes(10);
+
+    private final ArchiveRestores restores;
+    private final Predicate<String> archives;
+    private final InstantSource clock;
+    private boolean restoring;
+    private boolean resting;
+    private long done = -1;
+    private Instant driven = Instant.MIN;
+
+    /** @param archives whether this target, or one of this pair, has an archive class */
+    public PendingRestores(ArchiveRestores restores, Predicate<String> archives, InstantSource clock) {
+        this.archives = archives;
+        this.restores = restores;
+        this.clock = clock;
+    }
+
+    /** A round begins. Rounds and their scans are for one thread at a time. */
+    void roundBegins() {
+        Instant now = clock.instant();
+        long doneNow = restores.done();
+        restoring = restores.underWay() > 0;
+        resting = restoring && doneNow == done && now.isBefore(driven.plus(LONGEST_REST));
+        if (!resting) {
+            done = doneNow;
+            driven = now;
+        }
+    }
+
+    /** Whether it is left alone in this round. */
+    boolean rests(Intent intent) {
+        return resting && mayNeedRestore(intent)
+                && intent.state() instanceof TransitionState.Planned && intent.planned().isBefore(driven);
+    }
+
+    /** Whether it may wait for days, so that nobody waits for it. */
+    boolean mayTakeLong(Intent intent) {
+        return restoring && mayNeedRestore(intent);
+    }
+
+    private boolean mayNeedRestore(Intent intent) {
+        return switch (intent.movement()) {
+            case Movement.Recall _ -> true;
+            case Movement.Tier tier -> tier.from().filter(archives).isPresent();
+        };
+    }
+}

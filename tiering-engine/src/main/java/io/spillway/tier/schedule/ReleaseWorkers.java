@@ -1,0 +1,165 @@
+package io.spillway.tier.schedule;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.ToLongFunction;
+
+import io.spillway.cloud.api.CloudException;
+import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.transition.Intent;
+import io.spillway.cluster.api.transition.Intent.Movement;
+import io.spillway.tier.backup.Backup;
+import io.spillway.tier.backup.BackupMaker;
+import io.spillway.tier.release.ReleaseCount;
+import io.spillway.tier.release.Releaser;
+import io.spillway.tier.run.PressureRelief;
+import io.spillway.tier.target.Target;
+import io.spillway.tier.target.TargetCircuitBreaker;
+import io.spillway.tier.target.Targets;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Releases local copies and then backs up the namespace, on one thread for each target. The scan waits for the result
+ * unless the target hangs; a later scan then does the rest.
+ */
+public final class ReleaseWorkers {
+    private static final Logger LOG = LoggerFactory.getLogger(ReleaseWorkers.class);
+
+    private final Targets targets;
+    private final Releaser releaser;
+    private final PressureRelief relief;
+    private final BackupMaker backups;
+    private final TargetCircuitBreaker breaker;
+    private final Runnable wake;
+    /** One for each target, as many as there are. */
+    private final Map<String, ConcurrencyLimit> releasing = new ConcurrentHashMap<>();
+    private final Map<String, ConcurrencyLimit> backingUp = new ConcurrentHashMap<>();
+    /** Targets that are to get a backup of the namespace: as many as there are targets at most. */
+    private final Set<String> owedBackups = ConcurrentHashMap.newKeySet();
+    private final Set<Thread> running = ConcurrentHashMap.newKeySet();
+    private final ThreadFactory threads = Thread.ofPlatform().daemon().name("releases-", 0).factory();
+    private volatile boolean closed;
+
+    /** @param wake called when a target that was passed over answers */
+    public ReleaseWorkers(Targets targets, Releaser releaser, PressureRelief relief, BackupMaker backups,
+            TargetCircuitBreaker breaker, Runnable wake) {
+        this.targets = targets;
+        this.releaser = releaser;
+        this.relief = relief;
+        this.backups = backups;
+        this.breaker = breaker;
+        this.wake = wake;
+    }
+
+    /** Releases what can be released now. What a target that hangs keeps waiting is among those that wait. */
+    ReleaseCount release(ContainerRef container, String target, List<Intent> due) throws InterruptedException {
+        var count = new AtomicReference<>(new ReleaseCount(0, 0, due.size(), 0));
+        with(target, releasing, slot -> {
+            ReleaseCount done = releaser.release(container, target, due, slot::goesOn);
+            count.set(done);
+            if (done.backups() > 0) {
+                owedBackups.add(target);
+            }
+            relief.released(localBytes(due) / due.size() * done.released());
+            return done.released() + done.revoked() + done.backups();
+        });
+        return count.get();
+    }
+
+    private static long localBytes(List<Intent> intents) {
+        return intents.stream()
+                .filter(intent -> intent.movement() instanceof Movement.Tier tier && tier.from().isEmpty())
+                .mapToLong(intent -> intent.generation().length()).sum();
+    }
+
+    /** One that fails is owed, and made after a later scan; what was released can be restored without it. */
+    void backUpNamespace() throws InterruptedException {
+        for (String target : owedBackups) {
+            with(target, backingUp, _ -> backUpNamespace(target) ? 1 : 0);
+        }
+    }
+
+    private boolean backUpNamespace(String targetName) {
+        Optional<Target> target = targets.find(targetName).filter(breaker::admits);
+        if (target.isEmpty()) {
+            return false;
+        }
+        try {
+            owedBackups.remove(targetName);
+            Backup _ = backups.backUpNamespace(target.get());
+            return true;
+        } catch (CloudException e) {
+            owedBackups.add(targetName);
+            breaker.failed(target.get(), e);
+            LOG.warn("the namespace could not be backed up to target {}: {}", targetName, e.getMessage());
+        } catch (IOException | ObjectStoreException e) {
+            owedBackups.add(targetName);
+            LOG.warn("the namespace could not be backed up to target {}: {}", targetName, e.getMessage());
+        }
+        return false;
+    }
+
+    /** Does something with a target, unless the same is under way there, and waits for the end as long as it does not hang. */
+    private void with(String target, Map<String, ConcurrencyLimit> slots, ToLongFunction<ConcurrencyLimit> work)
+            throws InterruptedException {
+        ConcurrencyLimit slot = slots.computeIfAbsent(target, _ -> new ConcurrencyLimit(1, System::nanoTime));
+        if (closed || !slot.take(Duration.ZERO)) {
+            return;
+        }
+        Thread thread = threads.newThread(() -> {
+            long done = 0;
+            try {
+                done = work.applyAsLong(slot);
+            } catch (RuntimeException e) {
+                LOG.error("releases to target {} failed by a defect", target, e);
+            } finally {
+                running.remove(Thread.currentThread());
+                if (slot.give(done)) {
+                    wake.run();
+                }
+            }
+        });
+        running.add(thread);
+        thread.start();
+        boolean _ = slot.awaitEnd();
+    }
+
+    /** Whether nothing comes back from some target, though it is asked. */
+    boolean standStill() {
+        return releasing.values().stream().anyMatch(ConcurrencyLimit::standStill);
+    }
+
+    /** Whether nothing comes back from a target, though it is asked. */
+    boolean standStill(String target) {
+        ConcurrencyLimit slot = releasing.get(target);
+        return slot != null && slot.standStill();
+    }
+
+    /** Begins nothing more, and ends what is under way. */
+    void end() {
+        closed = true;
+        running.forEach(Thread::interrupt);
+    }
+
+    /** Waits until nothing is under way; answers false if that did not come within the limit. */
+    boolean awaitQuiet(Duration limit) throws InterruptedException {
+        long end = System.nanoTime() + limit.toNanos();
+        for (Map<String, ConcurrencyLimit> slots : List.of(releasing, backingUp)) {
+            for (ConcurrencyLimit slot : slots.values()) {
+                if (!slot.awaitNone(Duration.ofNanos(Math.max(0, end - System.nanoTime())))) {
+                    return false;
+                }
+            }
+        }
+        return true;
+    }
+}

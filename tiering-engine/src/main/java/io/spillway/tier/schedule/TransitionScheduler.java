@@ -1,0 +1,267 @@
+package io.spillway.tier.schedule;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.transition.Intent;
+import io.spillway.cluster.api.transition.Intent.Cause;
+import io.spillway.cluster.api.transition.Intent.Movement;
+import io.spillway.cluster.api.transition.TransitionState;
+import io.spillway.cluster.api.transition.Transitions;
+import io.spillway.tier.engine.TieringPorts.Turn;
+import io.spillway.tier.evacuate.Evacuator;
+import io.spillway.tier.journal.IntentJournal;
+import io.spillway.tier.move.MoveOut;
+import io.spillway.tier.move.Progress;
+import io.spillway.tier.pace.ClientsFirst;
+import io.spillway.tier.recall.RecallJobs;
+import io.spillway.tier.recall.Recaller;
+import io.spillway.tier.release.ReleaseCount;
+import io.spillway.tier.run.PolicyGate;
+import io.spillway.tier.target.TargetCircuitBreaker;
+
+/**
+ * Starts the moves, recalls and releases that the journal's open intents call for.
+ *
+ * <p>A <em>round</em> visits every open intent once. It consists of <em>scans</em> ({@link IntentScan}) of limited
+ * duration, which hold one lock, so that the engine's own rounds and those of a waiting {@code policy run} alternate.
+ * A scan groups intents into <em>batches</em> ({@link MoveBatcher}) for {@link MoveWorkers}, and hands due releases to
+ * {@link ReleaseWorkers}.
+ */
+public final class TransitionScheduler {
+    /** A container whose work all waits is read again after this time at most, where there are several nodes. */
+    private static final Duration MAX_IDLE_IN_CLUSTER = Duration.ofMinutes(10);
+
+    /** Between the first passes of a waiting run; small moves are over by then. Each later pause is twice as long. */
+    private static final Duration MIN_BACKOFF = Duration.ofMillis(5);
+    private static final Duration MAX_BACKOFF = Duration.ofSeconds(2);
+    /** A scan over a large backlog ends then and begins anew, so that a waiting run and new releases get their turn. */
+    private static final Duration MAX_SCAN = Duration.ofSeconds(10);
+
+    /** So long does new work in other buckets wait for a large backlog. */
+    private static final Duration FAIRNESS_INTERVAL = Duration.ofMinutes(1);
+
+    /** Intents that are read at a time. */
+    private static final int EARLY_RELEASES = 1000;
+
+    private final Transitions transitions;
+    private final InstantSource time;
+    private final Turn turn;
+    private final IntentJournal journal;
+    private final MoveOut moves;
+    private final Recaller recalls;
+    private final RecallJobs jobs;
+    private final ReleaseWorkers releases;
+    private final PendingRestores restores;
+    private final PolicyGate gate;
+    private final Evacuator evacuator;
+    private final ClientsFirst clients;
+    private final TargetCircuitBreaker breaker;
+    private final MoveWorkers workers;
+    private final ReentrantLock scanLock = new ReentrantLock();
+    private final IdleContainers idle;
+    private volatile boolean closed;
+
+    /** Creates an idle scheduler; {@code wake} asks for the next round at once. */
+    public TransitionScheduler(Transitions transitions, InstantSource time, Turn turn, IntentJournal journal,
+            MoveOut moves, Recaller recalls, RecallJobs jobs, ReleaseWorkers releases, PendingRestores restores,
+            PolicyGate gate, Evacuator evacuator, ClientsFirst clients, TargetCircuitBreaker breaker, int parallelMoves,
+            Runnable wake) {
+        this.transitions = transitions;
+        this.time = time;
+        this.turn = turn;
+        this.journal = journal;
+        this.moves = moves;
+        this.recalls = recalls;
+        this.jobs = jobs;
+        this.releases = releases;
+        this.restores = restores;
+        this.gate = gate;
+        this.evacuator = evacuator;
+        this.clients = clients;
+        this.breaker = breaker;
+        this.workers = new MoveWorkers(parallelMoves, this::runBatch, wake);
+        this.idle = newIdleContainers();
+    }
+
+    private IdleContainers newIdleContainers() {
+        // Other nodes plan moves too, for writes with a storage class, and this node's journal does not count those.
+        return new IdleContainers(container -> journal.plans(container)
+                + (turn.place().isPresent() ? time.millis() / MAX_IDLE_IN_CLUSTER.toMillis() : 0), time);
+    }
+
+    /** Stops starting work. */
+    public void end() {
+        closed = true;
+        releases.end();
+    }
+
+    /** Waits for what is under way. */
+    public boolean awaitQuiet(Duration limit) throws InterruptedException {
+        long end = System.nanoTime() + limit.toNanos();
+        return workers.awaitQuiet(limit)
+                && releases.awaitQuiet(Duration.ofNanos(Math.max(0, end - System.nanoTime())));
+    }
+
+    /** Runs rounds until no new work appears. */
+    public void run() throws ObjectStoreException, InterruptedException {
+        do {
+            runRound();
+        } while (!closed && (workers.roundIsOver() || evacuator.plan()));
+    }
+
+    private void runRound() throws ObjectStoreException, InterruptedException {
+        var round = new OpenIntents.Round();
+        workers.roundBegins();
+        long lookedAround = System.nanoTime();
+        while (!round.isOver() && !closed && !workers.roundIsOver()) {
+            if (System.nanoTime() - lookedAround >= FAIRNESS_INTERVAL.toNanos()) {
+                round.lookAround();
+                lookedAround = System.nanoTime();
+            }
+            Instant now = time.instant();
+            scan(round, idle, _ -> now, _ -> true, MAX_SCAN)
+                    .ifPresent(result -> round.stopped(result.stopped()));
+        }
+        if (round.isOver()) {
+            idle.roundEnds();
+        }
+    }
+
+    /** Releases the local copies of committed moves under a prefix, without waiting for their grace period. */
+    public void releaseEarly(ContainerRef container, String prefix) throws ObjectStoreException, InterruptedException {
+        List<Intent> page = transitions.open(container, Optional.empty(), EARLY_RELEASES);
+        while (!page.isEmpty() && !closed) {
+            Map<String, List<Intent>> byTarget = new TreeMap<>();
+            for (Intent intent : page) {
+                if (intent.state() instanceof TransitionState.Committed committed
+                        && intent.movement() instanceof Movement.Tier tier && tier.from().isEmpty()
+                        && intent.generation().key().value().startsWith(prefix)) {
+                    byTarget.computeIfAbsent(committed.remote().target(), _ -> new ArrayList<>()).add(intent);
+                }
+            }
+            for (Map.Entry<String, List<Intent>> due : byTarget.entrySet()) {
+                ReleaseCount _ = releases.release(container, due.getKey(), due.getValue());
+            }
+            page = transitions.open(container, Optional.of(page.getLast().id()), EARLY_RELEASES);
+        }
+        releases.backUpNamespace();
+    }
+
+    /** Runs rounds until the policy's moves and due releases are done; returns false on timeout. */
+    public boolean settle(String policy, Instant instant, Duration limit)
+            throws ObjectStoreException, InterruptedException {
+        long end = System.nanoTime() + limit.toNanos();
+        Duration pause = MIN_BACKOFF;
+        var round = new OpenIntents.Round();
+        boolean nothing = true;
+        while (true) {
+            Optional<ScanResult> result = scan(round, newIdleContainers(), dueAt(policy, instant),
+                    intent -> intent.cause() instanceof Cause.ByRule rule ? isOf(rule, policy) : !isHeldUp(intent),
+                    Duration.ofNanos(Math.max(0, end - System.nanoTime())));
+            if (result.isPresent()) {
+                round.stopped(result.get().stopped());
+                nothing &= result.get().left().nothing();
+            }
+            if (round.isOver() && nothing) {
+                return true;
+            }
+            if (System.nanoTime() - end >= 0 || closed) {
+                return false;
+            }
+            if (round.isOver()) {
+                round = new OpenIntents.Round();
+                nothing = true;
+                TimeUnit.MILLISECONDS.sleep(pause.toMillis());
+                pause = pause.compareTo(MAX_BACKOFF) < 0
+                        ? pause.multipliedBy(2)
+                        : MAX_BACKOFF;
+            }
+        }
+    }
+
+    /**
+     * A scan that is over.
+     *
+     * @param stopped where its time was over; empty if it met all open work
+     */
+    private record ScanResult(Optional<OpenIntents.Position> stopped, IntentScan.Left left) {}
+
+    /** Runs the next scan of a round; empty if another scan held the lock until the limit. */
+    private Optional<ScanResult> scan(OpenIntents.Round round, IdleContainers idle, Function<Cause, Instant> dueAt,
+            Predicate<Intent> awaited, Duration limit) throws ObjectStoreException, InterruptedException {
+        if (!scanLock.tryLock(limit.toNanos(), TimeUnit.NANOSECONDS)) {
+            return Optional.empty();
+        }
+        ScanResult result;
+        try {
+            Duration most = limit.compareTo(MAX_SCAN) < 0 ? limit : MAX_SCAN;
+            workers.scanBegins();
+            moves.passBegins();
+            if (round.at().equals(OpenIntents.Position.START)) {
+                restores.roundBegins();
+                jobs.look();
+            }
+            var scan = new IntentScan(workers, new MoveBatcher(moves::limits, moves::packs), releases,
+                    gate, idle, restores, evacuator.paused(), dueAt, awaited, most);
+            result = new ScanResult(new OpenIntents(transitions).walk(scan, round), scan.left());
+        } finally {
+            scanLock.unlock();
+        }
+        releases.backUpNamespace();
+        return Optional.of(result);
+    }
+
+    private Progress runBatch(List<Intent> batch, Runnable partDone) {
+        return switch (batch.getFirst().movement()) {
+            case Movement.Tier _ -> {
+                clients.await(batch.size() > 1,
+                        batch.stream().mapToLong(intent -> intent.generation().length()).sum(), partDone, () -> closed);
+                // Meanwhile its window may have closed, its budget be used up, or its evacuation paused.
+                yield gate.waits(batch.getFirst()).isPresent()
+                        || IntentScan.isPaused(batch.getFirst(), evacuator.paused())
+                                ? new Progress.Waiting("its time is over for now")
+                                : moves.drive(batch);
+            }
+            case Movement.Recall(String from) -> recalls.drive(from, batch, partDone);
+        };
+    }
+
+    /** Whether some moves or releases make no headway, which large objects do not either. */
+    public boolean standStill() {
+        return workers.standStill() || releases.standStill();
+    }
+
+    /** Whether a target that does not answer keeps it waiting, so that nobody else waits for it. */
+    private boolean isHeldUp(Intent intent) {
+        return workers.standStill(intent) || switch (intent.movement()) {
+            case Movement.Tier tier ->
+                breaker.pauses(tier.target()) || releases.standStill(tier.target())
+                        || tier.from().filter(breaker::pauses).isPresent();
+            case Movement.Recall(String from) -> breaker.pauses(from);
+        };
+    }
+
+    private Function<Cause, Instant> dueAt(String policy, Instant instant) {
+        Instant now = time.instant();
+        Instant later = instant.isAfter(now) ? instant : now;
+        return cause -> cause instanceof Cause.ByRule rule && isOf(rule, policy) ? later : now;
+    }
+
+    /** The lifecycles of buckets run together, under the name that theirs begin with. */
+    private static boolean isOf(Cause.ByRule rule, String policy) {
+        return rule.policy().equals(policy) || rule.policy().startsWith(policy + ":");
+    }
+}

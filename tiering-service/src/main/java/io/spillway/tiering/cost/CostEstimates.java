@@ -1,0 +1,216 @@
+package io.spillway.tiering.cost;
+
+import java.time.Clock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.locks.Lock;
+import java.util.function.LongSupplier;
+
+import io.spillway.cluster.api.registry.TargetRecords;
+import io.spillway.cluster.api.transition.Candidates;
+import io.spillway.policy.Policy;
+import io.spillway.policy.Policy.PolicyVersion;
+import io.spillway.policy.Rule.Action;
+import io.spillway.policy.bill.Bill;
+import io.spillway.policy.bill.Bill.RuleBill;
+import io.spillway.policy.bill.Room;
+import io.spillway.policy.bill.Terms;
+import io.spillway.policy.bill.Terms.Growth;
+import io.spillway.policy.bill.Terms.Stored;
+import io.spillway.policy.bill.Worth;
+import io.spillway.policy.check.CheckResult;
+import io.spillway.policy.scope.Scope;
+import io.spillway.tier.plan.PolicyBill;
+import io.spillway.tier.run.GovernedContainers;
+import io.spillway.tiering.TierException;
+import io.spillway.tiering.cost.price.BillRequest;
+import io.spillway.tiering.cost.price.PriceCatalog;
+import io.spillway.tiering.policy.BackgroundScans;
+import io.spillway.tiering.policy.BackgroundScans.State;
+import io.spillway.tiering.policy.PolicyRegistry;
+import io.spillway.tiering.status.MeteredTransitions;
+import io.spillway.tiering.status.TierStatistics;
+import io.spillway.tiering.target.OpenTargets;
+
+/** Estimates the cost of proposed and active policies over the current objects. */
+public final class CostEstimates implements AutoCloseable {
+    /** A bill of what is in force is made again when it is older than this, and somebody asks for it. */
+    private static final Duration FRESH = Duration.ofMinutes(15);
+
+    private final PolicyRegistry policies;
+    private final TierStatistics census;
+    private final Candidates candidates;
+    private final PriceCatalog prices;
+    private final OpenTargets targets;
+    private final LongSupplier free;
+    private final Clock clock;
+    private final BackgroundScans<Subject, Bill> reads;
+    /** Apart from the others, so that those push no outlook out. */
+    private final BackgroundScans<Subject, Bill> outlooks;
+    private Optional<Made> outlook = Optional.empty();
+    /** The versions that the outlook is of. */
+    private List<String> foreseen = List.of();
+
+    /** What a bill is of. */
+    public record Subject(String policy, Terms terms) {}
+
+    /** A bill, and how far it is. */
+    public record Made(String id, Subject subject, State<Bill> state) {}
+
+    /**
+     * Makes bills over the catalogue.
+     *
+     * @param free bytes on the disks here
+     * @param turn see {@link BackgroundScans}
+     */
+    public CostEstimates(PolicyRegistry policies, PriceCatalog prices, OpenTargets targets, TierStatistics census,
+            Candidates candidates, LongSupplier free, Clock clock, Lock turn) {
+        this.targets = targets;
+        this.policies = policies;
+        this.census = census;
+        this.candidates = candidates;
+        this.prices = prices;
+        this.free = free;
+        this.clock = clock;
+        this.reads = new BackgroundScans<>("policy-bill", turn);
+        this.outlooks = new BackgroundScans<>("policy-outlook", turn);
+    }
+
+    /** Begins the bill of a policy's text, which may name targets that are not there yet. */
+    public Made begin(String text, BillRequest request) throws TierException {
+        Terms terms = terms(request);
+        return switch (policies.check(text, request.targets().keySet(), Worth.of(terms.targets(), terms.here(), terms
+                .layout()))) {
+            case CheckResult.Accepted(var policy) ->
+                begin(reads, List.of(PolicyBill.of(candidates, policies.unregistered(policy), terms)), policy.name(),
+                        terms);
+            case CheckResult.Rejected(var problems) -> throw new TierException(
+                    "the policy is not in order, beginning with line " + problems.getFirst().line() + ": "
+                            + problems.getFirst().message() + "; look at it with: spillway policy check FILE");
+        };
+    }
+
+    /** Ends a bill that nobody waits for any more. */
+    public void forget(String id) {
+        reads.forget(id);
+    }
+
+    public Optional<Made> find(String id) {
+        return reads.find(id).map(CostEstimates::made);
+    }
+
+    /** What the policies in force will move and cost, if data comes as it did lately. The one before is answered while a new one is made. */
+    public synchronized Made outlook() throws TierException {
+        Optional<Made> latest = outlook.flatMap(made -> outlooks.find(made.id())).map(CostEstimates::made);
+        List<String> now = policies.running().stream().map(version -> version.policy().name() + " " + version.number())
+                .toList();
+        boolean isOld = latest.isEmpty() || !foreseen.equals(now) || latest.get().state() instanceof State.Failed
+                || Duration.between(latest.get().subject().terms().from(), clock.instant())
+                        .compareTo(FRESH) > 0;
+        if (isOld && latest.filter(made -> made.state() instanceof State.Looking).isEmpty()) {
+            Terms terms = terms(new BillRequest(Map.of(), Optional.empty(), 0, new Growth.AsLately(), Optional.empty(),
+                    Optional.empty(), 0));
+            Made next = begin(outlooks, everything(terms), "", terms);
+            outlook = Optional.of(next);
+            Optional<Made> former = latest.filter(made -> made.state() instanceof State.Done && foreseen.equals(now));
+            foreseen = now;
+            return former.orElse(next);
+        }
+        return latest.orElseThrow();
+    }
+
+    /** The policies in force, and the buckets that none governs: data that comes there fills the disks as well. */
+    private List<PolicyBill> everything(Terms terms) {
+        List<PolicyVersion> inForce = policies.running();
+        List<PolicyBill> bills = new ArrayList<>(inForce.stream().map(version -> PolicyBill.of(candidates, version,
+                terms)).toList());
+        bills.add(new PolicyBill(candidates, container -> inForce.stream().noneMatch(
+                version -> GovernedContainers.governs(version, container)),
+                Policy.holding("none", Scope.EVERYTHING, Optional.empty(), /* strict= */ false),
+                terms));
+        return bills;
+    }
+
+    /** When the disks are full, by a bill of {@link #outlook}. */
+    public Room room(Made made, Bill bill) {
+        return Room.of(bill, made.subject().terms().from(), free.getAsLong());
+    }
+
+    private Terms terms(BillRequest request) throws TierException {
+        Map<String, Stored> already = new HashMap<>();
+        census.latest().ifPresent(count -> count.targets().forEach((target, in) -> {
+            if (!target.equals(MeteredTransitions.HERE)) {
+                already.put(target, new Stored(in.objects(), in.bytes()));
+            }
+        }));
+        BillRequest asked = request.staying().isPresent() ? request : request.staying(prices.disks());
+        return asked.terms(clock.instant(), prices.books(), prices.places(), already, prices.layout());
+    }
+
+    private Made begin(BackgroundScans<Subject, Bill> reads, List<PolicyBill> bills, String name, Terms terms) {
+        return made(reads.begin(new Subject(name, terms), course -> {
+            List<Bill> done = new ArrayList<>();
+            long before = 0;
+            for (PolicyBill bill : bills) {
+                done.add(bill.make(new Part(course, before, bills.size() == 1)));
+                before += done.getLast().objects();
+            }
+            Bill whole = Bill.joined(done);
+            return whole.with(compressed(whole));
+        }));
+    }
+
+    /** Nobody knows how well objects to come are compressed, so a bill counts them in full, and says what became of others. */
+    private List<String> compressed(Bill bill) {
+        List<String> notes = new ArrayList<>();
+        bill.rules().stream().filter(rule -> rule.action() instanceof Action.Tier).map(RuleBill::target).distinct()
+                .flatMap(target -> TargetRecords.members(target).stream()).distinct()
+                .forEach(target -> targets.use(target).map(OpenTargets.Use::sent)
+                        .filter(sent -> sent.after() < sent.before())
+                        .ifPresent(sent -> notes
+                                .add(("what went to target %s since the start takes %d %% of its size there,"
+                                        + " because it is compressed; the bill counts objects in full, so storage may cost that"
+                                        + " much less").formatted(target,
+                                                Math.max(1, Math.round(100.0 * sent.after() / sent.before()))))));
+        return notes;
+    }
+
+    /**
+     * One of several bills that are made one after the other.
+     *
+     * @param before objects that were looked at for the others
+     * @param alone whether its estimate is one of the whole
+     */
+    private record Part(BackgroundScans.Course<Bill> whole, long before, boolean alone) implements PolicyBill.Course {
+        @Override
+        public void looked(long objects) {
+            whole.looked(before + objects);
+        }
+
+        @Override
+        public void estimated(Bill bill) {
+            if (alone) {
+                whole.estimated(bill);
+            }
+        }
+
+        @Override
+        public boolean goesOn() {
+            return whole.goesOn();
+        }
+    }
+
+    private static Made made(BackgroundScans.Read<Subject, Bill> read) {
+        return new Made(read.id(), read.subject(), read.state());
+    }
+
+    @Override
+    public void close() {
+        reads.close();
+        outlooks.close();
+    }
+}

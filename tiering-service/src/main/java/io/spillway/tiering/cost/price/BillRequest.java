@@ -1,0 +1,141 @@
+package io.spillway.tiering.cost.price;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+import io.spillway.cloud.s3.S3Settings;
+import io.spillway.policy.bill.RemoteLayout;
+import io.spillway.policy.bill.Terms;
+import io.spillway.policy.bill.Terms.Growth;
+import io.spillway.policy.bill.Terms.Stored;
+import io.spillway.policy.price.PairPrices;
+import io.spillway.policy.price.Place;
+import io.spillway.policy.price.PriceBooks;
+import io.spillway.policy.price.PriceNotice;
+import io.spillway.policy.price.Tariff;
+import io.spillway.policy.yaml.Problem;
+import io.spillway.tier.target.Target.PackSize;
+import io.spillway.tiering.TierException;
+import io.spillway.tiering.target.TargetRequest;
+
+/**
+ * What somebody wants to know of a bill.
+ *
+ * @param targets places by the name of a target: of one that is not there yet, or that has no prices of its own
+ * @param staying what the objects cost where they are: a place, or an amount for a TiB and a month
+ * @param readShare of the tiered bytes that are read in a month
+ * @param until when the objects are deleted
+ * @param prices the text of a price book that changes or adds some
+ * @param bytesPerSecond that moves may take; 0 if that is not known
+ */
+public record BillRequest(Map<String, String> targets, Optional<String> staying, double readShare, Growth growth,
+        Optional<Instant> until, Optional<String> prices, double bytesPerSecond) {
+    /** How the engine sends objects if it is not told otherwise. */
+    public static final RemoteLayout USUAL = layout(TargetRequest.USUAL_PACKS);
+    /** A misspelt provider would give one for each class of the book. */
+    private static final int MOST_WARNINGS = 5;
+
+    private static final String AMOUNT = "[0-9]{1,6}([.][0-9]{1,6})?";
+
+    /** How the engine sends objects; all services are sent parts as S3 is. A pack costs a question less than a large object. */
+    static RemoteLayout layout(PackSize packs) {
+        RemoteLayout alone = RemoteLayout.single(S3Settings.DEFAULT.parts().resumableFrom(),
+                S3Settings.DEFAULT.parts().partBytes());
+        return packs.objects() == 1
+                ? alone
+                : new RemoteLayout(packs.bytes(), packs.objects(), alone.partsFrom(), alone.partBytes(), 2);
+    }
+
+    public BillRequest staying(Optional<String> price) {
+        return new BillRequest(targets, price, readShare, growth, until, prices, bytesPerSecond);
+    }
+
+    /**
+     * The terms of the bill.
+     *
+     * @param books the prices that are known
+     * @param known places of the targets that are there
+     * @param already bytes in each of them
+     * @param layout in which objects come there
+     */
+    public Terms terms(Instant from, PriceBooks books, Map<String, Place> known, Map<String, Stored> already,
+            RemoteLayout layout) throws TierException {
+        if (until.filter(from::isAfter).isPresent()) {
+            throw new TierException(
+                    "the objects cannot be deleted at " + until.get() + ", which is past; write a time to"
+                            + " come, as in +60d");
+        }
+        PriceBooks all = prices.isPresent() ? with(books, prices.get()) : books;
+        Map<String, Tariff> tariffs = new HashMap<>();
+        known.forEach((name, place) -> all.find(place).ifPresent(tariff -> tariffs.put(name, tariff)));
+        for (Map.Entry<String, String> target : targets.entrySet()) {
+            tariffs.put(target.getKey(), tariff(all, "--target " + target.getKey() + "=" + target.getValue(), target
+                    .getValue()));
+        }
+        Optional<Tariff> place = staying.isEmpty() || staying.get().matches(AMOUNT)
+                ? Optional.empty()
+                : Optional.of(tariff(all, "--staying " + staying.get(), staying.get()));
+        List<String> currencies = Stream.concat(tariffs.values().stream(), place.stream())
+                .map(tariff -> tariff.book().currency()).distinct().toList();
+        if (currencies.size() > 1) {
+            throw new TierException("the prices are in " + String.join(" and ", currencies)
+                    + "; a bill has one currency: give the others in it with --prices FILE");
+        }
+        Optional<Tariff> here = place.or(() -> staying.map(amount -> Tariff.disks(Double.parseDouble(amount),
+                currencies.stream().findFirst().orElse("USD"))));
+        return new Terms(from, PairPrices.with(tariffs), already, here,
+                tariffs.entrySet().stream().collect(Collectors.toMap(
+                        Map.Entry::getKey, target -> beside(all, target.getValue()))),
+                readShare, growth, until, layout,
+                bytesPerSecond,
+                warnings(books, all, Stream.concat(tariffs.values().stream(), place.stream()).toList()));
+    }
+
+    private List<String> warnings(PriceBooks before, PriceBooks all, List<Tariff> used) {
+        List<Place> places = used.stream().map(Tariff::place).toList();
+        List<String> warnings = new ArrayList<>(all.notices().stream().filter(notice -> notice.concerns(places))
+                .map(PriceNotice::text).limit(MOST_WARNINGS).toList());
+        if (prices.isPresent()
+                && used.stream().allMatch(tariff -> before.find(tariff.place()).equals(Optional.of(tariff)))) {
+            warnings.addFirst("the price book changes no price that this bill uses; the bill is for "
+                    + (places.isEmpty()
+                            ? "unknown"
+                            : places.stream().map(Place::toString).distinct().sorted()
+                                    .collect(Collectors.joining(", "))));
+        }
+        return warnings;
+    }
+
+    /** The price books with one more, as a file has it. */
+    public static PriceBooks with(PriceBooks books, String text) throws TierException {
+        return switch (books.with(text)) {
+            case PriceBooks.Read.Accepted(PriceBooks more, _) -> more;
+            case PriceBooks.Read.Rejected(List<Problem> problems) -> {
+                Problem first = problems.getFirst();
+                throw new TierException("the price book is not in order, beginning with line " + first.line() + ": "
+                        + first.message() + "; look at it with: spillway prices check FILE");
+            }
+        };
+    }
+
+    private static Tariff tariff(PriceBooks books, String option, String written) throws TierException {
+        Place place = Place.parse(written).orElseThrow(() -> new TierException(option + " names no place; "
+                + Place.REMEDY));
+        return books.find(place).orElseThrow(() -> new TierException("no prices are known for " + place + "; " + books
+                .remedy(place)));
+    }
+
+    private static List<Tariff> beside(PriceBooks books, Tariff tariff) {
+        Function<Tariff, String> region = one -> one.place().provider() + ":" + one.place().region();
+        return books.all().stream().filter(other -> !other.place().equals(tariff.place())
+                && other.book().currency().equals(tariff.book().currency())
+                && region.apply(other).equals(region.apply(tariff))).toList();
+    }
+}

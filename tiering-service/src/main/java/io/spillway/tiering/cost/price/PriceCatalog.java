@@ -1,0 +1,124 @@
+package io.spillway.tiering.cost.price;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+import io.spillway.cluster.api.object.ObjectStat;
+import io.spillway.cluster.api.registry.TargetRecords;
+import io.spillway.cluster.api.registry.TargetRecords.TargetRecord;
+import io.spillway.policy.bill.MovePrice;
+import io.spillway.policy.bill.RemoteLayout;
+import io.spillway.policy.bill.Worth;
+import io.spillway.policy.language.TargetPrices;
+import io.spillway.policy.price.PairPrices;
+import io.spillway.policy.price.Place;
+import io.spillway.policy.price.PriceBooks;
+import io.spillway.policy.price.Tariff;
+import io.spillway.tier.target.Target.Layout;
+import io.spillway.tiering.TierException;
+import io.spillway.tiering.target.OpenTargets;
+import io.spillway.tiering.target.TargetProviders;
+import io.spillway.tiering.target.TargetRequest;
+import org.jspecify.annotations.Nullable;
+
+/** The prices known to this node: list prices, contract prices and the cost of local disks. */
+public final class PriceCatalog implements TargetPrices {
+    private final TargetRecords targets;
+    private final TargetProviders providers;
+    private final Optional<String> contract;
+    private final Optional<String> disks;
+    /** Read when somebody asks first: most starts need none. */
+    private @Nullable PriceBooks books;
+
+    /**
+     * @param contract the text of a price book with one's own prices, if there is one
+     * @param disks what a TiB on the disks here costs a month, if the configuration says so
+     */
+    public PriceCatalog(TargetRecords targets, TargetProviders providers, Optional<String> contract,
+            Optional<String> disks) {
+        this.targets = targets;
+        this.providers = providers;
+        this.contract = contract;
+        this.disks = disks;
+    }
+
+    /**
+     * Our price books with the contract's prices.
+     *
+     * @throws TierException if the contract is not in order
+     */
+    public synchronized PriceBooks books() throws TierException {
+        if (books == null) {
+            books = contract.isPresent()
+                    ? BillRequest.with(PriceBooks.ours(), contract.get())
+                    : PriceBooks.ours();
+        }
+        return books;
+    }
+
+    public RemoteLayout layout() {
+        return BillRequest.USUAL.but(targets.list().stream().collect(Collectors.toMap(TargetRecord::name,
+                target -> BillRequest.layout(TargetRequest.layout(target.settings()) == Layout.NATIVE
+                        ? TargetRequest.ALONE
+                        : TargetRequest.packs(target.settings())))));
+    }
+
+    public Optional<String> disks() {
+        return disks;
+    }
+
+    /** Where the targets are, by name. Those of no provider that is known have prices under their own names, if somebody gave any. */
+    public Map<String, Place> places() {
+        Map<String, Place> places = new HashMap<>();
+        for (TargetRecord target : targets.list()) {
+            places.put(target.name(),
+                    providers.of(target).priceKey(target.settings())
+                            .map(key -> new Place(key.vendor(), key.region(), key.storageClass()))
+                            .orElseGet(() -> new Place("own", "targets", target.name())));
+        }
+        return places;
+    }
+
+    /** The prices of the targets that have any, by name. */
+    private Map<String, Tariff> tariffs() throws TierException {
+        PriceBooks known = books();
+        Map<String, Tariff> tariffs = new HashMap<>();
+        places().forEach((name, place) -> known.find(place).ifPresent(tariff -> tariffs.put(name, tariff)));
+        return PairPrices.with(tariffs);
+    }
+
+    /** The prices of a target, if they are known. */
+    public Optional<Tariff> of(String target) {
+        try {
+            return Optional.ofNullable(tariffs().get(target));
+        } catch (TierException _) {
+            // Told at the start, and whenever somebody asks for a bill.
+            return Optional.empty();
+        }
+    }
+
+    /** Whether what is there has to be restored before it is read. */
+    public boolean isArchive(String target) {
+        // One target of a pair that can be read at once is enough.
+        return TargetRecords.members(target).stream().allMatch(name -> targets.find(name)
+                .map(OpenTargets::shownClass).filter(ObjectStat::isArchive).isPresent());
+    }
+
+    /** What a move to a target costs, if that is known. */
+    public Optional<MovePrice> move(String target) {
+        return of(target).map(there -> new MovePrice(there, layout().in(target)));
+    }
+
+    @Override
+    public Answer worthwhile(String target, long months) {
+        try {
+            return Worth
+                    .of(tariffs(), disks.map(price -> Tariff.disks(Double.parseDouble(price), "")), layout())
+                    .worthwhile(target, months);
+        } catch (TierException e) {
+            return new Answer.Unknown(String.valueOf(e.getMessage()), "correct the file of prices.contract");
+        }
+    }
+}

@@ -1,0 +1,401 @@
+package io.spillway.tiering.keys;
+
+import java.io.IOException;
+import java.io.StringReader;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.SecureRandom;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+import io.spillway.cluster.account.MasterKey;
+import io.spillway.cluster.api.account.Secret;
+import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.datadirectory.PrivateFile;
+import io.spillway.cluster.datadirectory.SecretFiles;
+import io.spillway.cluster.directory.SealedSecret;
+import io.spillway.tier.encryption.EncryptionKey;
+import io.spillway.tiering.keys.RecoveryKey.PublicHalf;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The encryption keys of accounts, a file each, sealed with the master key. They are in no database of the directory:
+ * those are backed up, and a key that was destroyed must be nowhere.
+ */
+public final class AccountKeys {
+    private static final Logger LOG = LoggerFactory.getLogger(AccountKeys.class);
+    /** Whose the key is that encrypts what belongs to no account. An account's name has no space. */
+    static final String NAMESPACE = "the namespace";
+    private static final String RECOVERY = "recovery";
+
+    private final Path data;
+    private final Path folder;
+    private final MasterKey master;
+    private final SecureRandom random;
+    private final InstantSource clock;
+    /** By id: as many as there are accounts. */
+    private final Map<String, Kept> keys = new ConcurrentHashMap<>();
+    /** Ids: as many as accounts were shredded. */
+    private final Set<String> destroyed = ConcurrentHashMap.newKeySet();
+    private final List<Path> damaged = new CopyOnWriteArrayList<>();
+    private volatile Optional<Recovery> recovery;
+    private volatile Spread spread = () -> {};
+
+    /** Has other nodes get the files of this one. */
+    @FunctionalInterface
+    public interface Spread {
+        /** @throws IOException if too few have them then */
+        void run() throws IOException;
+    }
+
+    /**
+     * A key, and its form in targets.
+     *
+     * @param recovery whom it is wrapped for
+     */
+    record Kept(String owner, EncryptionKey key, PublicHalf recovery, String wrapped) {}
+
+    /**
+     * The pair whose private half people keep.
+     *
+     * @param signing what copies of keys are signed with
+     * @param confirmed when somebody showed to have it
+     */
+    public record Recovery(PublicHalf publicHalf, Secret signing, Instant made, Optional<Instant> confirmed) {}
+
+    private AccountKeys(Path data, MasterKey master, SecureRandom random, InstantSource clock) {
+        this.data = data;
+        this.folder = data.resolve(SecretFiles.ACCOUNT_KEYS);
+        this.master = master;
+        this.random = random;
+        this.clock = clock;
+        this.recovery = Optional.empty();
+    }
+
+    /** Reads the keys of a data directory. */
+    public static AccountKeys open(Path dataDirectory, MasterKey master, SecureRandom random, InstantSource clock)
+            throws IOException {
+        AccountKeys keys = new AccountKeys(dataDirectory, master, random, clock);
+        if (Files.exists(keys.folder)) {
+            List<Path> files;
+            try (Stream<Path> all = Files.list(keys.folder)) {
+                // What is to be destroyed comes first, and its key is never read.
+                files = all
+                        .sorted(Comparator.comparing(file -> !file.toString().endsWith(SecretFiles.TOMBSTONE_SUFFIX)))
+                        .toList();
+            }
+            for (Path file : files) {
+                try {
+                    keys.read(file);
+                } catch (IllegalArgumentException | IllegalStateException | DateTimeException e) {
+                    keys.damaged.add(file);
+                }
+            }
+        }
+        return keys;
+    }
+
+    /** Each new key is on other nodes before anything is encrypted with it. */
+    public void spreadBy(Spread others) {
+        spread = others;
+    }
+
+    /** After another node has changed the files. */
+    public synchronized void readAgain() {
+        try {
+            AccountKeys now = open(data, master, random, clock);
+            destroyed.addAll(now.destroyed);
+            keys.keySet().retainAll(now.keys.keySet());
+            keys.putAll(now.keys);
+            recovery = now.recovery;
+            damaged.clear();
+            damaged.addAll(now.damaged);
+        } catch (IOException e) {
+            LOG.warn("the encryption keys that another node has changed cannot be read: {}", e.toString());
+        }
+    }
+
+    /** Files that cannot be used; their keys are out of service until somebody puts back good copies. */
+    public List<Path> damaged() {
+        return List.copyOf(damaged);
+    }
+
+    private void read(Path file) throws IOException {
+        String name = String.valueOf(file.getFileName());
+        String id = name.substring(0, Math.max(0, name.indexOf('.')));
+        if (name.endsWith(SecretFiles.TOMBSTONE_SUFFIX)) {
+            destroyed.add(id);
+        } else if (name.endsWith(SecretFiles.KEY_SUFFIX) && destroyed.contains(id)) {
+            Files.delete(file);
+        } else if (name.endsWith(SecretFiles.KEY_SUFFIX)) {
+            Properties lines = lines(file);
+            String owner = lines.getProperty("owner", "");
+            PublicHalf wrappedFor = new PublicHalf(lines.getProperty("recovery", ""));
+            String wrapped = lines.getProperty("wrapped", "");
+            Secret secret = opened(lines.getProperty("sealed", ""), purpose(id, owner, wrappedFor, wrapped));
+            keys.put(id, new Kept(owner, new EncryptionKey(id, HexFormat.of().parseHex(secret.reveal())), wrappedFor,
+                    wrapped));
+        } else if (name.equals(RECOVERY)) {
+            Properties lines = lines(file);
+            PublicHalf half = new PublicHalf(lines.getProperty("public", ""));
+            recovery = Optional.of(new Recovery(half, opened(lines.getProperty("signing", ""), RECOVERY + " " + half),
+                    Instant.parse(lines.getProperty("made", "")),
+                    Optional.ofNullable(lines.getProperty("confirmed")).map(Instant::parse)));
+        }
+    }
+
+    private static Properties lines(Path file) throws IOException {
+        Properties lines = new Properties();
+        lines.load(new StringReader(Files.readString(file)));
+        return lines;
+    }
+
+    private Secret opened(String sealed, String purpose) {
+        return master.open(new SealedSecret(HexFormat.of().parseHex(sealed)), purpose);
+    }
+
+    private String sealed(Secret secret, String purpose) {
+        return HexFormat.of().formatHex(master.seal(secret, purpose).bytes());
+    }
+
+    /** Everything in the file, so that one wrong letter anywhere is noticed. */
+    private static String purpose(String id, String owner, PublicHalf wrappedFor, String wrapped) {
+        return String.join(" ", "encryption key", id, "of", owner, "for", wrappedFor.hex(), "as", wrapped);
+    }
+
+    /** The recovery key's public half and whether somebody has it; empty until the first encrypted target. */
+    public Optional<Recovery> recovery() {
+        return recovery;
+    }
+
+    /** Makes the pair, the first time; its private half is in the answer and nowhere else. */
+    public synchronized Optional<RecoveryKey> begin() throws IOException {
+        return recovery.isPresent() ? Optional.empty() : Optional.of(renew());
+    }
+
+    /** Makes another pair. The former key opens what it did until the new one is confirmed. */
+    public synchronized RecoveryKey renew() throws IOException {
+        RecoveryKey fresh = RecoveryKey.create(random);
+        keep(fresh, Optional.empty());
+        return fresh;
+    }
+
+    /** Whether somebody has the right key; from then on nobody is reminded, and the former one may go. */
+    public synchronized boolean confirm(PublicHalf given) throws IOException {
+        Optional<Recovery> right = recovery.filter(pair -> pair.publicHalf().equals(given));
+        if (right.isPresent()) {
+            keep(new Recovery(given, right.get().signing(), right.get().made(), Optional.of(clock.instant())));
+        }
+        return right.isPresent();
+    }
+
+    private void keep(RecoveryKey key, Optional<Instant> confirmed) throws IOException {
+        keep(new Recovery(key.publicHalf(), new Secret(HexFormat.of().formatHex(key.signing())), clock.instant(),
+                confirmed));
+    }
+
+    private void keep(Recovery pair) throws IOException {
+        makeFolder();
+        PrivateFile.write(folder.resolve(RECOVERY),
+                """
+                        # The public half of the recovery key: it wraps keys and opens none.
+                        public=%s
+                        signing=%s
+                        made=%s
+                        %s""".formatted(pair.publicHalf(), sealed(pair.signing(), RECOVERY + " " + pair.publicHalf()),
+                        pair.made(),
+                        pair.confirmed().map(at -> "confirmed=" + at + "\n").orElse("")));
+        spread.run();
+        recovery = Optional.of(pair);
+    }
+
+    private void makeFolder() throws IOException {
+        Files.createDirectories(folder,
+                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+    }
+
+    /** The key of an account or of the namespace, made when it is first asked for. */
+    synchronized Kept of(String owner) throws IOException {
+        Optional<Kept> known = keys.values().stream().filter(kept -> kept.owner().equals(owner))
+                .min(Comparator.comparing(kept -> kept.key().id()));
+        return known.isPresent()
+                ? wrapped(known.get())
+                : keep(owner, EncryptionKey.create(random), publicHalf());
+    }
+
+    /** Every key, wrapped for the recovery key of now. */
+    synchronized List<Kept> all() throws IOException {
+        List<Kept> all = new ArrayList<>();
+        for (Kept kept : List.copyOf(keys.values())) {
+            all.add(wrapped(kept));
+        }
+        return all;
+    }
+
+    /**
+     * Seals everything anew, after the master key was renewed. No copy in a target changes, since those are wrapped for the
+     * recovery key.
+     */
+    synchronized void sealAgain() throws IOException {
+        if (recovery.isPresent()) {
+            keep(recovery.get());
+        }
+        for (Kept kept : List.copyOf(keys.values())) {
+            store(kept);
+        }
+    }
+
+    private Kept wrapped(Kept kept) throws IOException {
+        PublicHalf current = publicHalf();
+        return kept.recovery().equals(current) ? kept : keep(kept.owner(), kept.key(), current);
+    }
+
+    private PublicHalf publicHalf() throws IOException {
+        return recovery.orElseThrow(() -> new IOException(
+                "this node has no recovery key, so nothing is encrypted; put the folder " + folder
+                        + " back if it was lost, or else make one: spillway recovery renew"))
+                .publicHalf();
+    }
+
+    private Kept keep(String owner, EncryptionKey key, PublicHalf current) throws IOException {
+        String secret = HexFormat.of().formatHex(key.secret());
+        String wrapped = HexFormat.of().formatHex(
+                current.wrap((owner + "\n" + secret).getBytes(StandardCharsets.US_ASCII), key.id(), random));
+        Kept kept = new Kept(owner, key, current, wrapped);
+        store(kept);
+        spread.run();
+        keys.put(key.id(), kept);
+        return kept;
+    }
+
+    private void store(Kept kept) throws IOException {
+        String id = kept.key().id();
+        String purpose = purpose(id, kept.owner(), kept.recovery(), kept.wrapped());
+        makeFolder();
+        PrivateFile.write(folder.resolve(id + SecretFiles.KEY_SUFFIX),
+                """
+                        # An encryption key, sealed with the master key. Never copy this file: "spillway account shred" destroys it.
+                        owner=%s
+                        sealed=%s
+                        recovery=%s
+                        wrapped=%s
+                        """
+                        .formatted(kept.owner(),
+                                sealed(new Secret(HexFormat.of().formatHex(kept.key().secret())), purpose),
+                                kept.recovery(), kept.wrapped()));
+    }
+
+    Optional<EncryptionKey> find(String id) {
+        return Optional.ofNullable(keys.get(id)).map(Kept::key);
+    }
+
+    /**
+     * Destroys an account's key here. Its copies in targets are named by {@link #destroyed}.
+     *
+     * @return false if it has none
+     */
+    public synchronized boolean destroy(AccountName account) throws IOException {
+        boolean any = false;
+        for (Kept kept : List.copyOf(keys.values())) {
+            if (kept.owner().equals(account.value())) {
+                destroy(kept.key().id());
+                any = true;
+            }
+        }
+        return any;
+    }
+
+    private void destroy(String id) throws IOException {
+        if (keys.containsKey(id)) {
+            // From here on no start reads the key again, whatever comes in between.
+            PrivateFile.write(folder.resolve(id + SecretFiles.TOMBSTONE_SUFFIX), "");
+            destroyed.add(id);
+            keys.remove(id);
+            PrivateFile.write(folder.resolve(id + SecretFiles.KEY_SUFFIX), "");
+            Files.delete(folder.resolve(id + SecretFiles.KEY_SUFFIX));
+            spread.run();
+        }
+    }
+
+    /** Whether nobody can read an object in a target any more, by its key there: the name of a pack tells what it wants. */
+    public boolean isShredded(String remoteKey) {
+        return !destroyed.isEmpty() && Arrays.stream(remoteKey.split("/", -1)).anyMatch(destroyed::contains);
+    }
+
+    /** The ids of all keys that were ever destroyed: a target that was away may still have a copy. */
+    public Set<String> destroyed() {
+        return Set.copyOf(destroyed);
+    }
+
+    /** Keys of these accounts for the other site of a pair, and which of any account were destroyed. It is as secret as they are. */
+    public synchronized String share(Set<AccountName> accounts) {
+        Set<String> owners = accounts.stream().map(AccountName::value).collect(Collectors.toSet());
+        List<String> lines = new ArrayList<>();
+        recovery.ifPresent(
+                pair -> lines.add(String.join(" ", RECOVERY, pair.publicHalf().hex(), pair.signing().reveal(),
+                        pair.made().toString(), pair.confirmed().map(Instant::toString).orElse("-"))));
+        keys.values().stream().filter(kept -> owners.contains(kept.owner()))
+                .map(kept -> String.join(" ", "key", kept.key().id(), HexFormat.of().formatHex(kept.key().secret()),
+                        kept.owner()))
+                .sorted().forEach(lines::add);
+        destroyed.stream().sorted().forEach(id -> lines.add("destroyed " + id));
+        return String.join("\n", lines);
+    }
+
+    /**
+     * Has the keys of the other site besides those of this one. A site without a recovery key has the same as the other one from then
+     * on, so that one paper opens what either has written.
+     *
+     * @param accounts whose keys the other site may have destroyed here too
+     */
+    public synchronized void takeOver(String shared, Set<AccountName> accounts) throws IOException {
+        Set<String> owners = accounts.stream().map(AccountName::value).collect(Collectors.toSet());
+        for (String line : shared.lines().toList()) {
+            String[] words = line.split(" ", -1);
+            if (words[0].equals("destroyed")) {
+                Kept known = keys.get(words[1]);
+                if (known == null || owners.contains(known.owner())) {
+                    destroy(words[1]);
+                }
+            } else if (words[0].equals(RECOVERY) && recovery.map(pair -> pair.publicHalf().hex().equals(words[1])
+                    && pair.confirmed().isEmpty() && !words[4].equals("-")).orElse(true)) {
+                keep(new Recovery(new PublicHalf(words[1]), new Secret(words[2]), Instant.parse(words[3]),
+                        words[4].equals("-") ? Optional.empty() : Optional.of(Instant.parse(words[4]))));
+            } else if (words[0].equals("key") && !keys.containsKey(words[1]) && !destroyed.contains(words[1])) {
+                Kept _ = keep(words[3], new EncryptionKey(words[1], HexFormat.of().parseHex(words[2])), publicHalf());
+            }
+        }
+    }
+
+    /** Takes over the keys that a recovery key has opened; whoever gave it has it. */
+    public synchronized void take(RecoveredKeys recovered) throws IOException {
+        if (recovered.key().isPresent()) {
+            PublicHalf current = recovered.key().get().publicHalf();
+            keep(recovered.key().get(), Optional.of(clock.instant()));
+            for (String id : recovered.destroyed()) {
+                PrivateFile.write(folder.resolve(id + SecretFiles.TOMBSTONE_SUFFIX), "");
+                destroyed.add(id);
+            }
+            for (Map.Entry<EncryptionKey, String> each : recovered.owners().entrySet()) {
+                keep(each.getValue(), each.getKey(), current);
+            }
+        }
+    }
+}

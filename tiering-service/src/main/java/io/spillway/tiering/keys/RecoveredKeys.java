@@ -1,0 +1,139 @@
+package io.spillway.tiering.keys;
+
+import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+import io.spillway.cloud.api.CloudException;
+import io.spillway.cloud.api.CloudReader;
+import io.spillway.cloud.api.CloudReader.CloudContent;
+import io.spillway.cloud.api.CloudReader.ReadRange;
+import io.spillway.cloud.api.Listing;
+import io.spillway.cloud.api.Listing.ListCursor;
+import io.spillway.cluster.api.account.CredentialsException;
+import io.spillway.cluster.api.name.ClusterId;
+import io.spillway.tier.encryption.EncryptionKey;
+import io.spillway.tier.encryption.EncryptionKeys;
+import io.spillway.tiering.keys.TargetKeys.Encryption;
+
+/**
+ * The keys of a lost node, opened with its recovery key out of what a target holds.
+ *
+ * @param owners whose each key is
+ * @param destroyed the ids of keys whose accounts were shredded
+ * @param there whether anything in this target is encrypted; its keys may be for others
+ */
+public record RecoveredKeys(Optional<RecoveryKey> key, Map<EncryptionKey, String> owners, Set<String> destroyed,
+        Encryption there)
+        implements
+            EncryptionKeys {
+    private static final int PAGE = 1000;
+
+    /** What is done where keys are, and the operator has no recovery key. */
+    public enum Missing {
+        REFUSED,
+        /** What is encrypted in other targets is given up. */
+        ACCEPTED
+    }
+
+    /**
+     * Opens all that can be. A copy that cannot was left by a change that broke off, or is not the node's.
+     *
+     * @param name of the target, as the operator has typed it
+     * @param given empty if the operator has named none
+     * @throws CredentialsException if there are keys and none is given, or this one opens nothing
+     */
+    public static RecoveredKeys in(CloudReader target, String name, ClusterId cluster, Optional<RecoveryKey> given,
+            Missing missing)
+            throws CredentialsException, CloudException {
+        Map<EncryptionKey, String> owners = new LinkedHashMap<>();
+        List<WrappedKey> copies = copies(target, cluster, given.map(RecoveryKey::signing));
+        Encryption there = copies.stream().anyMatch(copy -> copy.there() == Encryption.ON)
+                ? Encryption.ON
+                : Encryption.OFF;
+        if (given.isEmpty() && there == Encryption.ON) {
+            throw new CredentialsException(
+                    "the backups there are encrypted; name a file with the recovery key: --recovery-key FILE");
+        }
+        if (given.isEmpty() && !copies.isEmpty() && missing == Missing.REFUSED) {
+            throw new CredentialsException("the lost node has encrypted objects in other targets; name a file with the"
+                    + " recovery key: --recovery-key FILE. If nobody has it, give those objects up: --without-recovery-key");
+        }
+        if (given.isPresent() && !copies.isEmpty() && copies.stream().noneMatch(copy -> copy.target().equals(name))) {
+            throw new CredentialsException(
+                    ("the keys there were written for a target named \"%s\", not \"%s\". If the lost"
+                            + " node called this place so, restore by that name. Otherwise somebody has replaced its keys; restore"
+                            + " from another target").formatted(copies.getFirst().target(), name));
+        }
+        Set<String> destroyed = copies.stream().filter(WrappedKey::isDestroyed).map(WrappedKey::id)
+                .collect(Collectors.toUnmodifiableSet());
+        given.ifPresent(key -> copies.stream().filter(copy -> !destroyed.contains(copy.id()))
+                .forEach(copy -> open(copy, key, owners)));
+        if (given.isPresent() && copies.isEmpty()
+                && !target.list(WrappedKey.folder(cluster), ListCursor.START, 1).items()
+                        .isEmpty()) {
+            throw new CredentialsException(
+                    "the recovery key opens no key in this target; the right one was shown when the"
+                            + " first encrypted target was added, or by the last \"spillway recovery renew\"");
+        }
+        return new RecoveredKeys(copies.isEmpty() ? Optional.empty() : given, owners, destroyed, there);
+    }
+
+    /** Whether the lost node itself says that it did not encrypt there. */
+    public boolean isKnownToBePlain() {
+        return key.isPresent() && there == Encryption.OFF;
+    }
+
+    private static List<WrappedKey> copies(CloudReader target, ClusterId cluster, Optional<byte[]> signing)
+            throws CloudException {
+        List<WrappedKey> copies = new ArrayList<>();
+        Optional<ListCursor> at = Optional.of(ListCursor.START);
+        while (at.isPresent()) {
+            Listing page = target.list(WrappedKey.folder(cluster), at.get(), PAGE);
+            for (Listing.Item item : page.items()) {
+                if (item instanceof Listing.Stored stored && stored.length() <= WrappedKey.MOST_BYTES) {
+                    WrappedKey.decode(stored.key(), read(target, stored), signing).ifPresent(copies::add);
+                }
+            }
+            at = page.next();
+        }
+        return copies;
+    }
+
+    private static void open(WrappedKey copy, RecoveryKey key, Map<EncryptionKey, String> owners) {
+        if (owners.keySet().stream().anyMatch(known -> known.id().equals(copy.id()))) {
+            return; // An older version of the same copy.
+        }
+        try {
+            String[] opened = new String(key.open(HexFormat.of().parseHex(copy.wrapped()), copy.id()),
+                    StandardCharsets.US_ASCII).split("\n", 2);
+            owners.put(new EncryptionKey(copy.id(), HexFormat.of().parseHex(opened[1])), opened[0]);
+        } catch (IllegalArgumentException | IndexOutOfBoundsException _) {
+            // What is encrypted with it is told one by one.
+        }
+    }
+
+    private static String read(CloudReader target, Listing.Stored stored) throws CloudException {
+        ByteArrayOutputStream text = new ByteArrayOutputStream();
+        try (CloudContent content = target.open(stored.ref().ref(), ReadRange.WHOLE)) {
+            ByteBuffer buffer = ByteBuffer.allocate(1024);
+            while (content.read(buffer.clear()) >= 0) {
+                text.write(buffer.array(), 0, buffer.position());
+            }
+        }
+        return text.toString(StandardCharsets.US_ASCII);
+    }
+
+    @Override
+    public Optional<EncryptionKey> find(String id) {
+        return owners.keySet().stream().filter(key -> key.id().equals(id)).findFirst();
+    }
+}

@@ -1,0 +1,273 @@
+package io.spillway.tiering.keys;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+
+import io.spillway.cloud.api.Checksum;
+import io.spillway.cloud.api.ChecksumCalculation;
+import io.spillway.cloud.api.CloudException;
+import io.spillway.cloud.api.CloudKey;
+import io.spillway.cloud.api.CloudRef.ExactRef;
+import io.spillway.cloud.api.CloudRemover.Removal;
+import io.spillway.cloud.api.CloudSource;
+import io.spillway.cloud.api.CloudSource.BytesSource;
+import io.spillway.cloud.api.CloudStore;
+import io.spillway.cloud.api.CloudStore.PutCondition;
+import io.spillway.cloud.api.Listing;
+import io.spillway.cloud.api.Listing.ListCursor;
+import io.spillway.cloud.api.StoredObject;
+import io.spillway.cloud.api.UploadJournal.InMemoryUploadJournal;
+import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.name.ClusterId;
+import io.spillway.tier.encryption.EncryptionKey;
+import io.spillway.tier.encryption.EncryptionKeys;
+import io.spillway.tier.target.OwnershipProof;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The keys for one target, which has a wrapped copy of each before anything there is encrypted with it. */
+public final class TargetKeys implements EncryptionKeys {
+    private static final int PAGE = 1000;
+    /** Somebody may have removed copies; a busy node backs its namespace up after each release. */
+    private static final Duration LOOK_EVERY = Duration.ofHours(1);
+    private static final Logger LOG = LoggerFactory.getLogger(TargetKeys.class);
+
+    private final AccountKeys keys;
+    private final CloudStore store;
+    private final OwnershipProof ownership;
+    private final ClusterId cluster;
+    private final String target;
+    private final Encryption encryption;
+    /** The copies that stand there as they should, since all were last looked at: one for each account. */
+    private final Set<AccountKeys.Kept> brought = ConcurrentHashMap.newKeySet();
+    private volatile long nextLook = System.nanoTime();
+
+    /** Whether new bytes are encrypted; what was encrypted before can be read either way. */
+    public enum Encryption {
+        ON, OFF;
+
+        @Override
+        public String toString() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    /** @param ownership proven before anything is changed there: another node may have taken the target over */
+    public TargetKeys(AccountKeys keys, CloudStore store, OwnershipProof ownership, ClusterId cluster,
+            String target, Encryption encryption) {
+        this.target = target;
+        this.keys = keys;
+        this.store = store;
+        this.ownership = ownership;
+        this.cluster = cluster;
+        this.encryption = encryption;
+    }
+
+    @Override
+    public Optional<EncryptionKey> of(AccountName account) throws CloudException, IOException {
+        return of(account.value());
+    }
+
+    /** Asked for at each backup of the namespace: then new keys come to plain targets too. */
+    @Override
+    public Optional<EncryptionKey> ofNamespace() throws CloudException, IOException {
+        if (System.nanoTime() - nextLook >= 0) {
+            bringAll();
+        } else if (keys.recovery().isPresent()) {
+            for (AccountKeys.Kept kept : keys.all()) {
+                bringOnce(kept);
+            }
+        }
+        return of(AccountKeys.NAMESPACE);
+    }
+
+    private Optional<EncryptionKey> of(String owner) throws CloudException, IOException {
+        if (encryption == Encryption.OFF) {
+            return Optional.empty();
+        }
+        AccountKeys.Kept kept = keys.of(owner);
+        bringOnce(kept);
+        return Optional.of(kept.key());
+    }
+
+    @Override
+    public void hold(AccountName account) throws CloudException, IOException {
+        bringOnce(keys.of(account.value()));
+    }
+
+    @Override
+    public List<ExactRef> copiesFor(AccountName account) throws CloudException {
+        List<AccountKeys.Kept> all;
+        try {
+            all = keys.recovery().isPresent() ? keys.all() : List.of();
+        } catch (IOException e) {
+            throw new CloudException.Refused("looking for the encryption keys of " + account,
+                    String.valueOf(e.getMessage()), e);
+        }
+        List<ExactRef> needed = new ArrayList<>();
+        for (AccountKeys.Kept kept : all) {
+            if (kept.owner().equals(account.value()) || kept.owner().equals(AccountKeys.NAMESPACE)) {
+                needed.addAll(copies(WrappedKey.folder(cluster, kept.key().id())));
+            }
+        }
+        return needed;
+    }
+
+    private void bringOnce(AccountKeys.Kept kept) throws CloudException, IOException {
+        if (!brought.contains(kept)) {
+            ownership.prove();
+            bring(kept);
+        }
+    }
+
+    @Override
+    public Optional<EncryptionKey> find(String id) {
+        return keys.find(id);
+    }
+
+    @Override
+    public boolean isDestroyed(String id) {
+        return keys.destroyed().contains(id);
+    }
+
+    /**
+     * Makes sure that every key's copy stands there, in a plain target too: its backups name objects in others, which
+     * whoever restores from there wants to read. Copies of destroyed keys go, and those for a former recovery key once the
+     * new one is confirmed.
+     */
+    public void bringAll() throws CloudException, IOException {
+        Optional<AccountKeys.Recovery> recovery = keys.recovery();
+        if (recovery.isEmpty()) {
+            return;
+        }
+        ownership.prove();
+        brought.clear();
+        for (AccountKeys.Kept kept : keys.all()) {
+            bring(kept);
+        }
+        Set<String> destroyed = keys.destroyed();
+        for (String id : destroyed) {
+            tellDestroyed(id, recovery.get());
+        }
+        for (ExactRef copy : copies(WrappedKey.folder(cluster))) {
+            String name = copy.key().value();
+            String id = WrappedKey.id(copy.key());
+            // A key that is not here may have been lost with its file; its copies are all that is left of it.
+            boolean former = recovery.get().confirmed().isPresent()
+                    && (keys.find(id).isPresent() || destroyed.contains(id))
+                    && !name.endsWith(recovery.get().publicHalf().mark());
+            if (former || destroyed.contains(id) && name.startsWith(WrappedKey.folder(cluster, id))) {
+                remove(copy);
+            }
+        }
+        nextLook = System.nanoTime() + LOOK_EVERY.toNanos();
+    }
+
+    private void bring(AccountKeys.Kept kept) throws CloudException, IOException {
+        AccountKeys.Recovery recovery = keys.recovery()
+                .filter(now -> now.publicHalf().equals(kept.recovery()))
+                .orElseThrow(() -> new IOException("the recovery key was renewed meanwhile; this is tried again"));
+        WrappedKey copy = new WrappedKey(kept.key().id(), kept.recovery(), target, encryption, kept.wrapped());
+        put(copy, recovery);
+        if (keys.find(copy.id()).isEmpty()) {
+            remove(copy.id());
+            throw new IOException("the encryption key was destroyed while its copy was brought");
+        }
+        brought.add(kept);
+    }
+
+    /** A node that is restored from here then removes the key from targets that were away when it was destroyed. */
+    private void tellDestroyed(String id, AccountKeys.Recovery recovery) throws CloudException, IOException {
+        put(new WrappedKey(id, recovery.publicHalf(), target, encryption, ""), recovery);
+    }
+
+    private void put(WrappedKey copy, AccountKeys.Recovery recovery) throws CloudException, IOException {
+        CloudSource bytes = new BytesSource(copy.encode(HexFormat.of().parseHex(recovery.signing().reveal())));
+        CloudKey name = copy.name(cluster);
+        if (copies(name.value()).stream().findFirst().filter(newest -> holds(newest, bytes)).isEmpty()) {
+            StoredObject _ = store.put(name, bytes, PutCondition.ALWAYS, new InMemoryUploadJournal());
+        }
+    }
+
+    private boolean holds(ExactRef version, CloudSource copy) {
+        try {
+            Optional<Checksum> evidence = store.stat(version.ref()).evidence();
+            return evidence.isPresent()
+                    && ChecksumCalculation.like(evidence.get(), copy).equals(evidence.get());
+        } catch (CloudException | IOException e) {
+            LOG.warn("the copy {} of an encryption key cannot be looked at, and is sent anew: {}", version.key(),
+                    e.getMessage());
+            return false;
+        }
+    }
+
+    /** Removes every copy of a key that was destroyed, and leaves a note that it was. */
+    public void remove(String id) throws CloudException, IOException {
+        ownership.prove();
+        removeCopies(id);
+        Optional<AccountKeys.Recovery> recovery = keys.recovery();
+        if (recovery.isPresent()) {
+            tellDestroyed(id, recovery.get());
+        }
+    }
+
+    /**
+     * Takes the keys out of a target that is being removed, where no later shredding would reach them. The copies of a key
+     * that is not here stay: they may be all that is left of it.
+     */
+    public void withdraw() throws CloudException {
+        if (keys.recovery().isEmpty()) {
+            return;
+        }
+        Set<String> ids = copies(WrappedKey.folder(cluster)).stream().map(copy -> WrappedKey.id(copy.key()))
+                .filter(id -> keys.find(id).isPresent() || isDestroyed(id)).collect(Collectors.toSet());
+        for (String id : ids) {
+            ownership.prove();
+            brought.clear();
+            removeCopies(id);
+        }
+    }
+
+    private void removeCopies(String id) throws CloudException {
+        for (ExactRef copy : copies(WrappedKey.folder(cluster, id))) {
+            for (Removal removal : store.delete(List.of(copy))) {
+                if (removal instanceof Removal.Failed(ExactRef _, CloudException reason)) {
+                    throw reason;
+                }
+            }
+        }
+    }
+
+    /** A copy that is locked stays, and nothing else waits for it. */
+    private void remove(ExactRef copy) throws CloudException {
+        for (Removal removal : store.delete(List.of(copy))) {
+            if (removal instanceof Removal.Failed(ExactRef _, CloudException reason)) {
+                LOG.warn("the copy {} of an encryption key cannot be removed: {}", copy.key(), reason.getMessage());
+            }
+        }
+    }
+
+    /** All versions, the newest of each name first. */
+    private List<ExactRef> copies(String prefix) throws CloudException {
+        List<ExactRef> copies = new ArrayList<>();
+        Optional<ListCursor> at = Optional.of(ListCursor.START);
+        while (at.isPresent()) {
+            Listing page = store.list(prefix, at.get(), PAGE);
+            for (Listing.Item item : page.items()) {
+                if (item instanceof Listing.Stored stored) {
+                    copies.add(stored.ref());
+                }
+            }
+            at = page.next();
+        }
+        return copies;
+    }
+}

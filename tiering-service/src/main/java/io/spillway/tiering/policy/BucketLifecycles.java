@@ -1,0 +1,287 @@
+package io.spillway.tiering.policy;
+
+import java.nio.charset.StandardCharsets;
+import java.time.Clock;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.zip.CRC32;
+
+import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.object.Containers.StoredLifecycle;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.registry.PolicyRecords;
+import io.spillway.cluster.api.registry.PolicyRecords.LifecyclePause;
+import io.spillway.cluster.api.transition.Candidates;
+import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
+import io.spillway.cluster.directory.ContainerEntries;
+import io.spillway.policy.Policy.PolicyVersion;
+import io.spillway.policy.lifecycle.Lifecycle;
+import io.spillway.policy.lifecycle.Lifecycle.LifecycleRule;
+import io.spillway.policy.lifecycle.LifecyclePolicy;
+import io.spillway.policy.scope.Glob;
+import io.spillway.policy.scope.Scope;
+import io.spillway.tiering.TierException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The S3 lifecycle configurations of buckets, as policies that stand beside the buckets' own ones. The policy of bucket
+ * {@code logs} is called {@code s3-lifecycle:logs}, which no other policy can be.
+ */
+public final class BucketLifecycles {
+    /** The name of the runs, each of which is about all buckets. */
+    public static final String NAME = "s3-lifecycle";
+    private static final String PREFIX = NAME + ":";
+    /** Policies that are kept compiled. More buckets have theirs compiled again at each run. */
+    private static final int KEPT = 1000;
+    private static final Logger LOG = LoggerFactory.getLogger(BucketLifecycles.class);
+
+    private final ContainerEntries containers;
+    private final Candidates candidates;
+    private final PolicyRegistry policies;
+    private final PolicyRecords records;
+    private final Clock clock;
+    private final Map<ContainerRef, Compiled> compiled = Collections.synchronizedMap(new LinkedHashMap<>() {
+        private static final long serialVersionUID = 1;
+
+        @Override
+        protected boolean removeEldestEntry(Map.Entry<ContainerRef, Compiled> eldest) {
+            return size() > KEPT;
+        }
+    });
+
+    /** What a policy was made of, and the policy; empty if there is nothing to do. */
+    private record Compiled(long change, String beside, Set<String> closed, Instant midnight,
+            Optional<PolicyVersion> policy) {}
+
+    BucketLifecycles(ContainerEntries containers, Candidates candidates, PolicyRegistry policies,
+            PolicyRecords records, Clock clock) {
+        this.containers = containers;
+        this.candidates = candidates;
+        this.policies = policies;
+        this.records = records;
+        this.clock = clock;
+    }
+
+    public static boolean isOne(String policy) {
+        return policy.startsWith(PREFIX);
+    }
+
+    /** The buckets that have a configuration, by name. */
+    public List<ContainerEntry> buckets() {
+        return candidates.withLifecycle();
+    }
+
+    boolean any() {
+        return candidates.anyLifecycle();
+    }
+
+    /** The policy of this name, if its bucket has a configuration that does something now. */
+    Optional<PolicyVersion> newest(String policy) {
+        Optional<ContainerEntry> bucket = containers.findContainer(new ContainerName(policy.substring(PREFIX.length())))
+                .map(found -> new ContainerEntry(found.ref(), found.account(), found.name()));
+        try {
+            return bucket.isPresent() ? of(bucket.get(), clock.instant()) : Optional.empty();
+        } catch (ObjectStoreException e) {
+            throw new IllegalStateException("the lifecycle of " + policy + " cannot be read: " + e.getMessage(), e);
+        }
+    }
+
+    /** Since when the configuration of a bucket rests; by {@link #NAME}, since when all do. */
+    Optional<Instant> pausedSince(String policy) {
+        return isOne(policy)
+                ? containers.findContainer(new ContainerName(policy.substring(PREFIX.length()))).flatMap(
+                        found -> pausedSince(new ContainerEntry(found.ref(), found.account(), found.name())))
+                : records.lifecyclePauses().stream().filter(meaning(Optional.empty(), Optional.empty())::isLike)
+                        .map(LifecyclePause::since).findFirst();
+    }
+
+    /** Since when the bucket's configuration rests, alone or with others; empty if it does not. */
+    public Optional<Instant> pausedSince(ContainerEntry bucket) {
+        return records.lifecyclePauses().stream().filter(pause -> pause.covers(bucket.account(), bucket.ref()))
+                .map(LifecyclePause::since).min(Comparator.naturalOrder());
+    }
+
+    /** Whose configurations rest, in words. */
+    public List<String> paused() {
+        return records.lifecyclePauses().stream().map(pause -> words(pause) + ", since "
+                + pause.since().truncatedTo(ChronoUnit.SECONDS)).toList();
+    }
+
+    List<PolicyRegistry.Paused> pauses() {
+        return records.lifecyclePauses().stream().map(pause -> new PolicyRegistry.Paused(
+                "S3 lifecycles of " + words(pause), pause.since())).toList();
+    }
+
+    private String words(LifecyclePause pause) {
+        return pause.container().map(ref -> "bucket " + containers.findContainer(ref).map(found -> found.name().value())
+                .orElse(ref.value()))
+                .or(() -> pause.account().map(account -> "all buckets of account " + account)).orElse("all buckets");
+    }
+
+    /** Lets the configurations rest of one bucket, of an account's buckets, or of all. Clients can still change them. */
+    public void pause(Optional<AccountName> account, Optional<ContainerName> bucket) throws TierException {
+        records.pause(meant(account, bucket));
+    }
+
+    /**
+     * Ends what {@link #pause} has begun with the same buckets. What was due meanwhile is done at the next midnight.
+     *
+     * @return the other pauses that some of these buckets are under, each with the command that ends it
+     */
+    public List<String> resume(Optional<AccountName> account, Optional<ContainerName> bucket) throws TierException {
+        LifecyclePause meant = meant(account, bucket);
+        records.resume(meant);
+        return records.lifecyclePauses().stream()
+                .filter(other -> other.container().map(containers::findContainer).map(Optional::isPresent).orElse(true))
+                .filter(other -> meet(meant, other))
+                .map(other -> words(other) + ", since " + other.since().truncatedTo(ChronoUnit.SECONDS)
+                        + "; end it with: "
+                        + ending(other))
+                .toList();
+    }
+
+    /** Whether a bucket may be under both. */
+    private boolean meet(LifecyclePause one, LifecyclePause other) {
+        return one.container().isPresent() && other.container().isPresent()
+                ? one.container().equals(other.container())
+                : owner(one).isEmpty() || owner(other).isEmpty() || owner(one).equals(owner(other));
+    }
+
+    private Optional<AccountName> owner(LifecyclePause pause) {
+        return pause.account().or(() -> pause.container().flatMap(containers::findContainer)
+                .map(found -> found.account()));
+    }
+
+    private String ending(LifecyclePause pause) {
+        return "spillway policy resume " + NAME + pause.container().flatMap(containers::findContainer)
+                .map(found -> ":" + found.name()).or(() -> pause.account().map(account -> " --account " + account))
+                .orElse("");
+    }
+
+    /** The commands that let the lifecycle of this policy go on, all of which are needed; none if it is not paused. */
+    public List<String> ending(String policy) {
+        return containers.findContainer(new ContainerName(policy.substring(PREFIX.length()))).stream()
+                .flatMap(found -> records.lifecyclePauses().stream()
+                        .filter(pause -> pause.covers(found.account(), found.ref())))
+                .map(this::ending).toList();
+    }
+
+    /**
+     * After how many days rules of the bucket abort an upload that is not complete, by the rule's name. They concern no object, so
+     * they stand in no policy.
+     */
+    public SortedMap<String, Integer> aborts(ContainerEntry bucket) throws ObjectStoreException {
+        SortedMap<String, Integer> aborts = new TreeMap<>();
+        candidates.lifecycle(bucket.ref()).ifPresent(stored -> stored.read().rules().stream()
+                .filter(LifecycleRule::enabled)
+                .forEach(rule -> rule.abortAfter().ifPresent(days -> aborts.put(rule.id(), days))));
+        return aborts;
+    }
+
+    private LifecyclePause meant(Optional<AccountName> account, Optional<ContainerName> bucket) throws TierException {
+        if (account.isPresent() && containers.containersOf(account.get()).isEmpty()) {
+            throw new TierException("account " + account.get() + " has no buckets; see: spillway account list");
+        }
+        if (bucket.isEmpty()) {
+            return meaning(account, Optional.empty());
+        }
+        return meaning(Optional.empty(), Optional.of(containers.findContainer(bucket.get()).orElseThrow(
+                () -> new TierException("there is no bucket " + bucket.get())).ref()));
+    }
+
+    private LifecyclePause meaning(Optional<AccountName> account, Optional<ContainerRef> bucket) {
+        return new LifecyclePause(account, bucket, clock.instant().truncatedTo(ChronoUnit.MILLIS));
+    }
+
+    /** What the bucket's configuration does at that time, beside the bucket's policy; empty if that is nothing. */
+    public Optional<PolicyVersion> of(ContainerEntry bucket, Instant now) throws ObjectStoreException {
+        Optional<StoredLifecycle> stored = candidates.lifecycle(bucket.ref());
+        if (stored.isEmpty()) {
+            return Optional.empty();
+        }
+        Optional<PolicyVersion> beside = policies.governing(bucket.account().value(), bucket.name().value());
+        String besides = beside.map(version -> version.policy().name() + " " + version.number()).orElse("");
+        Set<String> closed = policies.closedTo(bucket.account().value());
+        Instant midnight = LifecyclePolicy.midnight(now);
+        Compiled known = compiled.get(bucket.ref());
+        if (known == null || known.change != stored.get().change() || !known.beside.equals(besides)
+                || !known.closed.equals(closed)
+                || !known.midnight.equals(midnight)) {
+            known = new Compiled(stored.get().change(), besides, closed, midnight,
+                    compile(bucket, stored.get(), beside, midnight));
+            compiled.put(bucket.ref(), known);
+        }
+        return known.policy;
+    }
+
+    private Optional<PolicyVersion> compile(ContainerEntry bucket, StoredLifecycle stored,
+            Optional<PolicyVersion> beside, Instant midnight) {
+        Lifecycle whole = stored.read();
+        List<String> closed = closed(bucket, whole);
+        Lifecycle lifecycle = whole.without(closed);
+        return LifecyclePolicy.of(lifecycle, stored.smallObjects(), PREFIX + bucket.name(),
+                new Scope(bucket.account().value(), List.of(new Glob(bucket.name().value()))),
+                beside.map(PolicyVersion::policy), policies::targetFor, midnight)
+                .map(policy -> new PolicyVersion(policy, number(stored.change() + " "
+                        + lifecycle.datesUntil(midnight) + " "
+                        + beside.map(version -> version.policy().name() + " " + version.number()).orElse("")
+                        + String.join(" ", closed))));
+    }
+
+    /** The storage classes to which the account's rules may move nothing now, though they once might. */
+    private List<String> closed(ContainerEntry bucket, Lifecycle lifecycle) {
+        return lifecycle.storageClasses().stream()
+                .filter(name -> !policies.isOpenTo(bucket.account().value(), policies.targetFor(name))).toList();
+    }
+
+    /** Why some rules of a bucket move nothing, and what to do; empty if all may. */
+    public Optional<String> refused(ContainerEntry bucket) throws ObjectStoreException {
+        return candidates.lifecycle(bucket.ref()).flatMap(stored -> closed(bucket, stored.read()).stream()
+                .map(policies::targetFor).findFirst())
+                .map(target -> "lifecycle rules of bucket %s move nothing to target %s, which account %s may not use; allow it with: spillway target accounts %s --add %s"
+                        .formatted(bucket.name(), target, bucket.account(), target, bucket.account()));
+    }
+
+    /** What to know of buckets whose rules move nothing, since their target is being emptied: a reason for each target. */
+    List<String> goingNowhere() {
+        SortedMap<String, List<ContainerName>> waiting = new TreeMap<>();
+        for (ContainerEntry bucket : buckets()) {
+            try {
+                of(bucket, clock.instant()).stream().flatMap(version -> policies.emptied(version.policy()))
+                        .forEach(target -> waiting.computeIfAbsent(target, _ -> new ArrayList<>()).add(bucket.name()));
+            } catch (ObjectStoreException e) {
+                // The next run of the lifecycles tells of it.
+                LOG.warn("where lifecycle rules of bucket {} move objects cannot be told now: {}", bucket.name(),
+                        e.getMessage());
+            }
+        }
+        return waiting.entrySet().stream().map(each -> ("target %s is being emptied, so lifecycle rules of %s"
+                + " move nothing there; name another target for their storage class in s3.storage-classes, or keep this"
+                + " one with: spillway target evacuate %s --stop").formatted(each.getKey(),
+                        each.getValue().size() == 1
+                                ? "bucket " + each.getValue().getFirst()
+                                : each.getValue().size() + " buckets, such as " + each.getValue().getFirst() + ",",
+                        each.getKey()))
+                .toList();
+    }
+
+    /** A policy of this kind changes with the configuration, with a date in it, and with the bucket's own policy. */
+    private static long number(String madeOf) {
+        CRC32 sum = new CRC32();
+        sum.update(madeOf.getBytes(StandardCharsets.UTF_8));
+        return sum.getValue();
+    }
+}

@@ -1,0 +1,101 @@
+package io.spillway.tiering.policy;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.registry.PolicyRunRecord.RunReport;
+import io.spillway.cluster.api.registry.PolicyRunRecord.RunReport.Problem;
+import io.spillway.cluster.api.registry.PolicyRunRecord.RunReport.RuleCount;
+import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
+import io.spillway.policy.Policy.PolicyVersion;
+import io.spillway.tier.engine.TieringEngine;
+import io.spillway.tier.run.RunCourse;
+import io.spillway.tier.run.RunRequest;
+
+/** One run over the buckets that have an S3 lifecycle configuration, each judged by its own. Its report is that of all. */
+final class LifecycleRun {
+    /** Rules that a report names; those of further buckets are only counted as objects. */
+    private static final int MOST_RULES = 200;
+
+    private final TieringEngine engine;
+    private final BucketLifecycles lifecycles;
+    private final Instant instant;
+    private final RunRequest.Reach reach;
+    private final BooleanSupplier goesOn;
+    private final List<RuleCount> rules = new ArrayList<>();
+    private final Set<Problem> problems = new LinkedHashSet<>();
+    private long containers;
+    private long objects;
+    private long passed;
+    private long staying;
+
+    /** @param before what it had found when it was cut short */
+    LifecycleRun(TieringEngine engine, BucketLifecycles lifecycles, Instant instant, RunRequest.Reach reach,
+            RunReport before, BooleanSupplier goesOn) {
+        this.engine = engine;
+        this.lifecycles = lifecycles;
+        this.instant = instant;
+        this.reach = reach;
+        this.goesOn = goesOn;
+        add("", before);
+    }
+
+    /** Plans what is due in one bucket, if it has a configuration. A bucket that cannot be read is told as a problem and passed over. */
+    RunReport container(ContainerEntry container) {
+        try {
+            plan(container);
+        } catch (ObjectStoreException e) {
+            problems.add(Problem.passedOver(container.name(), String.valueOf(e.getMessage())));
+        }
+        return report();
+    }
+
+    private void plan(ContainerEntry container) throws ObjectStoreException {
+        if (rests(container)) {
+            return;
+        }
+        lifecycles.refused(container)
+                .ifPresent(reason -> problems.add(new Problem(Problem.Kind.HINDERS, reason)));
+        Optional<PolicyVersion> version = lifecycles.of(container, instant);
+        if (version.isPresent()) {
+            add(container.name() + "/", engine.run(new RunRequest(version.get(), instant, reach), new RunCourse() {
+                @Override
+                public Optional<ContainerEntry> only() {
+                    return Optional.of(container);
+                }
+
+                @Override
+                public boolean goesOn() {
+                    return goesOn.getAsBoolean() && !rests(container);
+                }
+            }));
+        }
+    }
+
+    private boolean rests(ContainerEntry container) {
+        return lifecycles.pausedSince(container).isPresent();
+    }
+
+    private void add(String bucket, RunReport found) {
+        containers += found.containers();
+        objects += found.objects();
+        passed += found.passed();
+        staying += found.staying();
+        found.rules().stream().filter(rule -> bucket.isEmpty() || rule.matched() > 0 || rule.unknown() > 0)
+                .limit(MOST_RULES - rules.size())
+                .map(rule -> new RuleCount(bucket + rule.rule(), rule.matched(), rule.bytes(), rule.due(),
+                        rule.dueBytes(), rule.planned(), rule.unknown()))
+                .forEach(rules::add);
+        problems.addAll(found.problems());
+    }
+
+    RunReport report() {
+        return new RunReport(containers, objects, passed, staying, rules, List.copyOf(problems));
+    }
+}

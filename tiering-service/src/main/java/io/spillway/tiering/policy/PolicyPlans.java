@@ -1,0 +1,264 @@
+package io.spillway.tiering.policy;
+
+import java.time.Clock;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.locks.Lock;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.registry.PolicyRecords;
+import io.spillway.cluster.api.registry.PolicyRecords.PolicyRecord;
+import io.spillway.cluster.api.registry.PolicyRecords.Timing;
+import io.spillway.cluster.api.text.DataSize;
+import io.spillway.cluster.api.transition.Candidates;
+import io.spillway.cluster.api.transition.Transitions;
+import io.spillway.policy.Policy;
+import io.spillway.policy.Policy.PolicyVersion;
+import io.spillway.policy.Rule;
+import io.spillway.policy.Rule.Action;
+import io.spillway.policy.price.Tariff;
+import io.spillway.tier.engine.TieringEngine;
+import io.spillway.tier.plan.PolicyPlan;
+import io.spillway.tier.plan.PolicyPlan.Amount;
+import io.spillway.tier.plan.PolicyPlan.Buckets;
+import io.spillway.tier.plan.PolicyPlan.Found;
+import io.spillway.tiering.TierException;
+import io.spillway.tiering.cost.price.PriceCatalog;
+import io.spillway.tiering.policy.BackgroundScans.State;
+
+/**
+ * Changes of policies: each is planned first, so that its author sees what it would do, and can then be put in force as it
+ * was shown. What changed in between is noticed.
+ */
+public final class PolicyPlans implements AutoCloseable {
+    /** So many buckets are named of those that the brake will hold. */
+    private static final int BUCKETS = 5;
+    /** Of the restores that moves ask for. */
+    private static final String SPEED = "bulk";
+
+    private final TieringEngine engine;
+    private final PolicyRegistry policies;
+    private final PolicyRecords records;
+    private final Candidates candidates;
+    private final Transitions transitions;
+    private final PriceCatalog prices;
+    private final Clock clock;
+    private final BackgroundScans<Change, Found> reads;
+
+    public PolicyPlans(TieringEngine engine, PolicyRegistry policies, PolicyRecords records,
+            Candidates candidates, Transitions transitions, PriceCatalog prices, Clock clock, Lock turn) {
+        this.prices = prices;
+        this.engine = engine;
+        this.policies = policies;
+        this.records = records;
+        this.candidates = candidates;
+        this.transitions = transitions;
+        this.clock = clock;
+        this.reads = new BackgroundScans<>("policy-plan", turn);
+    }
+
+    /**
+     * A change of one policy that was planned.
+     *
+     * @param text that would be in force; empty when the policy is to end
+     * @param basis what the plan stands on, see {@link #basis}
+     */
+    public record Change(String policy, Optional<String> text, PolicyPlan plan, Basis basis) {}
+
+    /** A plan, and how far it is. */
+    public record Planned(String id, Change change, State<Found> state) {}
+
+    /** What must be the same when the plan is put in force: the policies in force, and the buckets that it concerns. */
+    public record Basis(Map<String, Long> inForce, Buckets buckets) {}
+
+    /**
+     * Begins to plan a new version of a policy, or a new policy.
+     *
+     * @param at the instant that decides what moves now
+     */
+    public Planned plan(Policy policy, String text, Optional<Instant> at) throws TierException, ObjectStoreException {
+        Optional<String> obstacle = policies.obstacle(policy);
+        if (obstacle.isPresent()) {
+            throw new TierException(obstacle.get());
+        }
+        Optional<PolicyVersion> same = records.newest(policy.name()).filter(record -> record.text().equals(text))
+                .flatMap(_ -> policies.newest(policy.name()));
+        return begin(policy.name(), Optional.of(text), same.or(() -> Optional.of(policies.unregistered(policy))), at);
+    }
+
+    /** Begins to plan the end of a policy. */
+    public Planned planEnd(String policy) throws TierException, ObjectStoreException {
+        if (records.newest(policy).isEmpty()) {
+            throw PolicyScheduler.notInForce(policy);
+        }
+        return begin(policy, Optional.empty(), Optional.empty(), Optional.empty());
+    }
+
+    private Planned begin(String policy, Optional<String> text, Optional<PolicyVersion> next, Optional<Instant> at)
+            throws ObjectStoreException {
+        var plan = new PolicyPlan(candidates, transitions, engine.copies(), policies.newest(policy), next,
+                at.orElseGet(clock::instant));
+        return planned(reads.begin(new Change(policy, text, plan, basis(plan)),
+                course -> plan.find(course::looked, course::goesOn)));
+    }
+
+    private static Planned planned(BackgroundScans.Read<Change, Found> read) {
+        return new Planned(read.id(), read.subject(), read.state());
+    }
+
+    public Optional<Planned> find(String id) {
+        return reads.find(id).map(PolicyPlans::planned);
+    }
+
+    /**
+     * What an author should know before the change is in force: which targets take nothing, what waits for a person, and what
+     * for an archive.
+     */
+    public List<String> warnings(Planned planned) {
+        if (!(planned.state() instanceof State.Done<Found>(Found found))) {
+            return List.of();
+        }
+        List<String> warnings = new ArrayList<>(planned.change().plan().to()
+                .map(version -> policies.goingNowhere(version.policy())).orElse(List.of()));
+        warnings.addAll(found.notices());
+        Buckets buckets = planned.change().basis().buckets();
+        Optional<String> before = planned.change().plan().from().flatMap(version -> version.policy().replicate());
+        Optional<String> after = planned.change().plan().to().flatMap(version -> version.policy().replicate());
+        if (!after.equals(before)) {
+            after.ifPresent(site -> warnings.add("site " + site + " gets all that these buckets hold"));
+        }
+        before.filter(site -> !after.equals(before) || !buckets.lost().isEmpty()).ifPresent(site -> warnings.add(
+                "site %s keeps its copies of %s, and no later change reaches them, unless \"spillway site replicate\" names these buckets"
+                        .formatted(site, after.equals(before)
+                                ? "the buckets that the policy loses"
+                                : "the policy's buckets")));
+        planned.change().plan().to().ifPresent(version -> warnings.addAll(unlocked(version.policy(), buckets)));
+        found.braked().stream().limit(BUCKETS).forEach(bucket -> warnings.add(
+                ("%,d of the %,d objects and old versions in bucket %s are due to be deleted now. %,d go, and %,d wait%s: the"
+                        + " brake lets no more go within 24 hours, until somebody says: spillway expired allow %s")
+                        .formatted(bucket.expiring() + bucket.waiting(), bucket.objects(), bucket.bucket(),
+                                bucket.expiring(), bucket.waiting(), bucket.waiting() == 1 ? "s" : "",
+                                bucket.bucket())));
+        if (found.braked().size() > BUCKETS) {
+            warnings.add("the brake will hold %,d more buckets".formatted(found.braked().size() - BUCKETS));
+        }
+        found.uncopied().stream().limit(BUCKETS).forEach(bucket -> warnings.add(
+                "%,d object%s in bucket %s due to be deleted now, and would stay: %s".formatted(bucket.objects(),
+                        bucket.objects() == 1 ? "" : "s", bucket.bucket() + (bucket.objects() == 1 ? " is" : " are"),
+                        bucket.reason())));
+        if (found.uncopied().size() > BUCKETS) {
+            warnings.add("objects would stay in %,d more buckets".formatted(found.uncopied().size() - BUCKETS));
+        }
+        found.fetched().forEach((target, amount) -> {
+            if (prices.isArchive(target)) {
+                warnings.add(
+                        "%,d object%s (%s) must be restored from target %s before moving, since its class is an archive. %s"
+                                .formatted(amount.objects(), amount.objects() == 1 ? "" : "s",
+                                        new DataSize(amount.bytes()),
+                                        target, restores(target, amount)));
+            }
+        });
+        return warnings;
+    }
+
+    private List<String> unlocked(Policy policy, Buckets buckets) {
+        Set<String> targets = policy.rules().stream().map(Rule::then).filter(Action.Tier.class::isInstance)
+                .map(action -> String.join("+", new TreeSet<>(((Action.Tier) action).targets())))
+                .collect(Collectors.toSet());
+        try {
+            return engine.retentionGaps().planned(Stream.concat(buckets.gained().stream(), buckets.kept().stream())
+                    .collect(Collectors.toSet()), targets).stream().limit(BUCKETS)
+                    .map(gap -> gap.what() + "; " + gap.remedy()).toList();
+        } catch (ObjectStoreException e) {
+            return List.of("whether the buckets have object lock could not be read: " + e.getMessage());
+        }
+    }
+
+    private String restores(String target, Amount amount) {
+        return prices.of(target).map(tariff -> {
+            Tariff.Recall recall = tariff.recalling(amount.objects(),
+                    prices.layout().in(target).remoteObjects(amount.objects(), amount.bytes()), amount.bytes(), SPEED);
+            return "That takes up to %d hours and costs %s".formatted(recall.hours(),
+                    recall.cost().text(tariff.book().currency()));
+        }).orElse("That takes hours, and its provider may charge for it; no prices are known");
+    }
+
+    /** Nobody will ask for this plan again. */
+    public void forget(String id) {
+        reads.forget(id);
+    }
+
+    private Basis basis(PolicyPlan plan) throws ObjectStoreException {
+        Map<String, Long> inForce = new LinkedHashMap<>();
+        records.list().forEach(policy -> inForce.put(policy.policy(), policy.number()));
+        return new Basis(inForce, plan.buckets());
+    }
+
+    /**
+     * Does what was planned.
+     *
+     * @throws TierException if the plan is not complete, or what it showed is no longer so
+     */
+    public synchronized void apply(Planned planned) throws TierException, ObjectStoreException {
+        if (!(planned.state() instanceof State.Done)) {
+            throw new TierException("the plan is not complete; wait until it is");
+        }
+        Basis now = basis(planned.change().plan());
+        if (!now.equals(planned.change().basis())) {
+            throw new TierException("nothing was changed, because " + difference(planned.change().basis(), now)
+                    + " since the plan was made; plan it again and look at it once more");
+        }
+        if (planned.change().text().isEmpty()) {
+            policies.remove(planned.change().policy());
+            engine.alarmBook().clear("policy " + planned.change().policy());
+            engine.alarmBook().clear(PolicyScheduler.failed(planned.change().policy()));
+            engine.alarmBook().clear(PolicyRegistry.targetsOf(planned.change().policy()));
+            engine.alarmBook().clear(PolicyRegistry.siteOf(planned.change().policy()));
+            engine.lookAtBrakes();
+            return;
+        }
+        PolicyVersion next = planned.change().plan().to().orElseThrow();
+        boolean sameSchedule = planned.change().plan().from().filter(
+                former -> former.policy().run().equals(next.policy().run())).isPresent();
+        policies.register(next.policy(), planned.change().text().get());
+        engine.alarmBook().clear("policy " + planned.change().policy());
+        engine.lookAtBrakes();
+        policies.lookAtEmptied(engine.alarmBook());
+        policies.lookAtSite(next.policy(), engine.alarmBook());
+        Optional<Timing> timing = records.timing(planned.change().policy());
+        if (timing.isPresent() && (!sameSchedule || timing.get().counted().equals(PolicyScheduler.UNSCHEDULED))) {
+            // A run that only the new schedule would have had is not a missed one.
+            records.time(planned.change().policy(), new Timing(timing.get().paused(), clock.instant()));
+        }
+    }
+
+    private static String difference(Basis then, Basis now) {
+        if (!then.inForce().equals(now.inForce())) {
+            List<String> changed = now.inForce().entrySet().stream()
+                    .filter(policy -> !policy.getValue().equals(then.inForce().get(policy.getKey())))
+                    .map(policy -> "version " + policy.getValue() + " of policy " + policy.getKey()
+                            + " came in force")
+                    .toList();
+            return changed.isEmpty() ? "a policy was removed" : String.join(", ", changed);
+        }
+        return "buckets that it concerns were made or deleted";
+    }
+
+    /** The text of a version in force. */
+    public Optional<PolicyRecord> inForce(String policy) {
+        return records.newest(policy);
+    }
+
+    @Override
+    public void close() {
+        reads.close();
+    }
+}

@@ -1,0 +1,392 @@
+package io.spillway.tiering.policy;
+
+import java.time.Clock;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+import io.spillway.cluster.api.registry.PolicyRecords;
+import io.spillway.cluster.api.registry.PolicyRecords.PolicyRecord;
+import io.spillway.cluster.api.registry.TargetRecords;
+import io.spillway.cluster.api.registry.TargetRecords.TargetRecord;
+import io.spillway.cluster.api.transition.Candidates;
+import io.spillway.cluster.directory.ContainerEntries;
+import io.spillway.policy.Policy;
+import io.spillway.policy.Policy.PolicyVersion;
+import io.spillway.policy.Rule;
+import io.spillway.policy.Rule.Action;
+import io.spillway.policy.bill.MovePrice;
+import io.spillway.policy.check.CheckResult;
+import io.spillway.policy.check.PolicyChecker;
+import io.spillway.policy.check.PolicyChecker.Known;
+import io.spillway.policy.check.PolicyChecker.Standing;
+import io.spillway.policy.language.TargetPrices;
+import io.spillway.policy.scope.Scope;
+import io.spillway.tier.alarm.AlarmBook;
+import io.spillway.tier.run.PolicyVersions;
+import io.spillway.tiering.TierException;
+import io.spillway.tiering.cost.price.PriceCatalog;
+import io.spillway.tiering.target.EvacuationSetting;
+import io.spillway.tiering.target.OpenTargets;
+import io.spillway.tiering.target.TargetRequest;
+
+/** The policies of the namespace, compiled. */
+public final class PolicyRegistry implements PolicyVersions {
+    private final PolicyRecords records;
+    private final TargetRecords targets;
+    private final PriceCatalog prices;
+    private final Map<String, String> storageClasses;
+    private final Set<String> storagePolicies;
+    private final BucketLifecycles lifecycles;
+    private final Supplier<Optional<String>> otherSite;
+    private final PolicyChecker checker = new PolicyChecker();
+    /** The newest version of each policy that was asked for: as many as there are policies. */
+    private final Map<String, PolicyVersion> compiled = new ConcurrentHashMap<>();
+    private final Map<String, String> frozen = new ConcurrentHashMap<>();
+
+    /**
+     * @param storageClasses the targets that stand for storage classes of S3, by the name of the class
+     * @param storagePolicies that rules may name
+     * @param otherSite its name, if there is one
+     */
+    public PolicyRegistry(PolicyRecords records, TargetRecords targets, PriceCatalog prices,
+            Map<String, String> storageClasses, Set<String> storagePolicies, ContainerEntries containers,
+            Candidates candidates,
+            Supplier<Optional<String>> otherSite, Clock clock) {
+        this.otherSite = otherSite;
+        this.lifecycles = new BucketLifecycles(containers, candidates, this, records, clock);
+        this.storageClasses = Map.copyOf(storageClasses);
+        this.storagePolicies = Set.copyOf(storagePolicies);
+        this.records = records;
+        this.targets = targets;
+        this.prices = prices;
+    }
+
+    /** What S3 clients have set for their buckets, beside these policies. */
+    public BucketLifecycles lifecycles() {
+        return lifecycles;
+    }
+
+    /** How many policies there are. */
+    public int count() {
+        return records.list().size();
+    }
+
+    /** Checks a text against the targets and storage policies of now. */
+    public CheckResult check(String text) {
+        return check(text, Set.of(), prices);
+    }
+
+    /** The same as if these targets were there too, with these prices. */
+    public CheckResult check(String text, Set<String> more, TargetPrices with) {
+        return checker.check(text, known(more), with);
+    }
+
+    /**
+     * Makes a checked text the version in force.
+     *
+     * @throws TierException if something stands in its way, see {@link #obstacle}
+     */
+    public synchronized PolicyVersion register(Policy policy, String text) throws TierException {
+        Optional<String> obstacle = obstacle(policy);
+        if (obstacle.isPresent()) {
+            throw new TierException(obstacle.get());
+        }
+        PolicyRecord record = records.register(policy.name(), text);
+        PolicyVersion version = new PolicyVersion(policy, record.number());
+        compiled.put(policy.name(), version);
+        frozen.remove(policy.name());
+        return version;
+    }
+
+    /** The version that a text would be, for a plan that changes nothing. */
+    public PolicyVersion unregistered(Policy policy) {
+        return new PolicyVersion(policy, records.newest(policy.name()).map(PolicyRecord::number).orElse(0L) + 1);
+    }
+
+    /** Ends a policy; moves that it has planned and that are not committed are given up. */
+    public synchronized void remove(String policy) {
+        records.remove(policy);
+        compiled.remove(policy);
+        frozen.remove(policy);
+    }
+
+    /** Whether this release refuses the text of the policy in force. */
+    @Override
+    public boolean isFrozen(String policy) {
+        return newest(policy).isPresent() && frozen.containsKey(policy);
+    }
+
+    /** A version that is or was in force. */
+    public Optional<PolicyVersion> version(String policy, long number) {
+        Optional<PolicyVersion> newest = newest(policy).filter(version -> version.number() == number);
+        return newest.isPresent()
+                ? newest
+                : records.find(policy, number).map(record -> new PolicyVersion(
+                        checker.reread(policy, record.text(), known(Set.of()), prices).policy(), number));
+    }
+
+    /** Why a policy whose text is in order cannot be put in force here now, and what to do. */
+    public Optional<String> obstacle(Policy policy) {
+        return overlap(policy).or(() -> strangeSite(policy));
+    }
+
+    /** The name of the other site, if there is one. */
+    public Optional<String> otherSite() {
+        return otherSite.get();
+    }
+
+    /** Whether the policy of a bucket has this site get it. */
+    public boolean isReplicated(String account, String container, String site) {
+        return governing(account, container).flatMap(version -> version.policy().replicate()).filter(site::equals)
+                .isPresent();
+    }
+
+    /** Whether its policy also has that site get each change in order. */
+    public boolean isStrict(String account, String container, String site) {
+        return governing(account, container).map(PolicyVersion::policy)
+                .filter(policy -> policy.strict() && policy.replicate().filter(site::equals).isPresent()).isPresent();
+    }
+
+    private Optional<String> strangeSite(Policy policy) {
+        Map<String, String> named = new LinkedHashMap<>();
+        policy.replicate().ifPresent(site -> named.put(site, "\"replicate: " + site + "\""));
+        for (Rule rule : policy.rules()) {
+            if (rule.then() instanceof Action.Expire(Optional<String> site) && site.isPresent()) {
+                named.putIfAbsent(site.get(), "\"requires: { site: " + site.get() + " }\" in rule " + rule.name());
+            }
+        }
+        Optional<String> known = named.isEmpty() ? Optional.empty() : otherSite.get();
+        return named.keySet().stream().filter(site -> !known.equals(Optional.of(site))).findFirst()
+                .map(site -> "policy %s says %s, and there is no site %s; ".formatted(policy.name(), named.get(site),
+                        site)
+                        + known.map(other -> "the other site is called " + other)
+                                .orElse("add it first, with: spillway site add " + site
+                                        + " --endpoint URL --invitation TOKEN"));
+    }
+
+    /** Which other policy governs a container that this one would, and what to do; a bucket has one policy. */
+    private Optional<String> overlap(Policy policy) {
+        if (policy.name().equals(BucketLifecycles.NAME)) {
+            return Optional.of("policy " + BucketLifecycles.NAME
+                    + " would have the name of what S3 clients set for their buckets; choose another name");
+        }
+        for (PolicyRecord other : records.list()) {
+            Optional<Scope.Overlap> meet = other.policy().equals(policy.name())
+                    ? Optional.empty()
+                    : newest(other.policy()).flatMap(known -> policy.applies().overlapWith(known.policy().applies()));
+            if (meet.isPresent()) {
+                return Optional
+                        .of("policy %s would govern buckets %s of account %s, and policy %s, version %d, governs %s"
+                                .formatted(policy.name(), meet.get().mine(), meet.get().account(), other.policy(),
+                                        other.number(), meet.get().theirs())
+                                + "; a bucket has one policy: put the rules into that one, or narrow \"applies\" of either");
+            }
+        }
+        return Optional.empty();
+    }
+
+    /**
+     * The target that stands for a storage class of S3: the one that the operator named, else the first whose objects are stored
+     * in the class or shown with it, else the one that is called like it, such as {@code glacier}.
+     */
+    public Optional<String> targetOf(String storageClass) {
+        return Optional.ofNullable(storageClasses.get(storageClass)).filter(this::isThere)
+                .or(() -> prices.places().entrySet().stream()
+                        .filter(place -> place.getValue().storageClass().equalsIgnoreCase(storageClass))
+                        .map(Map.Entry::getKey).sorted().findFirst())
+                .or(() -> targets.list().stream()
+                        .filter(target -> OpenTargets.shownClass(target).equalsIgnoreCase(storageClass))
+                        .map(TargetRecord::name).findFirst())
+                .or(() -> Optional.of(nameFor(storageClass)).filter(this::isThere))
+                .or(() -> pairShownAs(storageClass));
+    }
+
+    /** Objects with copies in two targets show the class {@code far+near}. */
+    private Optional<String> pairShownAs(String storageClass) {
+        List<String> names = List.of(storageClass.toLowerCase(Locale.ROOT).split("[+]", -1));
+        return Optional.of(String.join("+", names)).filter(_ -> names.size() == 2
+                && names.getFirst().compareTo(names.getLast()) < 0
+                && names.stream().allMatch(name -> targets.find(name).isPresent()));
+    }
+
+    /** The same, or else the name that such a target is to have. */
+    public String targetFor(String storageClass) {
+        return targetOf(storageClass).orElseGet(() -> nameFor(storageClass));
+    }
+
+    /** Whether lifecycle rules of an account may move objects to a target. One that is not there is open to all. */
+    public boolean isOpenTo(String account, String target) {
+        return TargetRecords.members(target).stream().flatMap(name -> targets.find(name).stream())
+                .allMatch(record -> TargetRequest.isOpenTo(account, record.settings()));
+    }
+
+    /** The targets to which lifecycle rules of an account may move nothing. */
+    Set<String> closedTo(String account) {
+        return targets.list().stream().filter(record -> !TargetRequest.isOpenTo(account, record.settings()))
+                .map(TargetRecord::name).collect(Collectors.toSet());
+    }
+
+    private boolean isThere(String target) {
+        return TargetRecords.members(target).stream().allMatch(name -> targets.find(name).isPresent());
+    }
+
+    private static String nameFor(String storageClass) {
+        return storageClass.isEmpty() ? "cold" : storageClass.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]+", "-");
+    }
+
+    @Override
+    public Optional<MovePrice> price(String target) {
+        return prices.move(target);
+    }
+
+    @Override
+    public Optional<PolicyVersion> governing(String account, String container) {
+        return records.list().stream().map(PolicyRecord::policy).flatMap(policy -> newest(policy).stream())
+                .filter(version -> version.policy().applies().covers(account, container)).findFirst();
+    }
+
+    /** Whether a target is being emptied, so that no rule moves anything there. */
+    public boolean isEmptied(String target) {
+        return TargetRecords.members(target).stream().flatMap(name -> targets.find(name).stream())
+                .anyMatch(record -> EvacuationSetting.of(record.settings()).isPresent());
+    }
+
+    /** What to know of rules that move nothing, since their target is being emptied. */
+    public List<String> goingNowhere(Policy policy) {
+        return emptied(policy)
+                .map(target -> "target " + target + " is being emptied, so policy " + policy.name()
+                        + " moves nothing there; name another target in the policy, or keep this one with: spillway target"
+                        + " evacuate " + target + " --stop")
+                .toList();
+    }
+
+    /** The targets being emptied to which a policy would move objects. */
+    Stream<String> emptied(Policy policy) {
+        return policy.rules().stream().map(Rule::then).filter(Action.Tier.class::isInstance)
+                .flatMap(action -> ((Action.Tier) action).targets().stream()).distinct().filter(this::isEmptied);
+    }
+
+    /**
+     * Raises an alarm for each policy in force that names a target which is being emptied, and one for all S3 lifecycles that do; clears
+     * the others.
+     */
+    public void lookAtEmptied(AlarmBook alarms) {
+        inForce().stream().map(PolicyVersion::policy)
+                .forEach(policy -> tell(alarms, policy.name(), goingNowhere(policy)));
+        boolean any = targets.list().stream().map(TargetRecord::name).anyMatch(this::isEmptied);
+        tell(alarms, BucketLifecycles.NAME, any ? lifecycles.goingNowhere() : List.of());
+    }
+
+    private static void tell(AlarmBook alarms, String policy, List<String> reasons) {
+        if (reasons.isEmpty()) {
+            alarms.clear(targetsOf(policy));
+        } else {
+            alarms.raise(targetsOf(policy), String.join("; ", reasons));
+        }
+    }
+
+    /** Raises an alarm if a policy in force names a site that there is not; else clears it. */
+    void lookAtSite(Policy policy, AlarmBook alarms) {
+        strangeSite(policy).ifPresentOrElse(reason -> alarms.raise(siteOf(policy.name()), reason),
+                () -> alarms.clear(siteOf(policy.name())));
+    }
+
+    /** The subjects of these alarms. */
+    static String targetsOf(String policy) {
+        return "targets of policy " + policy;
+    }
+
+    static String siteOf(String policy) {
+        return "site of policy " + policy;
+    }
+
+    /** The policies in force with a rule that moves objects to this target, or keeps a copy there. */
+    public List<String> movingTo(String target) {
+        return inForce().stream().map(PolicyVersion::policy).filter(policy -> policy.rules().stream()
+                .anyMatch(rule -> rule.then() instanceof Action.Tier tier && tier.targets().contains(target)))
+                .map(Policy::name).toList();
+    }
+
+    @Override
+    public List<PolicyVersion> inForce() {
+        return records.list().stream().flatMap(record -> newest(record.policy()).stream()).toList();
+    }
+
+    public boolean isPaused(String policy) {
+        return pausedSince(policy).isPresent();
+    }
+
+    /** Something that moves and expires nothing, since an operator lets it rest. */
+    public record Paused(String what, Instant since) {}
+
+    /** All that rests: policies in force, and S3 lifecycles. */
+    public List<Paused> paused() {
+        return Stream.concat(
+                records.list().stream().map(PolicyRecord::policy).flatMap(policy -> pausedSince(policy).stream()
+                        .map(since -> new Paused("policy " + policy, since))),
+                lifecycles.pauses().stream()).toList();
+    }
+
+    /** Empty if it is not paused. */
+    Optional<Instant> pausedSince(String policy) {
+        return policy.equals(BucketLifecycles.NAME) || BucketLifecycles.isOne(policy)
+                ? lifecycles.pausedSince(policy)
+                : records.timing(policy).flatMap(PolicyRecords.Timing::paused);
+    }
+
+    /** The policies in force that run by the clock: a paused one moves nothing. */
+    public List<PolicyVersion> running() {
+        return records.list().stream().filter(record -> !isPaused(record.policy()))
+                .flatMap(record -> newest(record.policy()).stream()).toList();
+    }
+
+    @Override
+    public Optional<PolicyVersion> newest(String policy) {
+        if (BucketLifecycles.isOne(policy)) {
+            return lifecycles.newest(policy);
+        }
+        Optional<PolicyRecord> record = records.newest(policy);
+        if (record.isEmpty()) {
+            return Optional.empty();
+        }
+        PolicyVersion known = compiled.get(policy);
+        if (known != null && known.number() == record.get().number()) {
+            return Optional.of(known);
+        }
+        PolicyVersion version = compile(record.get());
+        compiled.put(policy, version);
+        return Optional.of(version);
+    }
+
+    /** A registered text has passed a check; one that this release refuses still holds what it governs. */
+    private PolicyVersion compile(PolicyRecord record) {
+        Standing standing = checker.reread(record.policy(), record.text(), known(Set.of()), prices);
+        if (standing instanceof Standing.Frozen(_, var problems)) {
+            frozen.put(record.policy(), "version " + record.number() + " is frozen, since this release refuses line "
+                    + problems.getFirst().line() + ": " + problems.getFirst().message()
+                    + ". Its buckets are held and nothing of them moves. Correct the file and put it in force again");
+        }
+        return new PolicyVersion(standing.policy(), record.number());
+    }
+
+    /** The policies in force that this release refuses, each with what an operator has to know. */
+    public Map<String, String> frozen() {
+        records.list().forEach(record -> newest(record.policy()));
+        return Map.copyOf(frozen);
+    }
+
+    /** What rules may name: the targets of now and more, and the storage policies. */
+    private Known known(Set<String> more) {
+        return new Known(Stream.concat(targets.list().stream().map(TargetRecord::name), more.stream())
+                .collect(Collectors.toSet()), storagePolicies);
+    }
+}

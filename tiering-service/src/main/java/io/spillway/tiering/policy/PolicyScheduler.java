@@ -1,0 +1,535 @@
+package io.spillway.tiering.policy;
+
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+
+import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.registry.PolicyRecords;
+import io.spillway.cluster.api.registry.PolicyRecords.PolicyRecord;
+import io.spillway.cluster.api.registry.PolicyRecords.Timing;
+import io.spillway.cluster.api.registry.PolicyRunRecord;
+import io.spillway.cluster.api.registry.PolicyRunRecord.RunReport;
+import io.spillway.cluster.api.registry.PolicyRunRecord.State;
+import io.spillway.cluster.api.registry.PolicyRunRecord.Trigger;
+import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
+import io.spillway.policy.Policy;
+import io.spillway.policy.Policy.PolicyVersion;
+import io.spillway.policy.Rule;
+import io.spillway.policy.Schedule;
+import io.spillway.policy.lifecycle.LifecyclePolicy;
+import io.spillway.tier.engine.TieringEngine;
+import io.spillway.tier.run.IntentCounts;
+import io.spillway.tier.run.RunCourse;
+import io.spillway.tier.run.RunRequest;
+import io.spillway.tier.run.RunRequest.Reach;
+import io.spillway.tiering.TierException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs policies on their schedules and on demand, one at a time. A run is recorded before it starts, so it resumes
+ * after a restart, and one run makes up for all that were missed. S3 lifecycle rules have a queue of their own.
+ */
+public final class PolicyScheduler implements AutoCloseable {
+    /** The time from which the schedule counts, of a policy that runs only on request. Applying the policy starts its schedule. */
+    static final Instant UNSCHEDULED = Instant.parse("9999-01-01T00:00:00Z");
+    /** More at once are a script that has lost its way. */
+    private static final int WAITING = 16;
+    /** The longest sleep, also after a failure: a clock that was set ahead is noticed after that. */
+    private static final Duration LONGEST_REST = Duration.ofSeconds(20);
+    /** A run that is due already may have to wait for another one. */
+    private static final Duration SHORTEST_REST = Duration.ofSeconds(1);
+    /** What a run repeats at most after a restart. */
+    private static final Duration NOTED_EVERY = Duration.ofSeconds(5);
+    private static final Duration CLOSING = Duration.ofSeconds(4);
+    /** In UTC, when S3 carries out lifecycles. */
+    private static final Schedule MIDNIGHT = new Schedule.Every(Duration.ofDays(1));
+    private static final Logger LOG = LoggerFactory.getLogger(PolicyScheduler.class);
+
+    /** So many times as long as a count took, the next one waits. */
+    private static final int COUNTING_PAUSE = 40;
+
+    private final TieringEngine engine;
+    private final PolicyRegistry policies;
+    private final PolicyRecords records;
+    private final Clock clock;
+    private final BooleanSupplier turn;
+    private final Line ofPolicies = new Line();
+    private final Line ofLifecycles = new Line();
+    private volatile @Nullable Counted counted;
+    private volatile boolean closed;
+
+    /** Runs that go one after the other. */
+    private static final class Line {
+        private final Semaphore wake = new Semaphore(0);
+        private volatile @Nullable PolicyRunRecord current;
+        private volatile @Nullable Thread runner;
+        /** When the run that goes on was last kept on record; only the runner asks. */
+        private long noted = System.nanoTime();
+    }
+
+    /** @param turn whether this node runs policies now, and not another one */
+    public PolicyScheduler(TieringEngine engine, PolicyRegistry policies, PolicyRecords records, Clock clock,
+            BooleanSupplier turn) {
+        this.turn = turn;
+        this.engine = engine;
+        this.policies = policies;
+        this.records = records;
+        this.clock = clock;
+    }
+
+    /** Begins to run what is due, in the background; runs that a stop cut short come first. */
+    public synchronized void start() {
+        start("policy-runs", ofPolicies);
+        start("lifecycle-runs", ofLifecycles);
+    }
+
+    private void start(String name, Line line) {
+        line.runner = Thread.ofPlatform().name(name).daemon().start(() -> {
+            while (!closed) {
+                long rest = LONGEST_REST.toMillis();
+                try {
+                    if (turn.getAsBoolean()) {
+                        runDue(line);
+                        rest = untilNext(line);
+                        // Somebody may have removed the other site.
+                        policies.inForce()
+                                .forEach(version -> policies.lookAtSite(version.policy(), engine.alarmBook()));
+                    }
+                } catch (RuntimeException e) {
+                    LOG.warn("policies could not be run and are tried again: {}", e.getMessage(), e);
+                }
+                rest(line, rest);
+            }
+        });
+    }
+
+    private Line line(String policy) {
+        return policy.equals(BucketLifecycles.NAME) ? ofLifecycles : ofPolicies;
+    }
+
+    private long untilNext(Line line) {
+        Instant now = clock.instant();
+        long next = names(line).flatMap(policy -> next(policy).stream())
+                .mapToLong(due -> Duration.between(now, due).toMillis()).min().orElse(Long.MAX_VALUE);
+        return Math.clamp(next, SHORTEST_REST.toMillis(), LONGEST_REST.toMillis());
+    }
+
+    private static void rest(Line line, long millis) {
+        try {
+            if (line.wake.tryAcquire(millis, TimeUnit.MILLISECONDS)) {
+                line.wake.drainPermits();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /**
+     * A run that somebody asked for.
+     *
+     * @param joined whether it was waiting already, and now serves this request too
+     * @param behind the run of the same policy that goes on before it
+     */
+    public record Asked(PolicyRunRecord run, boolean joined, Optional<PolicyRunRecord> behind) {}
+
+    /**
+     * Asks for a run now.
+     *
+     * @param at the instant that decides; when the run begins without one
+     */
+    public synchronized Asked ask(String policy, Optional<Instant> at) throws TierException {
+        Timing _ = timing(policy).orElseThrow(() -> notInForce(policy));
+        Optional<Instant> paused = policies.pausedSince(policy);
+        if (paused.isPresent()) {
+            throw new TierException("policy " + policy + " is paused since " + paused.get()
+                    + "; let it go on with: spillway policy resume " + policy);
+        }
+        List<PolicyRunRecord> open = records.openRuns();
+        Optional<PolicyRunRecord> running = open.stream()
+                .filter(run -> run.policy().equals(policy) && run.state() == State.RUNNING).findFirst();
+        Optional<PolicyRunRecord> waiting = open.stream().filter(run -> run.policy().equals(policy)
+                && run.state() == State.WAITING && at.map(run.instant()::equals).orElse(true)).findFirst();
+        if (waiting.isPresent()) {
+            return new Asked(waiting.get(), true, running);
+        }
+        if (open.size() >= WAITING) {
+            throw new TierException(WAITING + " runs are waiting already; try again when some are over");
+        }
+        Instant now = now();
+        PolicyRunRecord run = enter(policy, Trigger.PERSON, at.orElse(now), now);
+        line(policy).wake.release();
+        return new Asked(run, false, running);
+    }
+
+    /**
+     * Registers a text and runs it. A policy that was not in force gets no schedule by that.
+     *
+     * @throws TierException if the text deletes or replicates: that is applied only after its plan was shown
+     */
+    public synchronized Asked askOnce(Policy policy, String text, Optional<Instant> at) throws TierException {
+        Optional<String> obstacle = policies.obstacle(policy);
+        if (obstacle.isPresent()) {
+            throw new TierException(obstacle.get());
+        }
+        if (Stream.concat(Stream.of(policy), policies.newest(policy.name()).map(PolicyVersion::policy).stream())
+                .anyMatch(each -> each.replicate().isPresent()
+                        || each.rules().stream().anyMatch(rule -> rule.then() instanceof Rule.Action.Expire))) {
+            throw new TierException(
+                    "policy " + policy.name() + " deletes or replicates, so it does not run from a file."
+                            + " Put it in force with \"spillway policy apply FILE\", then run it by its name");
+        }
+        boolean inForce = records.timing(policy.name()).isPresent();
+        policies.register(policy, text);
+        if (!inForce) {
+            records.time(policy.name(), new Timing(Optional.empty(), UNSCHEDULED));
+        }
+        return ask(policy.name(), at);
+    }
+
+    static TierException notInForce(String policy) {
+        return new TierException("no policy \"" + policy + "\" is in force; spillway policy list shows which are");
+    }
+
+    private PolicyRunRecord enter(String policy, Trigger trigger, Instant instant, Instant asked) {
+        long number = records.runs(policy).stream().mapToLong(PolicyRunRecord::number).max().orElse(0) + 1;
+        long version = records.newest(policy).map(PolicyRecord::number).orElse(0L);
+        var run = new PolicyRunRecord(policy, number, trigger, State.WAITING, version, instant, asked,
+                Optional.empty(), Optional.empty(), RunCourse.NOTHING, Optional.empty());
+        records.record(run);
+        return run;
+    }
+
+    /**
+     * When lifecycles ran last is known by their runs. One from before the clock was set back does not count. While they are paused,
+     * their runs pass over all buckets, so nothing has to be made up for afterwards.
+     */
+    private Optional<Timing> timing(String policy) {
+        if (!policy.equals(BucketLifecycles.NAME)) {
+            return records.timing(policy);
+        }
+        Instant now = now();
+        return Optional.of(new Timing(Optional.empty(), records.runs(policy).stream()
+                .filter(run -> run.trigger() == Trigger.CLOCK && !run.instant().isAfter(now))
+                .map(PolicyRunRecord::instant).findFirst().orElseGet(() -> now.minus(1, ChronoUnit.DAYS))));
+    }
+
+    private Optional<Schedule> schedule(String policy) {
+        return policy.equals(BucketLifecycles.NAME)
+                ? Optional.of(MIDNIGHT)
+                : policies.newest(policy).map(version -> version.policy().run());
+    }
+
+    private Stream<String> names(Line line) {
+        return line == ofPolicies
+                ? records.list().stream().map(PolicyRecord::policy)
+                : policies.lifecycles().any() ? Stream.of(BucketLifecycles.NAME) : Stream.empty();
+    }
+
+    /** When the policy runs next by the clock; empty while it is paused, frozen or not in force. */
+    public Optional<Instant> next(String policy) {
+        return timing(policy)
+                .filter(timing -> timing.paused().isEmpty() && !timing.counted().equals(UNSCHEDULED)
+                        && !policies.isFrozen(policy))
+                .flatMap(timing -> schedule(policy).map(runs -> runs.next(earlier(timing.counted(), now()))));
+    }
+
+    /** Runs what is due by the clock and what was asked for, until nothing waits. Answers how many runs are over. */
+    public int runDue() {
+        return runDue(ofPolicies) + runDue(ofLifecycles);
+    }
+
+    private int runDue(Line line) {
+        int over = 0;
+        enterDue(line);
+        Optional<PolicyRunRecord> next = first(line);
+        while (next.isPresent() && !closed) {
+            run(next.get());
+            over++;
+            enterDue(line);
+            next = first(line);
+        }
+        return over;
+    }
+
+    /** One that a stop cut short comes first, then by the time that each was due. */
+    private Optional<PolicyRunRecord> first(Line line) {
+        return records.openRuns().stream().filter(run -> line(run.policy()) == line)
+                .min(Comparator.comparing(PolicyRunRecord::state).reversed().thenComparing(PolicyRunRecord::asked));
+    }
+
+    private synchronized void enterDue(Line line) {
+        Instant now = now();
+        for (String policy : names(line).toList()) {
+            Optional<Timing> timing = timing(policy);
+            if (timing.isPresent() && timing.get().counted().isAfter(now)
+                    && !timing.get().counted().equals(UNSCHEDULED)) {
+                // The clock was ahead and was set back: without this, the policy would rest until that time comes again.
+                records.time(policy, new Timing(timing.get().paused(), now));
+            }
+            Optional<Instant> due = next(policy).filter(next -> !next.isAfter(now));
+            if (due.isPresent() && records.openRuns().stream().noneMatch(
+                    run -> run.policy().equals(policy) && run.trigger() == Trigger.CLOCK)) {
+                enter(policy, Trigger.CLOCK, now, due.get());
+            }
+        }
+    }
+
+    private void run(PolicyRunRecord entered) {
+        try {
+            if (entered.policy().equals(BucketLifecycles.NAME)) {
+                runLifecycles(entered);
+                return;
+            }
+            PolicyRunRecord run = entered;
+            Optional<PolicyVersion> version = admitted(run);
+            while (version.isPresent()) {
+                boolean goesOn = run.state() == State.RUNNING && run.version() == version.get().number();
+                Course course = new Course(begin(run, version.get(), goesOn), version.get());
+                RunReport report = engine.run(
+                        new RunRequest(version.get(), course.run.instant(), reach(course.run)), course);
+                run = course.run;
+                if (closed) {
+                    return;
+                }
+                version = admitted(run);
+                if (version.isPresent() && version.get().number() == run.version()) {
+                    done(run, report);
+                    return;
+                }
+                // Another version came in force: the run begins anew with it, so that each verdict is of one in force.
+            }
+            end(run, "the policy was paused or removed");
+        } catch (ObjectStoreException e) {
+            end(entered, String.valueOf(e.getMessage()));
+        } catch (RuntimeException | StackOverflowError e) {
+            // Tried again at once, it would fail again, and no other policy would have its turn.
+            LOG.error("run {} of policy {} failed by a defect", entered.number(), entered.policy(), e);
+            end(entered, "a defect, see the appliance's log: " + e);
+            engine.alarmBook().raise(failed(entered.policy()), "run " + entered.number()
+                    + " ended early by a defect; the log has more. The policy runs again at its next time");
+        } finally {
+            line(entered.policy()).current = null;
+        }
+    }
+
+    /** Judges by the last midnight, as S3 does: what comes of age today is due at the next one. */
+    private void runLifecycles(PolicyRunRecord entered) throws ObjectStoreException {
+        Instant now = now();
+        Instant instant = LifecyclePolicy.midnight(entered.instant().isAfter(now) ? entered.instant() : now);
+        PolicyRunRecord run = entered.running(0, entered.passed(), entered.report());
+        records.record(run);
+        ofLifecycles.current = run;
+        var lifecycles = new LifecycleRun(engine, policies.lifecycles(), instant,
+                instant.isAfter(now) ? Reach.EVERYTHING : Reach.CHANGED, entered.report(), () -> !closed);
+        String passed = entered.passed().map(ContainerName::value).orElse("");
+        for (ContainerEntry container : policies.lifecycles().buckets()) {
+            if (container.name().value().compareTo(passed) > 0) {
+                RunReport soFar = lifecycles.container(container);
+                if (closed) {
+                    return;
+                }
+                run = run.running(0, Optional.of(container.name()), soFar);
+                note(run);
+            }
+        }
+        done(run, lifecycles.report());
+        // Clients may have named another storage class since.
+        policies.lookAtEmptied(engine.alarmBook());
+    }
+
+    private void done(PolicyRunRecord run, RunReport report) {
+        records.record(run.ended(now(), report, Optional.empty()));
+        tell(run.policy(), report.passedOver());
+    }
+
+    private void tell(String policy, List<String> passedOver) {
+        if (passedOver.isEmpty()) {
+            engine.alarmBook().clear(failed(policy));
+        } else {
+            engine.alarmBook().raise(failed(policy), passedOver.getFirst() + (passedOver.size() == 1
+                    ? ""
+                    : "; and " + (passedOver.size() - 1) + " more, see: spillway policy history " + policy));
+        }
+    }
+
+    /** Raises the alarms about buckets that the last runs before this start have passed over. */
+    public void tellOfLastRuns() {
+        Stream.concat(names(ofPolicies), names(ofLifecycles))
+                .forEach(policy -> records.runs(policy).stream().filter(run -> run.state() == State.DONE).findFirst()
+                        .ifPresent(run -> tell(policy, run.report().passedOver())));
+    }
+
+    private void note(PolicyRunRecord run) {
+        Line line = line(run.policy());
+        line.current = run;
+        if (System.nanoTime() - line.noted > NOTED_EVERY.toNanos()) {
+            records.record(run);
+            line.noted = System.nanoTime();
+        }
+    }
+
+    /** The subject of the alarm about a policy's last run. */
+    static String failed(String policy) {
+        return "policy " + policy + " in its last run";
+    }
+
+    /** A run that decides as if it were later, or by the stand-in of a frozen policy, tells the next one nothing. */
+    private Reach reach(PolicyRunRecord run) {
+        return run.instant().isAfter(now()) || policies.isFrozen(run.policy()) ? Reach.EVERYTHING : Reach.CHANGED;
+    }
+
+    private Optional<PolicyVersion> admitted(PolicyRunRecord run) {
+        return records.timing(run.policy()).filter(timing -> timing.paused().isEmpty())
+                .flatMap(_ -> policies.newest(run.policy()));
+    }
+
+    private PolicyRunRecord begin(PolicyRunRecord run, PolicyVersion version, boolean goesOn) {
+        Instant now = now();
+        Instant instant = run.state() == State.WAITING && run.instant().isBefore(now) ? now : run.instant();
+        var dated = new PolicyRunRecord(run.policy(), run.number(), run.trigger(), run.state(), run.version(), instant,
+                run.asked(), run.ended(), run.passed(), run.report(), run.problem());
+        PolicyRunRecord begun = dated.running(version.number(), goesOn ? run.passed() : Optional.empty(),
+                goesOn ? run.report() : RunCourse.NOTHING);
+        records.record(begun);
+        return begun;
+    }
+
+    private void end(PolicyRunRecord run, String problem) {
+        PolicyRunRecord known = line(run.policy()).current;
+        records.record((known == null ? run : known).ended(now(), (known == null ? run : known).report(),
+                Optional.of(problem)));
+    }
+
+    /** Keeps on record how far a run is, and ends it when its version is no longer in force. */
+    private final class Course implements RunCourse {
+        private final PolicyVersion version;
+        private final Optional<ContainerName> after;
+        private final RunReport before;
+        private PolicyRunRecord run;
+
+        Course(PolicyRunRecord run, PolicyVersion version) {
+            this.run = run;
+            this.version = version;
+            this.after = run.passed();
+            this.before = run.report();
+            line(run.policy()).current = run;
+        }
+
+        @Override
+        public Optional<ContainerName> after() {
+            return after;
+        }
+
+        @Override
+        public RunReport before() {
+            return before;
+        }
+
+        @Override
+        public boolean goesOn() {
+            return !closed && admitted(run).filter(now -> now.number() == version.number()).isPresent();
+        }
+
+        @Override
+        public void passed(ContainerName container, RunReport soFar) {
+            run = run.running(version.number(), Optional.of(container), soFar);
+            note(run);
+        }
+    }
+
+    /** The runs of a policy that are kept, newest first; of one that goes on, how far it is. */
+    public List<PolicyRunRecord> history(String policy) {
+        PolicyRunRecord known = line(policy).current;
+        return records.runs(policy).stream().map(run -> known != null && known.policy().equals(policy)
+                && known.number() == run.number() && run.state() == State.RUNNING ? known : run).toList();
+    }
+
+    public Optional<PolicyRunRecord> find(String policy, long number) {
+        return history(policy).stream().filter(run -> run.number() == number).findFirst();
+    }
+
+    /** Works for at most {@code limit} towards the end of all that is open and due; for this policy, due at the run's instant. */
+    public boolean settle(PolicyRunRecord run, Duration limit) throws ObjectStoreException, InterruptedException {
+        // A run that is still scanning has not planned all of its moves.
+        if (!engine.settle(run.policy(), run.instant(), limit) || run.state().isOpen()) {
+            return false;
+        }
+        // An operator is waiting, so the last releases do not wait for tomorrow's backup.
+        engine.expediteReleases();
+        return engine.settle(run.policy(), run.instant(), limit);
+    }
+
+    /** Where all intents stand that the policy's rules have brought about. */
+    public IntentCounts counts(PolicyRunRecord run, PolicyVersion version) throws ObjectStoreException {
+        long begun = System.nanoTime();
+        IntentCounts counts = engine.counts(new RunRequest(version, run.instant(), Reach.EVERYTHING));
+        long now = System.nanoTime();
+        counted = new Counted(run.policy(), run.number(), counts, now + COUNTING_PAUSE * (now - begun));
+        return counts;
+    }
+
+    /** The same for somebody who watches: counting reads every row, so it is not done again at each look. */
+    public IntentCounts lastCounts(PolicyRunRecord run, PolicyVersion version) throws ObjectStoreException {
+        Counted last = counted;
+        return last != null && last.policy.equals(run.policy()) && last.run == run.number()
+                && System.nanoTime() - last.againNanos < 0 ? last.counts : counts(run, version);
+    }
+
+    /** What was counted last, and from when on it is worth the work again. */
+    private record Counted(String policy, long run, IntentCounts counts, long againNanos) {}
+
+    /** Stops the policy's runs, one that goes on too. */
+    public synchronized void pause(String policy) throws TierException {
+        Timing timing = records.timing(policy).orElseThrow(() -> notInForce(policy));
+        if (timing.paused().isEmpty()) {
+            records.time(policy, new Timing(Optional.of(now()), timing.counted()));
+        }
+    }
+
+    /** Lets the policy go on. What it missed is not made up for: whoever wants that runs it now. */
+    public synchronized void resume(String policy) throws TierException {
+        Timing timing = records.timing(policy).orElseThrow(() -> notInForce(policy));
+        if (timing.paused().isPresent()) {
+            records.time(policy, new Timing(Optional.empty(), now()));
+        }
+        line(policy).wake.release();
+    }
+
+    /** Whole milliseconds, which is what the directory keeps. */
+    private Instant now() {
+        return clock.instant().truncatedTo(ChronoUnit.MILLIS);
+    }
+
+    private static Instant earlier(Instant one, Instant other) {
+        return one.isBefore(other) ? one : other;
+    }
+
+    /** A run that goes on is cut short; it goes on after the next start. */
+    @Override
+    public void close() {
+        closed = true;
+        try {
+            for (Line line : List.of(ofPolicies, ofLifecycles)) {
+                Thread running = line.runner;
+                if (running != null) {
+                    running.interrupt();
+                    running.join(CLOSING);
+                }
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

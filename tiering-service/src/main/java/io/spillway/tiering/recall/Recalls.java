@@ -1,0 +1,172 @@
+package io.spillway.tiering.recall;
+
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+
+import io.spillway.cluster.ClusterConfiguration.Storage;
+import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.object.ArchivedObjects.Speed;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.registry.TargetRecords;
+import io.spillway.cluster.api.registry.TargetRecords.TargetRecord;
+import io.spillway.cluster.api.text.DataSize;
+import io.spillway.cluster.api.transition.Candidates;
+import io.spillway.cluster.api.transition.Candidates.Candidate;
+import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
+import io.spillway.cluster.api.transition.Transitions;
+import io.spillway.cluster.directory.ContainerEntries;
+import io.spillway.policy.predicate.Predicate;
+import io.spillway.policy.price.Tariff;
+import io.spillway.policy.price.Tariff.Recall;
+import io.spillway.tier.engine.TieringEngine;
+import io.spillway.tier.recall.RecallJob;
+import io.spillway.tier.recall.RecallJob.Amount;
+import io.spillway.tier.recall.RecallJobs;
+import io.spillway.tier.recall.RecallRequests.Answer;
+import io.spillway.tiering.cost.price.PriceCatalog;
+import io.spillway.tiering.target.TargetRateLimit;
+import org.jspecify.annotations.Nullable;
+
+/** Bringing objects back because a person asks for them. */
+public final class Recalls {
+    /** How long rules leave a recalled object here when the request does not say. */
+    public static final Duration STAY = Duration.ofDays(30);
+    /** Objects of one request by prefix; each takes two entries of the log. */
+    public static final int PAGE = 200;
+    /** Nobody knows the line to a target. This is about a gigabit a second. */
+    private static final DataSize ASSUMED_BYTES = new DataSize(100 << 20);
+    /** Each object takes several entries of the log, so small ones do not fill the line. */
+    private static final int ASSUMED_OBJECTS = 100;
+
+    private final TieringEngine engine;
+    private final ContainerEntries containers;
+    private final Candidates candidates;
+    private final Transitions transitions;
+    private final PriceCatalog prices;
+    private final TargetRecords targets;
+    private final Clock clock;
+
+    public Recalls(TieringEngine engine, ContainerEntries containers, Candidates candidates, Transitions transitions,
+            PriceCatalog prices, TargetRecords targets, Clock clock) {
+        this.engine = engine;
+        this.containers = containers;
+        this.candidates = candidates;
+        this.transitions = transitions;
+        this.prices = prices;
+        this.targets = targets;
+        this.clock = clock;
+    }
+
+    /** Rounded up to a minute, so that whoever asks again and again writes it seldom. */
+    public Instant usualStay() {
+        return clock.instant().plus(STAY).truncatedTo(ChronoUnit.MINUTES).plus(Duration.ofMinutes(1));
+    }
+
+    /**
+     * Asks for one object.
+     *
+     * @param wanted until when rules leave it here; if that is not said, a stay is never made shorter
+     */
+    public Answer recall(ContainerName bucket, ObjectKey key, Optional<Instant> wanted, String requestId, Speed speed)
+            throws ObjectStoreException {
+        ContainerRef container = bucket(bucket).ref();
+        Candidate candidate = candidates.current(container, key)
+                .orElseThrow(() -> new ObjectStoreException.NoSuchKey(bucket, key));
+        Instant usual = usualStay();
+        Instant stays = wanted.or(() -> candidate.stays().filter(usual::isBefore)).orElse(usual);
+        if (!candidate.stays().equals(Optional.of(stays))) {
+            // Before anything moves: otherwise a run between the two would move the object out again.
+            transitions.stay(container, List.of(candidate.generation()), stays);
+        }
+        Answer answer = engine.recall(container, key, requestId, speed);
+        if (answer == Answer.ABSENT) {
+            throw new ObjectStoreException.NoSuchKey(bucket, key);
+        }
+        return answer;
+    }
+
+    /** The next keys that begin with the prefix; fewer than {@link #PAGE} are the last. */
+    public List<ObjectKey> page(ContainerName bucket, String prefix, Optional<ObjectKey> after)
+            throws ObjectStoreException {
+        return candidates.page(bucket(bucket).ref(),
+                new Candidates.CandidateFilter.Matching(new Predicate.KeyStartsWith(prefix), clock.instant()), after,
+                PAGE)
+                .stream().map(candidate -> candidate.generation().key()).toList();
+    }
+
+    /** Recalls of many objects. */
+    public RecallJobs jobs() {
+        return engine.recallJobs();
+    }
+
+    public ContainerEntry bucket(ContainerName name) throws ObjectStoreException {
+        return containers.findContainer(name)
+                .map(found -> new ContainerEntry(found.ref(), found.account(), found.name()))
+                .orElseThrow(() -> new ObjectStoreException.NoSuchContainer(name));
+    }
+
+    /**
+    * The cost and duration of recalling from one target.
+    *
+    * @param restores requests that make archived objects readable, which takes up to {@code hours}
+    * @param cost null if no price is known; a lower bound unless {@code complete}
+    * @param early the highest fee for objects younger than the minimum storage duration
+    */
+    public record Estimate(String target, long objects, long bytes, long restores, @Nullable Integer hours,
+            @Nullable Double cost, boolean complete, @Nullable String currency, int minimumDays, @Nullable Double early,
+            Download download) {}
+
+    /** The requests and time for the download; {@code assumption} names the rate that the time is based on. */
+    public record Download(long minRequests, long maxRequests, long seconds, String assumption) {}
+
+    /** Estimates a job, target by target. */
+    public List<Estimate> estimates(RecallJob job) {
+        return job.found().entrySet().stream().map(from -> estimate(from.getKey(), from.getValue(), job)).toList();
+    }
+
+    private Estimate estimate(String target, Amount amount, RecallJob job) {
+        Optional<Tariff> tariff = prices.of(target);
+        long restores = prices.isArchive(target) ? Math.round(Math.ceil(amount.remoteObjects())) : 0;
+        if (tariff.isEmpty()) {
+            return new Estimate(target, amount.objects(), amount.bytes(), restores, restores == 0 ? 0 : null, null,
+                    false,
+                    null, 0, null, download(target, amount));
+        }
+        Recall recall = tariff.get().recalling(amount.objects(), amount.remoteObjects(), amount.bytes(),
+                job.speed().name().toLowerCase(Locale.ROOT));
+        return new Estimate(target, amount.objects(), amount.bytes(), restores, recall.hours(), recall.cost().amount(),
+                recall.cost().complete(), tariff.get().book().currency(), tariff.get().least().days(),
+                recall.early().amount(), download(target, amount));
+    }
+
+    private Download download(String target, Amount amount) {
+        // A large object comes slice by slice.
+        long slices = amount.bytes() / Storage.DEFAULT.metachunkBytes();
+        long least = Math.clamp(Math.round(Math.ceil(amount.remoteObjects())), 1, amount.objects());
+        long most = amount.objects() + slices;
+        // Either target of a pair may be the one that is read.
+        return TargetRecords.members(target).stream()
+                .map(name -> TargetRateLimit.of(targets.find(name).map(TargetRecord::settings).orElse(Map.of())))
+                .map(pace -> download(pace, amount, Math.max(least, slices), most))
+                .max(Comparator.comparingLong(Download::seconds)).orElseThrow();
+    }
+
+    private Download download(TargetRateLimit pace, Amount amount, long least, long most) {
+        Instant now = clock.instant();
+        double seconds = Math.max(pace.seconds(amount.bytes(), now, ASSUMED_BYTES.bytes()),
+                Math.max(least / pace.at(now).calls(), (double) amount.objects() / ASSUMED_OBJECTS));
+        return new Download(least, most, Math.round(Math.ceil(seconds)),
+                pace.limits().map(limits -> "the target's limit of " + limits + ", and ").orElse("") + "an assumed "
+                        + (pace.limitsBytesAlways() ? "" : ASSUMED_BYTES + " and ") + ASSUMED_OBJECTS
+                        + " objects a second");
+    }
+}

@@ -1,0 +1,104 @@
+package io.spillway.tiering.status;
+
+import java.io.BufferedReader;
+import java.io.BufferedWriter;
+import java.io.IOException;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.name.VersionId;
+import io.spillway.cluster.api.restore.DirectoryRebuild.LostObjects;
+import org.jspecify.annotations.Nullable;
+
+/** What a restore could not bring, in a file with a line of JSON for each; there is none if nothing is lost. */
+public final class LostObjectList implements LostObjects, AutoCloseable {
+    public static final String NAME = "lost-objects.jsonl";
+    private static final JsonFactory JSON = new JsonFactory();
+
+    private final Path file;
+    private @Nullable BufferedWriter writer;
+
+    public LostObjectList(Path file) {
+        this.file = file;
+    }
+
+    @Override
+    public void lost(LostObject object) throws IOException {
+        BufferedWriter open = writer;
+        if (open == null) {
+            open = Files.newBufferedWriter(file);
+            writer = open;
+        }
+        StringWriter line = new StringWriter();
+        try (JsonGenerator json = JSON.createGenerator(line)) {
+            json.writeStartObject();
+            json.writeStringField("bucket", object.container().value());
+            json.writeStringField("key", object.key().value());
+            json.writeStringField("version", object.version().value());
+            json.writeNumberField("size", object.size());
+            json.writeEndObject();
+        }
+        open.write(line.toString());
+        open.write('\n');
+    }
+
+    public Optional<Path> file() {
+        return Optional.ofNullable(writer).map(_ -> file);
+    }
+
+    /** Tells of each object in such a file; of none if there is no file. */
+    static void read(Path file, LostObjects told) throws IOException {
+        long _ = read(file, 0, Long.MAX_VALUE, told);
+    }
+
+    /** The same of the lines behind this number, at most so many. Answers how many there were. */
+    static long read(Path file, long behind, long most, LostObjects told) throws IOException {
+        if (!Files.exists(file)) {
+            return 0;
+        }
+        long count = 0;
+        try (BufferedReader lines = Files.newBufferedReader(file)) {
+            for (long i = 0; i < behind && lines.readLine() != null; i++) {
+                // Passed over.
+            }
+            for (String text = lines.readLine(); text != null && count < most; text = lines.readLine()) {
+                count++;
+                told.lost(parse(text, file));
+            }
+        }
+        return count;
+    }
+
+    @Override
+    public void close() throws IOException {
+        if (writer != null) {
+            writer.close();
+        }
+    }
+
+    private static LostObject parse(String line, Path file) throws IOException {
+        Map<String, String> fields = new HashMap<>();
+        try (JsonParser json = JSON.createParser(line)) {
+            for (JsonToken token = json.nextToken(); token != null; token = json.nextToken()) {
+                if (token.isScalarValue()) {
+                    fields.put(json.currentName(), json.getText());
+                }
+            }
+            return new LostObject(new ContainerName(fields.getOrDefault("bucket", "")),
+                    new ObjectKey(fields.getOrDefault("key", "")),
+                    new VersionId(fields.getOrDefault("version", "")), Long.parseLong(fields.getOrDefault("size", "")));
+        } catch (IllegalArgumentException e) {
+            throw new IOException("a line of " + file + " is damaged: " + e.getMessage(), e);
+        }
+    }
+}

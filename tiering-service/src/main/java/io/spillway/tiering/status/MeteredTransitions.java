@@ -1,0 +1,277 @@
+package io.spillway.tiering.status;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.name.StoragePolicyName;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.registry.TargetRecords;
+import io.spillway.cluster.api.transition.Candidates.Candidate;
+import io.spillway.cluster.api.transition.Cohort;
+import io.spillway.cluster.api.transition.Intent;
+import io.spillway.cluster.api.transition.Intent.Cause;
+import io.spillway.cluster.api.transition.Intent.Generation;
+import io.spillway.cluster.api.transition.Intent.IntentId;
+import io.spillway.cluster.api.transition.Intent.Movement;
+import io.spillway.cluster.api.transition.TransitionState;
+import io.spillway.cluster.api.transition.TransitionState.Attempt;
+import io.spillway.cluster.api.transition.TransitionState.Evidence;
+import io.spillway.cluster.api.transition.Transitions;
+import io.spillway.cluster.api.transition.Transitions.Advance;
+import io.spillway.cluster.datadirectory.PrivateFile;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Counts what the tier did since the appliance started, and what it did today. A small file keeps the counts of the day, so
+ * that a restart does not begin them anew; after a kill the last ten seconds may be missing.
+ */
+public final class MeteredTransitions implements Transitions, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(MeteredTransitions.class);
+    private static final Duration KEPT_EVERY = Duration.ofSeconds(10);
+    /** The place in the counts of recalls, which the journal does not ascribe to a target. */
+    public static final String HERE = "";
+
+    private final Transitions transitions;
+    private final Path file;
+    private final Clock clock;
+    /** By target: as many as there are targets. */
+    private final Map<String, Moves> sinceStart = new TreeMap<>();
+    /** Taken from the counts since the start, it leaves those of today. */
+    private final Map<String, Moves> before = new TreeMap<>();
+    private LocalDate day;
+    /** Whether there are counts that the file lacks; then it is written soon. */
+    private boolean unkept;
+
+    /** Goes on with the day that the file tells of, if that is today. */
+    public MeteredTransitions(Transitions transitions, Path file, Clock clock) {
+        this.transitions = transitions;
+        this.file = file;
+        this.clock = clock;
+        this.day = LocalDate.now(clock);
+        read();
+    }
+
+    private void read() {
+        try {
+            List<String> lines = Files.readAllLines(file);
+            if (LocalDate.parse(lines.getFirst()).equals(day)) {
+                for (String line : lines.subList(1, lines.size())) {
+                    String[] words = line.split(" ", -1);
+                    sinceStart.put(words[5], Moves.NONE);
+                    before.put(words[5], Moves.NONE.minus(new Moves(Long.parseLong(words[0]),
+                            Long.parseLong(words[1]), Long.parseLong(words[2]), Long.parseLong(words[3]),
+                            Long.parseLong(words[4]))));
+                }
+            }
+        } catch (NoSuchFileException _) {
+            // Nothing was moved yet.
+        } catch (IOException | RuntimeException e) {
+            LOG.warn("what was moved today is counted anew, since {} cannot be read: {}", file, e.toString());
+        }
+    }
+
+    private void keep() {
+        unkept = false;
+        StringBuilder text = new StringBuilder(day + "\n");
+        today().forEach((target, moves) -> text.append("%d %d %d %d %d %s%n".formatted(moves.moved, moves.bytes,
+                moves.released, moves.recalled, moves.givenUp, target)));
+        try {
+            PrivateFile.write(file, text.toString());
+        } catch (IOException e) {
+            LOG.warn("what was moved today cannot be kept in {}; a restart counts anew: {}", file, e.toString());
+        }
+    }
+
+    @Override
+    public synchronized void close() {
+        keep();
+    }
+
+    /**
+     * Objects by what became of them.
+     *
+     * @param moved copied to the target, with their bytes
+     * @param released whose local bytes were then deleted
+     * @param recalled brought back from a target
+     * @param givenUp moves that were abandoned
+     */
+    public record Moves(long moved, long bytes, long released, long recalled, long givenUp) {
+        public static final Moves NONE = new Moves(0, 0, 0, 0, 0);
+
+        private Moves plus(Moves other) {
+            return new Moves(moved + other.moved, bytes + other.bytes, released + other.released,
+                    recalled + other.recalled, givenUp + other.givenUp);
+        }
+
+        private Moves minus(Moves other) {
+            return plus(new Moves(-other.moved, -other.bytes, -other.released, -other.recalled, -other.givenUp));
+        }
+    }
+
+    /** What went to a target, alone or as one of a pair. */
+    public static Moves in(Map<String, Moves> counts, String target) {
+        return counts.entrySet().stream().filter(count -> TargetRecords.members(count.getKey()).contains(target))
+                .map(Map.Entry::getValue).reduce(Moves.NONE, Moves::plus);
+    }
+
+    /** By target, pairs by their own names; recalls under {@link #HERE}. */
+    public synchronized Map<String, Moves> sinceStart() {
+        return new TreeMap<>(sinceStart);
+    }
+
+    /** The same since midnight. */
+    public synchronized Map<String, Moves> today() {
+        turnDay();
+        Map<String, Moves> today = new TreeMap<>();
+        sinceStart.forEach((target, moves) -> today.put(target,
+                moves.minus(before.getOrDefault(target, Moves.NONE))));
+        return today;
+    }
+
+    @Override
+    public Advance advance(Intent intent, TransitionState next) throws ObjectStoreException {
+        Advance outcome = transitions.advance(intent, next);
+        if (outcome instanceof Advance.Advanced) {
+            count(intent, next);
+        }
+        return outcome;
+    }
+
+    private void count(Intent intent, TransitionState next) {
+        switch (next) {
+            case TransitionState.Committed committed ->
+                add(committed.remote().target(), new Moves(1, intent.generation().length(), 0, 0, 0));
+            case TransitionState.Released released -> add(released.remote().target(), new Moves(0, 0, 1, 0, 0));
+            case TransitionState.Recalled _ -> add(HERE, new Moves(0, 0, 0, 1, 0));
+            case TransitionState.Abandoned _ -> add(switch (intent.movement()) {
+                case Movement.Tier tier -> tier.target();
+                case Movement.Recall _ -> HERE;
+            }, new Moves(0, 0, 0, 0, 1));
+            case TransitionState.Planned _,TransitionState.Uploading _,TransitionState.Uploaded _,TransitionState.Verified _,TransitionState.Fetching _,TransitionState.Fetched _ ->
+                {
+                }
+        }
+    }
+
+    private synchronized void add(String target, Moves moves) {
+        turnDay();
+        sinceStart.merge(target, moves, Moves::plus);
+        if (!unkept) {
+            unkept = true;
+            CompletableFuture.delayedExecutor(KEPT_EVERY.toMillis(), TimeUnit.MILLISECONDS)
+                    .execute(this::keepWhatIsNew);
+        }
+    }
+
+    private synchronized void keepWhatIsNew() {
+        if (unkept) {
+            keep();
+        }
+    }
+
+    private void turnDay() {
+        LocalDate now = LocalDate.now(clock);
+        if (!now.equals(day)) {
+            day = now;
+            before.clear();
+            before.putAll(sinceStart);
+        }
+    }
+
+    @Override
+    public List<Intent> plan(ContainerRef container, Cause cause, Movement movement,
+            Map<IntentId, Generation> versions) throws ObjectStoreException {
+        return transitions.plan(container, cause, movement, versions);
+    }
+
+    @Override
+    public long expect(ContainerRef container, String target, String fingerprint, Attempt attempt, Instant due)
+            throws ObjectStoreException {
+        return transitions.expect(container, target, fingerprint, attempt, due);
+    }
+
+    @Override
+    public Set<IntentId> commit(SharedPack pack) throws ObjectStoreException {
+        Set<IntentId> committed = transitions.commit(pack);
+        long bytes = pack.intents().stream().filter(intent -> committed.contains(intent.id()))
+                .mapToLong(intent -> intent.generation().length()).sum();
+        add(pack.remote().target(), new Moves(committed.size(), bytes, 0, 0, 0));
+        return committed;
+    }
+
+    @Override
+    public long repack(Rewritten pack) throws ObjectStoreException {
+        return transitions.repack(pack);
+    }
+
+    @Override
+    public boolean moveCopy(MovedCopy copy) throws ObjectStoreException {
+        return transitions.moveCopy(copy);
+    }
+
+    @Override
+    public Set<IntentId> release(List<Intent> committed, Evidence again) throws ObjectStoreException {
+        Set<IntentId> released = transitions.release(committed, again);
+        if (committed.getFirst().movement() instanceof Movement.Tier tier) {
+            add(tier.target(), new Moves(0, 0, released.size(), 0, 0));
+        }
+        return released;
+    }
+
+    @Override
+    public void stay(ContainerRef container, List<Generation> versions, Instant until) throws ObjectStoreException {
+        transitions.stay(container, versions, until);
+    }
+
+    @Override
+    public long store(ContainerRef container, StoragePolicyName storagePolicy, List<Candidate> judged)
+            throws ObjectStoreException {
+        return transitions.store(container, storagePolicy, judged);
+    }
+
+    @Override
+    public Optional<Intent> find(ContainerRef container, IntentId id) throws ObjectStoreException {
+        return transitions.find(container, id);
+    }
+
+    @Override
+    public Optional<Intent> latest(ContainerRef container, Generation generation) throws ObjectStoreException {
+        return transitions.latest(container, generation);
+    }
+
+    @Override
+    public List<ContainerRef> containersWithOpenIntents(Optional<ContainerRef> after, int limit)
+            throws ObjectStoreException {
+        return transitions.containersWithOpenIntents(after, limit);
+    }
+
+    @Override
+    public List<Cohort> cohorts(ContainerRef container, long after, int limit) throws ObjectStoreException {
+        return transitions.cohorts(container, after, limit);
+    }
+
+    @Override
+    public List<Intent> all(ContainerRef container, Optional<IntentId> after, int limit) throws ObjectStoreException {
+        return transitions.all(container, after, limit);
+    }
+
+    @Override
+    public List<Intent> open(ContainerRef container, Optional<IntentId> after, int limit) throws ObjectStoreException {
+        return transitions.open(container, after, limit);
+    }
+}

@@ -1,0 +1,366 @@
+package io.spillway.tiering.status;
+
+import java.time.Clock;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.name.VersionId;
+import io.spillway.cluster.api.object.ObjectReader.DeleteMarker;
+import io.spillway.cluster.api.object.ObjectReader.VersionListRequest;
+import io.spillway.cluster.api.object.ObjectReader.VersionListing;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.transition.Candidates;
+import io.spillway.cluster.api.transition.Candidates.Candidate;
+import io.spillway.cluster.api.transition.Candidates.CandidateFilter;
+import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
+import io.spillway.cluster.api.transition.Expiry.Expired;
+import io.spillway.cluster.api.transition.Intent;
+import io.spillway.cluster.api.transition.Intent.Generation;
+import io.spillway.cluster.api.transition.RemoteObjects;
+import io.spillway.cluster.api.transition.RemoteObjects.Grade;
+import io.spillway.cluster.api.transition.RemoteObjects.Held;
+import io.spillway.cluster.api.transition.RemoteObjects.Proof;
+import io.spillway.cluster.api.transition.SiteCopies.Answer;
+import io.spillway.cluster.api.transition.SiteCopies.Copy;
+import io.spillway.cluster.api.transition.TransitionState.Released;
+import io.spillway.cluster.api.transition.Transitions;
+import io.spillway.cluster.directory.Directory;
+import io.spillway.cluster.directory.ObjectVersion;
+import io.spillway.policy.Policy;
+import io.spillway.policy.Policy.PolicyVersion;
+import io.spillway.policy.Rule;
+import io.spillway.policy.Rule.Action;
+import io.spillway.policy.due.Outlook.Due;
+import io.spillway.policy.evaluation.Evaluator;
+import io.spillway.policy.evaluation.Explanation;
+import io.spillway.policy.evaluation.Explanation.Explained;
+import io.spillway.policy.evaluation.Verdict;
+import io.spillway.policy.fact.Facts;
+import io.spillway.policy.fact.Facts.Place;
+import io.spillway.policy.lifecycle.LifecyclePolicy;
+import io.spillway.policy.predicate.Predicate;
+import io.spillway.policy.price.Money;
+import io.spillway.tier.alarm.Alarm;
+import io.spillway.tier.engine.TieringEngine;
+import io.spillway.tier.plan.PolicyPlan;
+import io.spillway.tier.run.ObjectFacts;
+import io.spillway.tier.run.Spending.Waits;
+import io.spillway.tiering.policy.BucketLifecycles;
+import io.spillway.tiering.policy.PolicyRegistry;
+
+/** Why an object's bytes are where they are, and what comes next. */
+public final class ObjectHistory {
+    /** So many versions of a key that rules have expired are told of. */
+    private static final int EXPIRED = 20;
+    /** Behind a delete marker there may be others. */
+    private static final int BEHIND = 100;
+
+    private final Directory directory;
+    private final Candidates candidates;
+    private final Transitions transitions;
+    private final RemoteObjects objects;
+    private final PolicyRegistry policies;
+    private final TieringEngine engine;
+    private final Clock clock;
+
+    public ObjectHistory(Directory directory, Candidates candidates, Transitions transitions, RemoteObjects objects,
+            PolicyRegistry policies, TieringEngine engine, Clock clock) {
+        this.directory = directory;
+        this.candidates = candidates;
+        this.transitions = transitions;
+        this.objects = objects;
+        this.policies = policies;
+        this.engine = engine;
+        this.clock = clock;
+    }
+
+    /**
+     * What is known of one version of an object.
+     *
+     * @param latest intent that was planned for it
+     * @param proven what is known of its bytes in a target; empty if none has them
+     * @param stays until when rules leave it here, because somebody recalled it or brought it back
+     * @param outlook what the policy that governs its container says; empty if none does
+     * @param lifecycle what the bucket's S3 lifecycle configuration says beside it; empty if it has none that does anything
+     * @param reading the most that a read of its bytes costs; empty if they are here, or nobody knows
+     * @param deleted if clients do not see the object, because of a delete marker
+     * @param expired versions of the key that rules have expired, and that can be brought back
+     * @param keeper the other site, if it still has what expired last
+     */
+    public record Story(Optional<Intent> latest, Optional<Proven> proven, Optional<Instant> stays,
+            Optional<Prospect> outlook,
+            Optional<Prospect> lifecycle, Optional<Cost> reading, Optional<Deletion> deleted,
+            List<Expired> expired, Optional<String> keeper) {}
+
+    /**
+     * The last proof of a remote object.
+     *
+     * @param listed when a listing last found it with its length
+     */
+    public record Proven(Proof proof, Optional<Instant> listed) {}
+
+    /**
+     * A delete marker.
+     *
+     * @param behind the version that clients see again once it is removed
+     */
+    public record Deletion(DeleteMarker marker, Optional<VersionId> behind) {}
+
+    /** Money, and of which currency it is. */
+    public record Cost(Money money, String currency) {}
+
+    /**
+     * What a policy says of the object.
+     *
+     * @param ruleNow the rule that decides now; empty when the object stays
+     * @param next when which rule decides; empty when none ever does as the object is
+     * @param there whether the object's bytes are where that rule wants them already
+     * @param waits until when moves of the policy wait, and why; empty if they may begin now
+     */
+    public record Prospect(PolicyVersion policy, Instant now, Optional<String> ruleNow, Optional<Due> next,
+            boolean there, Optional<Waits> waits, List<Reason> reasons) {}
+
+    /** A rule and each part of its condition with its value. */
+    public record Reason(Rule rule, Explained condition) {}
+
+    /** An object, and the next thing that its policy does to it; empty if that is nothing. */
+    public record Listed(Candidate object, Optional<Due> next) {}
+
+    /** Some objects by key, and the one to go on behind; empty when there are no more. */
+    public record Listing(List<Listed> objects, Optional<ObjectKey> next) {}
+
+    /** The next buckets of all accounts behind {@code after}, by name. */
+    public List<ContainerEntry> buckets(Optional<ContainerName> after, int limit) throws ObjectStoreException {
+        return candidates.containers(after, limit);
+    }
+
+    /** The next objects behind {@code after} whose keys begin with the prefix. */
+    public Listing list(ContainerName bucket, String prefix, Optional<ObjectKey> after, int limit)
+            throws ObjectStoreException {
+        ContainerRef ref = find(bucket);
+        ContainerEntry container = candidates.container(ref)
+                .orElseThrow(() -> new ObjectStoreException.NoSuchContainer(bucket));
+        Optional<PolicyVersion> policy = policies.governing(container.account().value(), bucket.value());
+        Instant now = clock.instant();
+        var filter = new CandidateFilter.Matching(new Predicate.KeyStartsWith(prefix), now);
+        List<Candidate> found = new ArrayList<>();
+        Optional<ObjectKey> behind = after;
+        // One more than wanted tells whether there are more.
+        while (found.size() <= limit) {
+            List<Candidate> page = candidates.page(ref, filter, behind, limit + 1 - found.size());
+            if (page.isEmpty()) {
+                break;
+            }
+            page.stream().filter(object -> object.generation().key().value().startsWith(prefix)).forEach(found::add);
+            behind = Optional.of(page.getLast().generation().key());
+        }
+        List<Candidate> shown = found.subList(0, Math.min(limit, found.size()));
+        return new Listing(
+                shown.stream().map(object -> new Listed(object,
+                        policy.flatMap(version -> PolicyPlan.next(version.policy(), ObjectFacts.of(container, object),
+                                object, now)).filter(due -> !isThere(object, due.then()))))
+                        .toList(),
+                found.size() > limit ? Optional.of(shown.getLast().generation().key()) : Optional.empty());
+    }
+
+    /** @param version the current one if it is empty */
+    public Story of(ContainerName bucket, ObjectKey key, Optional<VersionId> version) throws ObjectStoreException {
+        ContainerRef ref = find(bucket);
+        Optional<ContainerEntry> container = candidates.container(ref);
+        Optional<Candidate> candidate = version.isPresent()
+                ? candidates.exact(ref, key, version.get())
+                : candidates.current(ref, key);
+        Optional<Place> place = version.isPresent()
+                ? candidates.place(ref, key, version.get())
+                : Optional.of(Place.CURRENT);
+        List<Expired> expired = expired(ref, key);
+        if (container.isEmpty() || candidate.isEmpty() || place.isEmpty()) {
+            Optional<Deletion> deletion = deletion(ref, key, version);
+            return new Story(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(),
+                    Optional.empty(),
+                    deletion, expired, keeper(ref, key, expired, deletion.flatMap(Deletion::behind)));
+        }
+        Facts facts = ObjectFacts.of(container.get(), candidate.get()).withPlace(place.get());
+        Optional<PolicyVersion> governing = policies.governing(container.get().account().value(), bucket.value());
+        Optional<Intent> latest = transitions.latest(ref, candidate.get().generation());
+        return new Story(latest,
+                objects.holding(ref, candidate.get().generation().version())
+                        .map(held -> new Proven(lastProof(held, latest), engine.auditor().listed(held))),
+                candidate.get().stays().filter(clock.instant()::isBefore),
+                governing.isPresent()
+                        ? Optional.of(prospect(governing.get(), ref, facts, candidate.get(), clock.instant()))
+                        : Optional.empty(),
+                lifecycle(container.get(), facts, candidate.get()),
+                candidate.get().target().filter(_ -> !candidate.get().local()).flatMap(policies::price)
+                        .map(price -> new Cost(price.there().readingOne(candidate.get().generation().length()),
+                                price.currency())),
+                Optional.empty(), expired, keeper(ref, key, expired, version));
+    }
+
+    /** A release asks for the digest again, and only its intent keeps that. */
+    private static Proof lastProof(Held held, Optional<Intent> latest) {
+        return latest.isPresent() && latest.get().state() instanceof Released released
+                && released.remote().equals(held.object()) && held.proof().doubt().isEmpty()
+                && released.evidence().at().isAfter(held.proof().at())
+                        ? new Proof(Grade.DIGEST, released.evidence().at(), Optional.empty())
+                        : held.proof();
+    }
+
+    private Optional<Deletion> deletion(ContainerRef ref, ObjectKey key, Optional<VersionId> version)
+            throws ObjectStoreException {
+        Optional<DeleteMarker> marker = directory.marker(ref, key, version);
+        if (marker.isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of(new Deletion(marker.get(), behind(ref, key)));
+    }
+
+    /** The latest version of a deleted object, if its bucket has one. */
+    public Optional<VersionId> behind(ContainerRef ref, ObjectKey key) throws ObjectStoreException {
+        // The key itself is the first of those that begin with it.
+        return directory.versions(ref, new VersionListRequest(key.value(), "", "", Optional.empty(), BEHIND)).entries()
+                .stream().filter(entry -> entry.key().equals(key) && entry instanceof VersionListing.Version)
+                .map(VersionListing.Entry::id).findFirst();
+    }
+
+    private List<Expired> expired(ContainerRef ref, ObjectKey key) throws ObjectStoreException {
+        return engine.expiry().expired(ref, key.value(), Optional.empty(), EXPIRED).stream()
+                .filter(gone -> gone.key().equals(key)).toList();
+    }
+
+    /**
+     * The other site, if it has what expired last, and no delete from here reaches it.
+     *
+     * @param behind what stands behind a delete marker that the rule has made
+     */
+    private Optional<String> keeper(ContainerRef ref, ObjectKey key, List<Expired> expired, Optional<VersionId> behind)
+            throws ObjectStoreException {
+        Optional<String> site = expired.isEmpty() ? Optional.empty() : policies.otherSite();
+        Optional<VersionId> last = site.isEmpty()
+                ? Optional.empty()
+                : expired.getLast().marked() ? behind : Optional.of(expired.getLast().version());
+        Optional<ObjectVersion> gone = last.isEmpty() ? Optional.empty() : directory.kept(ref, key, last.get());
+        return site.filter(name -> gone.isPresent() && has(name, ref, new Generation(key, gone.get().version(),
+                gone.get().head().size(), gone.get().digest())));
+    }
+
+    private boolean has(String site, ContainerRef ref, Generation version) {
+        return look(site, ref, version) instanceof Answer.Looked looked && looked.copies().equals(List.of(Copy.WHOLE));
+    }
+
+    /** Only a run has the other site read its copy, so this answers at once. */
+    private Answer look(String site, ContainerRef ref, Generation version) {
+        return engine.copies().look(site, ref, List.of(version), version.length());
+    }
+
+    private ContainerRef find(ContainerName bucket) throws ObjectStoreException {
+        return directory.findContainer(bucket)
+                .orElseThrow(() -> new ObjectStoreException.NoSuchContainer(bucket)).ref();
+    }
+
+    /** Judged at midnight, and so is what comes next; but people want to read how old the object is now. */
+    private Optional<Prospect> lifecycle(ContainerEntry container, Facts facts, Candidate candidate)
+            throws ObjectStoreException {
+        Instant midnight = LifecyclePolicy.midnight(clock.instant());
+        Optional<PolicyVersion> version = policies.lifecycles().of(container, midnight);
+        if (version.isEmpty()) {
+            return Optional.empty();
+        }
+        Prospect exact = prospect(version.get(), container.ref(), facts, candidate, midnight);
+        return Optional.of(new Prospect(exact.policy(), exact.now(), exact.ruleNow(),
+                exact.next().map(due -> new Due(due.at().isBefore(Instant.EPOCH)
+                        ? due.at()
+                        : LifecyclePolicy.nextMidnight(due.at()), due.rule(), due.then())),
+                exact.there(), exact.waits(), reasons(version.get(), facts, clock.instant())));
+    }
+
+    private Prospect prospect(PolicyVersion version, ContainerRef container, Facts facts, Candidate candidate,
+            Instant now) throws ObjectStoreException {
+        Verdict verdict = Evaluator.evaluate(version, facts, now);
+        Optional<String> rule = switch (verdict) {
+            case Verdict.Stay _ -> Optional.empty();
+            case Verdict.Apply apply -> Optional.of(apply.rule());
+        };
+        Optional<Due> next = PolicyPlan.next(version.policy(), facts, candidate, now);
+        Optional<Waits> spared = next.filter(due -> due.then() instanceof Action.Expire)
+                .flatMap(due -> spared(facts, candidate, now).or(() -> withoutCopy(container, candidate, due, now)));
+        boolean there = next.isPresent() && isThere(candidate, next.get().then());
+        return new Prospect(version, now, rule, next, there,
+                spared.isPresent() || there ? spared : waits(version.policy(), next), reasons(version, facts, now));
+    }
+
+    private static List<Reason> reasons(PolicyVersion version, Facts facts, Instant now) {
+        return version.policy().rules().stream().map(each -> new Reason(each, Explanation.of(each, facts, now)))
+                .toList();
+    }
+
+    /** Why a rule does not expire it yet. A locked object may be hidden by a delete marker, but an old version stays. */
+    private static Optional<Waits> spared(Facts facts, Candidate candidate, Instant now) {
+        return Optional.of(candidate.lockedUntil()).filter(until -> until.isAfter(now) && !facts.place().isCurrent())
+                .map(until -> new Waits("the version is locked",
+                        Optional.of(until).filter(end -> !end.equals(Instant.MAX))));
+    }
+
+    /** Why a rule does not expire it yet that requires a copy at another site. */
+    private Optional<Waits> withoutCopy(ContainerRef container, Candidate candidate, Due due, Instant now) {
+        if (!(due.then() instanceof Action.Expire(Optional<String> site)) || site.isEmpty() || due.at().isAfter(now)) {
+            return Optional.empty();
+        }
+        return switch (look(site.get(), container, candidate.generation())) {
+            case Answer.Wait(String reason) -> Optional.of(new Waits(reason, Optional.empty()));
+            case Answer.Looked looked -> looked.copies().stream().filter(copy -> copy != Copy.WHOLE)
+                    .map(copy -> new Waits(copy.at(site.get()), Optional.empty())).findFirst();
+        };
+    }
+
+    /** What keeps the next move from beginning, nearest to a person first. */
+    private Optional<Waits> waits(Policy policy, Optional<Due> next) throws ObjectStoreException {
+        if (policies.isPaused(policy.name())) {
+            String commands = BucketLifecycles.isOne(policy.name())
+                    ? String.join(", and ", policies.lifecycles().ending(policy.name()))
+                    : "spillway policy resume " + policy.name();
+            return Optional.of(new Waits("policy " + policy.name() + " is paused; let it go on with: " + commands,
+                    Optional.empty()));
+        }
+        if (next.filter(due -> due.then() instanceof Action.Store).isPresent()) {
+            // The run itself changes a storage policy: no window and no budget holds that back.
+            return Optional.empty();
+        }
+        Optional<String> emptied = next.map(Due::then).filter(Action.Tier.class::isInstance)
+                .map(action -> ((Action.Tier) action).target()).filter(policies::isEmptied);
+        if (emptied.isPresent()) {
+            return Optional.of(new Waits("target " + emptied.get()
+                    + " is being emptied, and takes nothing new; name another one in the policy", Optional.empty()));
+        }
+        Optional<Waits> target = next.map(Due::then).filter(Action.Tier.class::isInstance)
+                .flatMap(action -> engine.alarms().stream()
+                        .filter(alarm -> isOf(alarm, (Action.Tier) action))
+                        .findFirst())
+                .map(alarm -> new Waits(alarm.subject() + " is " + alarm.message(), Optional.empty()));
+        Optional<Waits> alarmOrBudget = target.or(() -> next.map(Due::then).filter(Action.Tier.class::isInstance)
+                .flatMap(action -> engine.waits(((Action.Tier) action).target())));
+        return alarmOrBudget.isPresent() ? alarmOrBudget : engine.waits(policy);
+    }
+
+    /** A pair waits for each of its targets. */
+    private static boolean isOf(Alarm alarm, Action.Tier action) {
+        return alarm.subject().equals("target " + action.target())
+                || action.targets().stream().anyMatch(target -> alarm.subject().equals("target " + target));
+    }
+
+    private static boolean isThere(Candidate candidate, Action wanted) {
+        return switch (wanted) {
+            case Action.Tier tier -> candidate.target().equals(Optional.of(tier.target()));
+            case Action.Store(String storagePolicy) -> candidate.storagePolicy()
+                    .filter(has -> has.value().equals(storagePolicy)).isPresent();
+            case Action.Recall _ -> candidate.target().isEmpty();
+            case Action.Expire _ -> false;
+            case Action.Hold _,Action.Leave _ -> true;
+        };
+    }
+}

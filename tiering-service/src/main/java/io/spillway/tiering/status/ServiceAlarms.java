@@ -1,0 +1,77 @@
+package io.spillway.tiering.status;
+
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+import io.spillway.cluster.api.name.NodeId;
+import io.spillway.cluster.api.text.DataSize;
+import io.spillway.cluster.api.view.ClusterView.ClusterStatus;
+import io.spillway.cluster.api.view.ClusterView.NodeReport;
+import io.spillway.cluster.api.view.ClusterView.VolumeReport;
+import io.spillway.tier.alarm.Alarm;
+import io.spillway.tier.alarm.AlarmBook;
+
+/** Makes an alarm of a node that does not answer, and of a volume that takes no more objects, or soon will not. Looks whenever the status or the metrics are asked for. */
+public final class ServiceAlarms {
+    /** Of the whole volume: what is left then is gone within hours. */
+    private static final double LEAST_FREE = 0.03;
+
+    private ServiceAlarms() {}
+
+    public static void look(ClusterStatus status, AlarmBook alarms) {
+        Map<String, String> standing = alarms.standing().stream()
+                .collect(Collectors.toMap(Alarm::subject, Alarm::message, (one, _) -> one));
+        Set<NodeId> silent = status.nodes().stream().filter(NodeReport::isSilent).map(NodeReport::node)
+                .collect(Collectors.toSet());
+        for (NodeReport node : status.nodes()) {
+            String subject = "node " + node.node();
+            if (node.isSilent() && !standing.containsKey(subject)) {
+                int more = (status.nodes().size() - 1) / 2 - silent.size();
+                alarms.raise(subject, "does not answer. "
+                        + (more > 0
+                                ? "Others do its work"
+                                : more == 0
+                                        ? "If one more fails, nothing can be written or read until it is back"
+                                        : "Nothing can be written or read until it is back")
+                        + ". Start it, or if it is lost: spillway cluster replace " + node.node());
+            } else if (!node.isSilent() && standing.containsKey(subject)) {
+                alarms.clear(subject);
+            }
+        }
+        for (NodeReport node : status.nodes()) {
+            String subject = "configuration of node " + node.node();
+            String troubles = String.join(". ", node.troubles());
+            if (troubles.isEmpty() && standing.containsKey(subject)) {
+                alarms.clear(subject);
+            } else if (!troubles.isEmpty() && !troubles.equals(standing.get(subject))) {
+                alarms.raise(subject, troubles);
+            }
+        }
+        standing.keySet().stream().filter(subject -> isGone(subject, status)).forEach(alarms::clear);
+        for (VolumeReport volume : status.volumes()) {
+            String subject = "volume " + volume.volume();
+            boolean full = volume.capacityBytes() > 0
+                    && volume.freeBytes() < LEAST_FREE * volume.capacityBytes();
+            boolean bad = (full || volume.score() == 0) && !silent.contains(volume.node())
+                    && !volume.isSetAside();
+            if (bad && !standing.containsKey(subject)) {
+                alarms.raise(subject, full
+                        ? "is nearly full: " + new DataSize(volume.freeBytes())
+                                + " are left for objects. Free room on its disk, add a volume, or let a policy move more."
+                                + " What rules have deleted takes room too: spillway expired list"
+                        : "takes no objects: " + volume.state());
+            } else if (!bad && standing.containsKey(subject)) {
+                alarms.clear(subject);
+            }
+        }
+    }
+
+    /** Whether an alarm is about a node or volume that was taken out. */
+    private static boolean isGone(String subject, ClusterStatus status) {
+        return subject.matches("(configuration of )?node .*")
+                && status.nodes().stream().noneMatch(node -> subject.endsWith(" " + node.node()))
+                || subject.startsWith("volume ")
+                        && status.volumes().stream().noneMatch(volume -> subject.endsWith(" " + volume.volume()));
+    }
+}

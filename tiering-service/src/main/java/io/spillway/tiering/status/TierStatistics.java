@@ -1,0 +1,301 @@
+package io.spillway.tiering.status;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
+
+import io.spillway.cloud.api.CloudKey;
+import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.name.VersionId;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.registry.TargetRecords;
+import io.spillway.cluster.api.restore.DirectoryRebuild.LostObjects;
+import io.spillway.cluster.api.restore.DirectoryRebuild.LostObjects.LostObject;
+import io.spillway.cluster.api.transition.Candidates;
+import io.spillway.cluster.api.transition.Candidates.Candidate;
+import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
+import io.spillway.cluster.api.transition.Cohort;
+import io.spillway.cluster.api.transition.ContainerBackups;
+import io.spillway.cluster.api.transition.Intent.Movement;
+import io.spillway.cluster.api.transition.LocalChunks;
+import io.spillway.cluster.api.transition.RemoteObjects;
+import io.spillway.cluster.api.transition.TransitionState;
+import io.spillway.cluster.api.transition.Transitions;
+import io.spillway.cluster.directory.ContainerEntries;
+import io.spillway.cluster.directory.engine.DirectoryEngine;
+import io.spillway.tier.backup.BackupName;
+import io.spillway.tiering.keys.AccountKeys;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Counts the objects in each target and the backlog of moves, from the journal. Counting runs throttled in the
+ * background; callers get the previous result meanwhile.
+ */
+public final class TierStatistics {
+    private static final Logger LOG = LoggerFactory.getLogger(TierStatistics.class);
+    private static final int CONTAINERS = 100;
+    private static final int COHORTS = 2000;
+    private static final int LINES = 2000;
+    private static final Duration PATIENCE = Duration.ofSeconds(2);
+    /** A count is made again when it is this many times older than it took, and never sooner than this. */
+    private static final int REST = 100;
+    private static final Duration FRESH = Duration.ofSeconds(2);
+    private static final Duration UNHURRIED = Duration.ofSeconds(1);
+
+    private final Candidates candidates;
+    private final Transitions transitions;
+    private final RemoteObjects remote;
+    private final ContainerBackups backups;
+    private final AccountKeys keys;
+    private final Lost lost;
+    private final Clock clock;
+    private @Nullable Count latest;
+    private @Nullable CompletableFuture<Void> running;
+
+    /**
+     * Where to learn which objects are lost.
+     *
+     * @param list what a restore wrote of them; there is none on a node that was never restored
+     */
+    public record Lost(Path list, ContainerEntries containers, LocalChunks chunks) {}
+
+    public TierStatistics(DirectoryEngine directory, AccountKeys keys,
+            Lost lost, Clock clock) {
+        this.backups = directory.backups();
+        this.keys = keys;
+        this.lost = lost;
+        this.candidates = directory.candidates();
+        this.transitions = directory.transitions();
+        this.remote = directory.remoteObjects();
+        this.clock = clock;
+    }
+
+    /**
+     * What was counted.
+     *
+     * @param at when the count began
+     * @param targets by name, pairs by their own; what waits to come back is under {@link MeteredTransitions#HERE}
+     * @param buckets by name, the bytes that are in each target only; those that have none there are left out
+     * @param lostObjects whose bytes went with a former node, and that nobody has put again or deleted
+     */
+    public record Count(Instant at, Duration took, Map<String, InTarget> targets,
+            Map<ContainerName, Map<String, Long>> buckets, long lostObjects, long lostBytes) {
+        /** What a target holds, alone or as one of a pair. */
+        public InTarget of(String target) {
+            return targets.entrySet().stream().filter(in -> TargetRecords.members(in.getKey()).contains(target))
+                    .map(Map.Entry::getValue).reduce(InTarget.NONE, InTarget::plus);
+        }
+    }
+
+    /**
+     * Objects of one target.
+     *
+     * @param objects that are there, with their bytes
+     * @param bytesOnlyThere of those that are not here any more, by the lengths that clients see
+     * @param moving that wait for their move, or are on their way
+     * @param releasing that are there and wait for their local bytes to be deleted
+     * @param shredded that are there only, and that nobody can read: the key of their account was destroyed
+     * @param deadBytes that are still there, and were deleted, moved away or packed anew
+     * @param backup when the newest copy of a bucket's metadata was made there
+     */
+    public record InTarget(long objects, long bytes, long bytesOnlyThere, long moving, long releasing, long shredded,
+            long deadBytes,
+            Optional<Instant> backup) {
+        public static final InTarget NONE = new InTarget(0, 0, 0, 0, 0, 0, 0, Optional.empty());
+
+        private InTarget plus(InTarget other) {
+            return new InTarget(objects + other.objects, bytes + other.bytes, bytesOnlyThere + other.bytesOnlyThere,
+                    moving + other.moving,
+                    releasing + other.releasing, shredded + other.shredded, deadBytes + other.deadBytes,
+                    Stream.concat(backup.stream(), other.backup.stream()).max(Comparator.naturalOrder()));
+        }
+    }
+
+    /** The newest count; empty while the first one takes long. */
+    public Optional<Count> latest() {
+        CompletableFuture<Void> counting = begin();
+        try {
+            counting.get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (TimeoutException | ExecutionException _) {
+            // The one before has to do.
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+        synchronized (this) {
+            return Optional.ofNullable(latest);
+        }
+    }
+
+    private synchronized CompletableFuture<Void> begin() {
+        if (running != null && !running.isDone()) {
+            return running;
+        }
+        if (latest != null) {
+            Duration rest = latest.took().multipliedBy(REST);
+            Duration age = Duration.between(latest.at(), clock.instant());
+            if (age.compareTo(rest.compareTo(FRESH) > 0 ? rest : FRESH) < 0) {
+                return CompletableFuture.completedFuture(null);
+            }
+        }
+        CompletableFuture<Void> begun = new CompletableFuture<>();
+        running = begun;
+        Thread.ofVirtual().name("tier-census").start(() -> {
+            try {
+                Count count = count();
+                synchronized (this) {
+                    latest = count;
+                }
+            } catch (ObjectStoreException e) {
+                LOG.warn("what lies in targets cannot be counted now: {}", e.getMessage());
+            } catch (InterruptedException _) {
+                Thread.currentThread().interrupt();
+            } finally {
+                begun.complete(null);
+            }
+        });
+        return begun;
+    }
+
+    private Count count() throws ObjectStoreException, InterruptedException {
+        Instant at = clock.instant();
+        long begin = System.nanoTime();
+        Map<String, InTarget> targets = new TreeMap<>();
+        Map<ContainerName, Map<String, Long>> buckets = new HashMap<>();
+        List<ContainerEntry> page = candidates.containers(Optional.empty(), CONTAINERS);
+        while (!page.isEmpty()) {
+            for (ContainerEntry container : page) {
+                Map<String, InTarget> held = new TreeMap<>();
+                try {
+                    count(container.ref(), held, begin);
+                } catch (ObjectStoreException.Damaged | ObjectStoreException.Unavailable e) {
+                    LOG.warn("bucket {} is not counted in full: {}", container.name(), e.getMessage());
+                }
+                held.forEach((target, in) -> {
+                    targets.merge(target, in, InTarget::plus);
+                    if (in.bytesOnlyThere() > 0) {
+                        buckets.computeIfAbsent(container.name(), _ -> new TreeMap<>()).put(target,
+                                in.bytesOnlyThere());
+                    }
+                });
+            }
+            page = candidates.containers(Optional.of(page.getLast().name()), CONTAINERS);
+        }
+        long[] gone = new long[2];
+        try {
+            LostObjectList.read(lost.list(), object -> {
+                if (isLost(object)) {
+                    gone[0]++;
+                    gone[1] += object.size();
+                }
+            });
+        } catch (IOException | RuntimeException e) {
+            LOG.warn("lost objects are not counted in full, since {} cannot be read: {}", lost.list(), e.toString());
+        }
+        return new Count(at, Duration.ofNanos(System.nanoTime() - begin), targets, buckets, gone[0], gone[1]);
+    }
+
+    /**
+     * Tells of objects whose bytes went with a former node, out of the next lines of the list of the restore.
+     *
+     * @return the line behind which it goes on; empty at the end
+     */
+    public Optional<Long> lost(long behind, LostObjects told) throws IOException {
+        long read = LostObjectList.read(lost.list(), behind, LINES, object -> {
+            if (isLost(object)) {
+                told.lost(object);
+            }
+        });
+        return read < LINES ? Optional.empty() : Optional.of(behind + read);
+    }
+
+    /** Whether the bytes of a version, which may have expired, went with a former node. */
+    public boolean isLost(ContainerRef container, ObjectKey key, VersionId version) throws ObjectStoreException {
+        Optional<Candidate> now = Files.exists(lost.list())
+                ? candidates.exact(container, key, version)
+                : Optional.empty();
+        return now.isPresent() && lost.chunks().isLost(container, now.get().generation());
+    }
+
+    private boolean isLost(LostObject object) throws IOException {
+        try {
+            Optional<ContainerRef> container = lost.containers().findContainer(object.container())
+                    .map(entry -> entry.ref());
+            // One that has expired is told of among the expired ones, where it can be brought back from or not.
+            return container.isPresent()
+                    && candidates.place(container.get(), object.key(), object.version()).isPresent()
+                    && isLost(container.get(), object.key(), object.version());
+        } catch (ObjectStoreException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+
+    private void count(ContainerRef container, Map<String, InTarget> targets, long begin)
+            throws ObjectStoreException, InterruptedException {
+        for (ContainerBackups.Recorded backup : backups.recorded(container)) {
+            targets.merge(backup.object().target(), new InTarget(0, 0, 0, 0, 0, 0, 0,
+                    BackupName.of(new CloudKey(backup.object().key())).map(BackupName::made)), InTarget::plus);
+        }
+        long pageBegin = System.nanoTime();
+        List<Cohort> cohorts = transitions.cohorts(container, 0, COHORTS);
+        while (!cohorts.isEmpty()) {
+            cohorts.forEach(cohort -> count(cohort, targets));
+            pageBegin = rest(begin, pageBegin);
+            cohorts = cohorts.size() < COHORTS
+                    ? List.of()
+                    : transitions.cohorts(container, cohorts.getLast().number(), COHORTS);
+        }
+        List<RemoteObjects.Held> packs = remote.page(container, 0, RemoteObjects.PAGE);
+        while (!packs.isEmpty()) {
+            packs.stream().filter(pack -> pack.dead() > 0).forEach(pack -> targets.merge(pack.object().target(),
+                    new InTarget(0, 0, 0, 0, 0, 0, pack.dead(), Optional.empty()), InTarget::plus));
+            pageBegin = rest(begin, pageBegin);
+            packs = remote.page(container, packs.getLast().id(), RemoteObjects.PAGE);
+        }
+    }
+
+    /** Answers when the next page begins. */
+    private static long rest(long begin, long pageBegin) throws InterruptedException {
+        long now = System.nanoTime();
+        if (now - begin > UNHURRIED.toNanos()) {
+            TimeUnit.NANOSECONDS.sleep(3 * (now - pageBegin));
+        }
+        return System.nanoTime();
+    }
+
+    private void count(Cohort cohort, Map<String, InTarget> targets) {
+        long objects = cohort.intents();
+        switch (cohort.course().state()) {
+            case TransitionState.Committed there -> targets.merge(there.remote().target(),
+                    new InTarget(objects, cohort.bytes(), 0, 0, objects, 0, 0, Optional.empty()), InTarget::plus);
+            case TransitionState.Released there -> targets.merge(there.remote().target(),
+                    new InTarget(objects, cohort.bytes(), cohort.bytes(), 0, 0,
+                            keys.isShredded(there.remote().key()) ? objects : 0, 0, Optional.empty()),
+                    InTarget::plus);
+            case TransitionState.Planned _,TransitionState.Uploading _,TransitionState.Uploaded _,TransitionState.Verified _,TransitionState.Fetching _,TransitionState.Fetched _ ->
+                targets.merge(switch (cohort.course().movement()) {
+                    case Movement.Tier tier -> tier.target();
+                    case Movement.Recall _ -> MeteredTransitions.HERE;
+                }, new InTarget(0, 0, 0, objects, 0, 0, 0, Optional.empty()), InTarget::plus);
+            case TransitionState.Recalled _,TransitionState.Abandoned _ -> {
+            }
+        }
+    }
+}

@@ -1,0 +1,123 @@
+package io.spillway.tiering.target;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+import io.spillway.cluster.api.name.NodeId;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.registry.TargetRecords;
+import io.spillway.cluster.api.registry.TargetRecords.TargetRecord;
+import io.spillway.cluster.conscience.Conscience;
+import io.spillway.cluster.directory.engine.DirectoryEngine;
+import io.spillway.cluster.directory.engine.GroupMember;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps leadership on a node that has mounted all folder targets, because tiering runs on the leader. Each node
+ * records its number of missing mounts in the directory; the leader steps down for a node that misses fewer.
+ */
+public final class MountMonitor implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(MountMonitor.class);
+    private static final String LACKS = "lacks-folders/";
+    private static final Duration LOOK_EVERY = Duration.ofSeconds(5);
+    /** Looks in a row before it gives way. If a share is gone for all nodes, they have told so by then. */
+    private static final int SURE_AFTER = 3;
+    /** Looks until it gives way again, since the others may have a reason to hand the lead back. */
+    private static final int REST = 60;
+
+    private final TargetRecords records;
+    private final TargetProviders providers;
+    private final DirectoryEngine directory;
+    private final Conscience conscience;
+    private final NodeId self;
+    private final Thread thread = Thread.ofVirtual().name("target-folders").unstarted(this::follow);
+    private @Nullable FutureTask<Long> reading;
+    private int lacking;
+    private int resting;
+
+    public MountMonitor(TargetRecords records, TargetProviders providers, DirectoryEngine directory,
+            Conscience conscience, NodeId self) {
+        this.records = records;
+        this.providers = providers;
+        this.directory = directory;
+        this.conscience = conscience;
+        this.self = self;
+    }
+
+    public void start() {
+        thread.start();
+    }
+
+    private void follow() {
+        try {
+            while (true) {
+                Thread.sleep(LOOK_EVERY);
+                try {
+                    if (conscience.nodes() > 1) {
+                        look();
+                    }
+                } catch (ExecutionException | ObjectStoreException | RuntimeException e) {
+                    LOG.debug("the folders of targets are looked at again soon", e);
+                }
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void look() throws ExecutionException, InterruptedException, ObjectStoreException {
+        long lacks = count(records.list().stream().filter(TargetProviders::isFolder).toList());
+        if (lacks != toldBy(self)) {
+            directory.texts().keep(LACKS + self, String.valueOf(lacks));
+        }
+        lacking = lacks > 0 ? lacking + 1 : 0;
+        resting = Math.max(0, resting - 1);
+        if (lacking < SURE_AFTER || resting > 0 || !directory.leads()) {
+            return;
+        }
+        List<NodeId> better = directory.members().stream().map(member -> GroupMember.nodeOf(member.name()))
+                .filter(node -> conscience.reaches(node) && conscience.mark(node).isEmpty() && toldBy(node) < lacks)
+                .toList();
+        if (!better.isEmpty()) {
+            LOG.warn(
+                    "the folder of a target is not mounted on this node, so another one is to lead. Mount it here too");
+            resting = REST;
+            directory.handOver(better::contains);
+        }
+    }
+
+    private long toldBy(NodeId node) {
+        return directory.texts().find(LACKS + node).map(Long::parseLong).orElse(0L);
+    }
+
+    /** How many are not mounted. A share may hang for ever: then all count, and its thread is waited for again by the next look. */
+    private long count(List<TargetRecord> folders) throws ExecutionException, InterruptedException {
+        if (folders.isEmpty()) {
+            return 0;
+        }
+        FutureTask<Long> task = reading;
+        if (task == null || task.isDone()) {
+            task = new FutureTask<>(
+                    () -> folders.stream().filter(folder -> !providers.of(folder).isMounted(folder.settings()))
+                            .count());
+            reading = task;
+            Thread.ofPlatform().daemon().name("target-markers").start(task);
+        }
+        try {
+            return task.get(LOOK_EVERY.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (TimeoutException _) {
+            return folders.size();
+        }
+    }
+
+    @Override
+    public void close() {
+        thread.interrupt();
+    }
+}

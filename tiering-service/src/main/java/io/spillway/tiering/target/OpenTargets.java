@@ -1,0 +1,352 @@
+package io.spillway.tiering.target;
+
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+import io.spillway.cloud.api.CloudException;
+import io.spillway.cloud.api.CloudReader;
+import io.spillway.cloud.api.CloudRef;
+import io.spillway.cloud.api.CloudStore;
+import io.spillway.cloud.api.Listing;
+import io.spillway.cloud.api.MeteredCloudStore;
+import io.spillway.cloud.api.MeteredCloudStore.CloudUsage;
+import io.spillway.cloud.api.PacedCloudStore;
+import io.spillway.cloud.api.StoredObject;
+import io.spillway.cloud.api.TargetIdentity;
+import io.spillway.cloud.api.owner.Owner;
+import io.spillway.cloud.api.owner.TargetOwnership;
+import io.spillway.cloud.api.pair.PairedCloudStore;
+import io.spillway.cloud.api.pair.PairedReader;
+import io.spillway.cloud.api.provider.TargetOptions;
+import io.spillway.cluster.api.name.ClusterId;
+import io.spillway.cluster.api.object.ObjectStat;
+import io.spillway.cluster.api.registry.TargetRecords;
+import io.spillway.cluster.api.registry.TargetRecords.TargetRecord;
+import io.spillway.tier.read.ReadableTargets.ReadableTarget;
+import io.spillway.tier.target.Compression;
+import io.spillway.tier.target.Target;
+import io.spillway.tier.target.Targets;
+import io.spillway.tiering.keys.AccountKeys;
+import io.spillway.tiering.keys.TargetKeys;
+import io.spillway.tiering.keys.TargetKeys.Encryption;
+
+/**
+ * The targets of the namespace, opened when they are first asked for and kept open. A record that changes is opened anew;
+ * what was open before stays so until the appliance stops, for the calls that are under way.
+ */
+public final class OpenTargets implements Targets, AutoCloseable {
+    private final TargetRecords records;
+    private final TargetProviders providers;
+    private final ClusterId cluster;
+    private final AccountKeys keys;
+    private final TargetBudget budget;
+    private final InstantSource clock;
+    private final Supplier<Optional<UUID>> otherSite;
+    /** As many as there are targets. */
+    private final Map<String, Opened> open = new HashMap<>();
+    /** As many as rules and pointers name. */
+    private final Map<String, Pair> pairs = new HashMap<>();
+    /** As many as there are targets. */
+    private final Map<String, Owner> owners = new ConcurrentHashMap<>();
+    /** As many as there were changes of targets since the start, which an operator makes by hand. */
+    private final List<CloudStore> retired = new ArrayList<>();
+
+    /**
+     * A target in use.
+     *
+     * @param store for clients, who never wait for a pace
+     * @param paced the same for the appliance's own work
+     */
+    private record Opened(TargetRecord record, MeteredCloudStore store, PacedCloudStore paced, TargetKeys keys,
+            TargetRateLimit pace, Compression compression) {}
+
+    /** Two targets as one, each with its own pace, budget and counts. It knows which of them answers faster. */
+    private record Pair(Opened first, Opened second, PairedCloudStore store, PairedCloudStore paced) {
+        Pair(Opened first, Opened second) {
+            this(first, second, new PairedCloudStore(first.store(), second.store()),
+                    new PairedCloudStore(first.paced(), second.paced()));
+        }
+    }
+
+    /** @param otherSite the cluster of the other site of a pair, if there is one */
+    public OpenTargets(TargetRecords records, TargetProviders providers, ClusterId cluster, AccountKeys keys,
+            TargetBudget budget, InstantSource clock, Supplier<Optional<UUID>> otherSite) {
+        this.otherSite = otherSite;
+        this.budget = budget;
+        this.records = records;
+        this.providers = providers;
+        this.cluster = cluster;
+        this.keys = keys;
+        this.clock = clock;
+    }
+
+    /** The engine moves and removes nothing in a target that is another site's, so that is not there for it. */
+    @Override
+    public Optional<Target> find(String name) {
+        return isPair(name)
+                ? pair(name).filter(both -> !isReadOnly(both.first()) && !isReadOnly(both.second()))
+                        .map(both -> Target.pair(target(both.first()), target(both.second()), both.paced()))
+                : opened(name).filter(target -> !isReadOnly(target)).map(this::target);
+    }
+
+    private static boolean isReadOnly(Opened target) {
+        return TargetRequest.isReadOnly(target.record().settings());
+    }
+
+    @Override
+    public Optional<Target> findReadOnly(String name) {
+        return isPair(name) ? Optional.empty() : opened(name).filter(OpenTargets::isReadOnly).map(this::target);
+    }
+
+    private Target target(Opened target) {
+        Map<String, String> settings = target.record().settings();
+        return new Target(target.record().name(), shownClass(target.record()), target.paced(),
+                () -> confirm(target.record(), target.paced()), target.keys(), target.compression())
+                .with(TargetRequest.layout(settings), Optional.of(TargetRequest.packs(settings)));
+    }
+
+    /** The store of a target that is none of a pair, for one who does not wait for its pace. */
+    public Optional<CloudStore> withoutRateLimit(String name) {
+        return opened(name).map(Opened::store);
+    }
+
+    private static boolean isPair(String name) {
+        return TargetRecords.members(name).size() == 2;
+    }
+
+    /** Empty if one of the two is not there. */
+    @SuppressWarnings("ReferenceEquality") // the same one is meant
+    private Optional<Pair> pair(String name) {
+        Optional<Opened> first = opened(TargetRecords.members(name).getFirst());
+        Optional<Opened> second = opened(TargetRecords.members(name).getLast());
+        if (first.isEmpty() || second.isEmpty()) {
+            return Optional.empty();
+        }
+        synchronized (open) {
+            return Optional.of(pairs.compute(name, (_, known) -> known != null && known.first() == first.get()
+                    && known.second() == second.get() ? known : new Pair(first.get(), second.get())));
+        }
+    }
+
+    @Override
+    public List<String> names() {
+        return records.list().stream().filter(record -> !TargetRequest.isReadOnly(record.settings()))
+                .map(TargetRecord::name).toList();
+    }
+
+    @Override
+    public Optional<Rest> rest(String name) {
+        return TargetRecords.members(name).stream().flatMap(member -> restOfOne(member).stream())
+                .max(Comparator.comparing(Rest::until));
+    }
+
+    private Optional<Rest> restOfOne(String name) {
+        return opened(name).flatMap(target -> budget.usedUpUntil(name, target.pace()))
+                .map(until -> new Rest("the budget of target " + name + " is used up", until));
+    }
+
+    /** How the limits of a target's day and month stand. */
+    public List<TargetBudget.Standing> budget(TargetRecord target) {
+        return budget.standing(target.name(), TargetRateLimit.of(target.settings()));
+    }
+
+    @Override
+    public Optional<Evacuation> evacuation(String name) {
+        return TargetRecords.members(name).stream().flatMap(member -> records.find(member).stream())
+                .flatMap(record -> EvacuationSetting.of(record.settings()).stream()).findFirst();
+    }
+
+    private void confirm(TargetRecord record, CloudStore store) throws CloudException {
+        TargetOwnership ownership = TargetOwnership.of(store);
+        Owner expected = new Owner(cluster.value(), record.ownerEpoch());
+        try {
+            ownership.confirm(expected);
+            owners.put(record.name(), expected);
+        } catch (CloudException.Refused e) {
+            Optional<Owner> other = ownership.owner();
+            other.ifPresent(owner -> owners.put(record.name(), owner));
+            if (other.filter(owner -> otherSite.get().filter(owner.cluster()::equals).isPresent()).isPresent()) {
+                leaveToOtherSite(record);
+                // No alarm: this one call comes too late, and the next ones only read.
+                throw new CloudException.Unavailable("target " + record.name()
+                        + " was taken over by the other site, and is only read from here now", Duration.ofSeconds(1),
+                        e);
+            }
+            throw e;
+        }
+    }
+
+    /** The other site takes the writes now and has taken the target over. This one goes on reading there. */
+    private void leaveToOtherSite(TargetRecord record) {
+        if (records.find(record.name()).filter(record::equals).isPresent()) {
+            Map<String, String> settings = new HashMap<>(record.settings());
+            settings.put(TargetOptions.READ_ONLY, "on");
+            records.put(new TargetRecord(record.name(), record.kind(), record.fingerprint(), record.ownerEpoch(),
+                    settings, record.credentials()));
+        }
+    }
+
+    /** Whether the bytes of any target are encrypted from now on. */
+    public boolean anyEncrypted() {
+        return records.list().stream()
+                .anyMatch(record -> TargetRequest.encryption(record.settings()) == Encryption.ON);
+    }
+
+    /** The keys of a target and of those that its objects are encrypted with. */
+    public Optional<TargetKeys> keys(String name) {
+        return opened(name).map(Opened::keys);
+    }
+
+    public void claimed(String name, Owner owner) {
+        owners.put(name, owner);
+    }
+
+    /** Whose the target was when somebody last looked, for people. */
+    public String owner(TargetRecord target) {
+        Owner seen = owners.get(target.name());
+        if (seen == null) {
+            return "not asked yet";
+        }
+        if (!seen.cluster().equals(cluster.value())) {
+            return otherSite.get().filter(seen.cluster()::equals).isPresent()
+                    ? "the other site"
+                    : "cluster " + seen.cluster();
+        }
+        return seen.epoch() == target.ownerEpoch() ? "this node" : "another node";
+    }
+
+    /** The same for clients' reads, which want less of a target: of a pair, one is enough. */
+    public Optional<ReadableTarget> readable(String name) {
+        return readable(name, Opened::store, Pair::store);
+    }
+
+    /** The same for reads of the appliance's own work, which keep the target's pace and count for its budget. */
+    public Optional<ReadableTarget> readableAtPace(String name) {
+        return readable(name, Opened::paced, Pair::paced);
+    }
+
+    private Optional<ReadableTarget> readable(String name, Function<Opened, CloudStore> way,
+            Function<Pair, PairedCloudStore> wayToBoth) {
+        if (!isPair(name)) {
+            return opened(name)
+                    .map(target -> new ReadableTarget(target.store().identity(), way.apply(target), target.keys()));
+        }
+        Optional<Pair> both = pair(name);
+        if (both.isPresent()) {
+            return Optional.of(new ReadableTarget(both.get().store().identity(), wayToBoth.apply(both.get()).reader(),
+                    both.get().first().keys()));
+        }
+        String first = TargetRecords.members(name).getFirst();
+        String second = TargetRecords.members(name).getLast();
+        return opened(first)
+                .map(target -> new ReadableTarget(TargetIdentity.pair(target.record().fingerprint(), ""),
+                        new PairedReader(way.apply(target), new Missing(second)), target.keys()))
+                .or(() -> opened(second)
+                        .map(target -> new ReadableTarget(TargetIdentity.pair("", target.record().fingerprint()),
+                                new PairedReader(new Missing(first), way.apply(target)), target.keys())));
+    }
+
+    /** Stands for a target of a pair that this node has no record of, such as after a restore from the other one. */
+    private record Missing(String name) implements CloudReader {
+        private CloudException.Refused away() {
+            return new CloudException.Refused("reading from target " + name, "this node does not have it; add it");
+        }
+
+        @Override
+        public CloudContent open(CloudRef ref, ReadRange range) throws CloudException {
+            throw away();
+        }
+
+        @Override
+        public StoredObject stat(CloudRef ref) throws CloudException {
+            throw away();
+        }
+
+        @Override
+        public Listing list(String prefix, Listing.ListCursor after, int limit) throws CloudException {
+            throw away();
+        }
+
+        @Override
+        public UploadListing uploads(String prefix, Listing.ListCursor after, int limit) throws CloudException {
+            throw away();
+        }
+    }
+
+    /**
+     * What was asked of a target since it was opened.
+     *
+     * @param held how long calls have waited for the target's pace
+     * @param sent bytes of objects that were moved there
+     */
+    public record Use(CloudUsage calls, Duration held, Compression.Sent sent) {}
+
+    /** Empty if it has not been opened. */
+    public Optional<Use> use(String name) {
+        synchronized (open) {
+            return Optional.ofNullable(open.get(name))
+                    .map(target -> new Use(target.store().usage(), target.paced().held(),
+                            target.compression().sent()));
+        }
+    }
+
+    /** What readers see as the class of objects that are in the target only: its own name unless it was given one. */
+    public static String shownClass(TargetRecord record) {
+        String shown = record.settings().get(TargetOptions.CLASS);
+        // That class is how clients, and the S3 server, know objects whose bytes are here.
+        return shown == null || shown.equals(ObjectStat.STANDARD) ? record.name() : shown;
+    }
+
+    private Optional<Opened> opened(String name) {
+        Optional<TargetRecord> record = records.find(name);
+        if (record.isEmpty()) {
+            return Optional.empty();
+        }
+        synchronized (open) {
+            Opened known = open.get(name);
+            if (known == null || !known.record().equals(record.get())) {
+                if (known != null) {
+                    retired.add(known.store());
+                }
+                CloudStore plain = TargetProviders.open(providers.of(record.get()), record.get().settings(),
+                        record.get().credentials());
+                // Counts are since the start, whatever was changed meanwhile.
+                MeteredCloudStore store = known == null ? new MeteredCloudStore(plain) : known.store().over(plain);
+                boolean compresses = !"off".equals(record.get().settings().get(TargetRequest.COMPRESSION));
+                Compression compression = known != null && known.compression().isOn() == compresses
+                        ? known.compression()
+                        : compresses ? Compression.on() : Compression.off();
+                TargetRateLimit pace = TargetRateLimit.of(record.get().settings());
+                PacedCloudStore paced = new PacedCloudStore(store, () -> pace.at(clock.instant()),
+                        (bytes, calls) -> budget.use(name, pace.zone(), bytes, calls));
+                TargetRecord found = record.get();
+                known = new Opened(found, store, paced,
+                        new TargetKeys(keys, paced, () -> confirm(found, paced), cluster, found.name(),
+                                TargetRequest.encryption(found.settings())),
+                        pace, compression);
+                open.put(name, known);
+            }
+            return Optional.of(known);
+        }
+    }
+
+    @Override
+    public void close() {
+        synchronized (open) {
+            open.values().forEach(target -> target.store().close());
+            open.clear();
+            retired.forEach(CloudStore::close);
+            retired.clear();
+        }
+    }
+}

@@ -1,0 +1,156 @@
+package io.spillway.tiering.target;
+
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+import io.spillway.cloud.api.CloudException;
+import io.spillway.cloud.api.CloudStore;
+import io.spillway.cloud.api.Listing.ListCursor;
+import io.spillway.cloud.api.owner.Owner;
+import io.spillway.cloud.api.owner.TargetOwnership;
+import io.spillway.cloud.api.provider.InvalidTargetException;
+import io.spillway.cloud.api.provider.TargetOptions;
+import io.spillway.cloud.api.provider.TargetProvider;
+import io.spillway.cluster.api.account.CredentialsException;
+import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.name.ClusterId;
+import io.spillway.cluster.api.registry.TargetRecords.TargetRecord;
+import io.spillway.tier.encryption.EncryptionKeys;
+import io.spillway.tier.pack.NativeName;
+import io.spillway.tier.target.Compression;
+import io.spillway.tier.target.Target;
+import io.spillway.tier.target.Target.Layout;
+import io.spillway.tiering.TierException;
+import io.spillway.tiering.keys.RecoveredKeys;
+import io.spillway.tiering.keys.RecoveryKey;
+import io.spillway.tiering.keys.TargetKeys.Encryption;
+
+/** The target that a restore reads, opened from command line options because its record was lost with the node. */
+public final class RestoreSource implements AutoCloseable {
+    private final TargetRequest request;
+    private final Map<String, String> settings;
+    private final CloudStore store;
+    private final TargetOwnership ownership;
+    private EncryptionKeys keys = EncryptionKeys.NONE;
+
+    private RestoreSource(TargetRequest request, Map<String, String> settings, CloudStore store,
+            TargetOwnership ownership) {
+        this.request = request;
+        this.settings = settings;
+        this.store = store;
+        this.ownership = ownership;
+    }
+
+    /**
+     * Opens a place that is a target already, and changes nothing there.
+     *
+     * @throws TierException if it is none, or cannot be reached
+     */
+    public static RestoreSource open(TargetRequest request, TargetProviders providers) throws TierException {
+        TargetProvider provider = providers.of(request.type());
+        Map<String, String> settings = new HashMap<>();
+        try {
+            TargetOptions options = providers.options(request);
+            settings.putAll(provider.discoverExisting(options,
+                    TargetDiscovery.withDefaultProxy(provider.settingsOfExisting(options))));
+        } catch (InvalidTargetException e) {
+            throw new TierException(e);
+        } catch (CloudException | IllegalArgumentException e) {
+            throw new TierException("target " + request.name() + ": " + e.getMessage(), e);
+        }
+        request.setting(TargetOptions.CLASS).ifPresent(shown -> settings.put(TargetOptions.CLASS, shown));
+        settings.put(TargetRequest.COMPRESSION, request.compression());
+        settings.putAll(request.packs());
+        CloudStore store = TargetProviders.open(provider, settings, request.credentials());
+        try {
+            return new RestoreSource(request, settings, store, TargetOwnership.of(store));
+        } catch (CloudException e) {
+            store.close();
+            throw new TierException("target " + request.name() + ": " + e.getMessage(), e);
+        }
+    }
+
+    /** Whose it is. */
+    public ClusterId cluster() throws TierException {
+        try {
+            return ownership.owner().map(owner -> new ClusterId(owner.cluster()))
+                    .orElseThrow(() -> new TierException("target " + request.name()
+                            + " belongs to no cluster, so no node has left backups there; see that bucket, folder and"
+                            + " prefix are those of the lost node"));
+        } catch (CloudException e) {
+            throw new TierException("target " + request.name() + ": " + e.getMessage(), e);
+        }
+    }
+
+    /**
+     * Opens the keys that its backups and objects are encrypted with, if they are.
+     *
+     * @param recovery empty if the operator has named none
+     * @throws CredentialsException if they are, and this is not the right one
+     */
+    public RecoveredKeys unlock(Optional<RecoveryKey> recovery, RecoveredKeys.Missing missing)
+            throws CredentialsException, TierException {
+        try {
+            RecoveredKeys opened = RecoveredKeys.in(store, request.name(), cluster(), recovery, missing);
+            Encryption encryption = request.encryption(opened.there());
+            settings.put(TargetRequest.ENCRYPTION, encryption.toString());
+            settings.put(TargetOptions.LAYOUT, TargetRequest.text(layout(encryption)));
+            keys = opened;
+            return opened;
+        } catch (CloudException e) {
+            throw new TierException("target " + request.name() + ": " + e.getMessage(), e);
+        }
+    }
+
+    /** As the operator says, or else as the lost node had it: objects under their own names tell that. */
+    private Layout layout(Encryption encryption) throws TierException, CloudException {
+        return request.setting(TargetOptions.LAYOUT).isEmpty() && encryption == Encryption.OFF
+                && !store.list(NativeName.FOLDER, ListCursor.START, 1).items().isEmpty()
+                        ? Layout.NATIVE
+                        : request.layout();
+    }
+
+    public Target target() {
+        return new Target(request.name(), settings.getOrDefault(TargetOptions.CLASS, request.name()), store,
+                () -> ownership.owner(), keys, Compression.off());
+    }
+
+    public TargetOwnership ownership() {
+        return ownership;
+    }
+
+    /**
+     * How the restored node is to know it, now that it is its own.
+     *
+     * @param former the lost node's settings of it. Those for costs, limits and the network stay, unless the operator has named others
+     * @param level of the restored appliance
+     */
+    public TargetRecord record(Owner owner, Map<String, String> former, FormatLevel level) {
+        return new TargetRecord(request.name(), request.type(), store.identity().fingerprint(), owner.epoch(),
+                restored(request, settings, former, level), request.credentials());
+    }
+
+    static Map<String, String> restored(TargetRequest request, Map<String, String> settings, Map<String, String> former,
+            FormatLevel level) {
+        Map<String, String> all = new HashMap<>(settings);
+        if (request.setting(TargetOptions.PROXY).isEmpty()
+                && (!former.isEmpty() || !level.isAtLeast(FormatLevel.V24))) {
+            // The default served only to fetch the backups.
+            all.remove(TargetOptions.PROXY);
+        }
+        all.putAll(TargetRateLimit.among(former));
+        Stream.of(TargetOptions.CLASS, TargetRequest.COMPRESSION, TargetRequest.PACK_SIZE, TargetRequest.PACK_OBJECTS,
+                TargetRequest.ACCOUNTS, TargetOptions.PROXY, TargetOptions.CA)
+                .filter(key -> former.containsKey(key) && request.setting(key).isEmpty())
+                .forEach(key -> all.put(key, former.get(key)));
+        return all;
+    }
+
+    @Override
+    public void close() throws IOException {
+        store.close();
+    }
+}

@@ -1,0 +1,244 @@
+package io.spillway.tiering.target;
+
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+import io.spillway.cluster.api.name.NodeId;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.registry.KeptTexts;
+import io.spillway.cluster.api.text.DataSize;
+import io.spillway.tiering.TierException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Tracks each target's daily and monthly usage against its budget. Client reads are neither counted nor limited. Each
+ * node records its own usage, and the budget applies to the sum. A kill may lose the last few seconds.
+ */
+public final class TargetBudget implements AutoCloseable {
+    private static final Pattern LIMIT = Pattern.compile("(\\S+?) ?([A-Za-z]*)/(day|month)");
+    private static final String CALLS = "calls";
+    private static final Duration KEPT_EVERY = Duration.ofSeconds(10);
+    private static final Logger LOG = LoggerFactory.getLogger(TargetBudget.class);
+
+    private static final Duration OTHERS_EVERY = Duration.ofSeconds(1);
+    /** How long an end waits for the other nodes. */
+    private static final Duration CLOSING = Duration.ofSeconds(2);
+    private static final String NAME = "used/";
+
+    private final KeptTexts texts;
+    private final String own;
+    private final Clock clock;
+    /** Used by this node: as many as there were targets. */
+    private final Map<String, Used> targets;
+    private List<Map<String, Used>> others = List.of();
+    private long readOthers = System.nanoTime();
+    private long kept = System.nanoTime();
+
+    private enum Unit {
+        BYTES, CALLS
+    }
+
+    private enum Period {
+        DAY, MONTH
+    }
+
+    /** The most that may be used in each day or month. */
+    record Limit(Unit unit, long most, Period period, String written) {
+        /**
+         * Reads limits such as {@code 500GiB/day, 100000 calls/day}.
+         *
+         * @throws TierException if they cannot be understood
+         */
+        static List<Limit> all(String written) throws TierException {
+            List<Limit> limits = new ArrayList<>();
+            for (String each : written.split(",", -1)) {
+                limits.add(one(each.strip()));
+            }
+            return limits;
+        }
+
+        private static Limit one(String written) throws TierException {
+            Matcher parts = LIMIT.matcher(written);
+            try {
+                if (parts.matches()) {
+                    boolean calls = parts.group(2).equals(CALLS);
+                    long most = calls
+                            ? Long.parseLong(parts.group(1))
+                            : DataSize.parse(parts.group(1) + parts.group(2)).bytes();
+                    if (most > 0) {
+                        return new Limit(calls ? Unit.CALLS : Unit.BYTES, most,
+                                Period.valueOf(parts.group(3).toUpperCase(Locale.ROOT)), written);
+                    }
+                }
+            } catch (IllegalArgumentException _) {
+                // As one that does not look like a limit at all.
+            }
+            throw new TierException("\"" + written + "\" is no budget; write it like \"500GiB/day, 10TiB/month,"
+                    + " 100000 calls/day\"; none lifts it");
+        }
+    }
+
+    /** A limit, and how much of it is used now. */
+    public record Standing(String limit, double part, String text) {}
+
+    /** Bytes and calls of the day and the month that the day is in. */
+    private static final class Used {
+        private LocalDate day = LocalDate.EPOCH;
+        private final long[][] amounts = new long[Period.values().length][Unit.values().length];
+
+        /** A clock that was far ahead must not keep a day open for years. */
+        void turn(LocalDate today) {
+            if (today.isAfter(day) || today.isBefore(day.minusDays(1))) {
+                if (!today.withDayOfMonth(1).equals(day.withDayOfMonth(1))) {
+                    amounts[Period.MONTH.ordinal()] = new long[Unit.values().length];
+                }
+                amounts[Period.DAY.ordinal()] = new long[Unit.values().length];
+                day = today;
+            }
+        }
+
+        void add(Used other) {
+            for (int period = 0; period < amounts.length; period++) {
+                for (int unit = 0; unit < amounts[period].length; unit++) {
+                    amounts[period][unit] += other.amounts[period][unit];
+                }
+            }
+        }
+
+        long of(Limit limit) {
+            return amounts[limit.period().ordinal()][limit.unit().ordinal()];
+        }
+    }
+
+    /** Goes on with what this node has used before. */
+    public TargetBudget(KeptTexts texts, NodeId node, Clock clock) {
+        this.texts = texts;
+        this.own = NAME + node;
+        this.clock = clock;
+        this.targets = texts.find(own).map(TargetBudget::read).orElseGet(TreeMap::new);
+    }
+
+    private static Map<String, Used> read(String text) {
+        Map<String, Used> targets = new TreeMap<>();
+        text.lines().forEach(line -> {
+            String[] words = line.split(" ", -1);
+            Used used = new Used();
+            used.day = LocalDate.parse(words[1]);
+            for (int i = 0; i < 4; i++) {
+                used.amounts[i / 2][i % 2] = Long.parseLong(words[2 + i]);
+            }
+            targets.put(words[0], used);
+        });
+        return targets;
+    }
+
+    /** Counts a call, or bytes that went one way or the other. */
+    public void use(String target, ZoneId zone, long bytes, long calls) {
+        Optional<String> due = count(target, zone, bytes, calls);
+        // Others count meanwhile, since this waits for other nodes.
+        due.ifPresent(this::keep);
+    }
+
+    private synchronized Optional<String> count(String target, ZoneId zone, long bytes, long calls) {
+        Used used = targets.computeIfAbsent(target, _ -> new Used());
+        used.turn(today(zone));
+        for (long[] period : used.amounts) {
+            period[Unit.BYTES.ordinal()] += bytes;
+            period[Unit.CALLS.ordinal()] += calls;
+        }
+        if (System.nanoTime() - kept <= KEPT_EVERY.toNanos()) {
+            return Optional.empty();
+        }
+        kept = System.nanoTime();
+        return Optional.of(text());
+    }
+
+    private LocalDate today(ZoneId zone) {
+        return LocalDate.ofInstant(clock.instant(), zone);
+    }
+
+    /** By all nodes. */
+    private Used used(String target, ZoneId zone) {
+        if (System.nanoTime() - readOthers >= 0) {
+            others = texts.all(NAME).entrySet().stream().filter(node -> !node.getKey().equals(own))
+                    .map(node -> read(node.getValue())).toList();
+            readOthers = System.nanoTime() + OTHERS_EVERY.toNanos();
+        }
+        Used all = new Used();
+        all.day = today(zone);
+        Stream.concat(Stream.of(targets), others.stream()).flatMap(node -> Stream.ofNullable(node.get(target)))
+                .forEach(used -> {
+                    used.turn(all.day);
+                    all.add(used);
+                });
+        return all;
+    }
+
+    /** How the limits of a target stand. */
+    public synchronized List<Standing> standing(String target, TargetRateLimit pace) {
+        Used used = used(target, pace.zone());
+        return pace.budget().stream().map(limit -> new Standing(limit.written(),
+                (double) used.of(limit) / limit.most(),
+                (limit.unit() == Unit.CALLS ? "%,d calls".formatted(used.of(limit)) : new DataSize(used.of(limit)))
+                        + " of " + limit.written()))
+                .toList();
+    }
+
+    /** When the last of the limits that are used up begins anew; empty if there is none. */
+    public synchronized Optional<Instant> usedUpUntil(String target, TargetRateLimit pace) {
+        if (pace.budget().isEmpty()) {
+            return Optional.empty();
+        }
+        Used used = used(target, pace.zone());
+        return pace.budget().stream().filter(limit -> used.of(limit) >= limit.most())
+                .flatMap(limit -> Stream.of(switch (limit.period()) {
+                    case DAY -> used.day.plusDays(1);
+                    case MONTH -> used.day.withDayOfMonth(1).plusMonths(1);
+                })).max(LocalDate::compareTo).map(day -> day.atStartOfDay(pace.zone()).toInstant());
+    }
+
+    private String text() {
+        return targets.entrySet().stream().map(target -> {
+            long[][] amounts = target.getValue().amounts;
+            return "%s %s %d %d %d %d".formatted(target.getKey(), target.getValue().day, amounts[0][0], amounts[0][1],
+                    amounts[1][0], amounts[1][1]);
+        }).collect(Collectors.joining("\n"));
+    }
+
+    private void keep(String text) {
+        try {
+            texts.keep(own, text);
+        } catch (ObjectStoreException e) {
+            LOG.warn("what was used of targets cannot be kept now: {}", e.toString());
+        }
+    }
+
+    @Override
+    public void close() {
+        String text;
+        synchronized (this) {
+            text = text();
+        }
+        if (!text.isEmpty()) {
+            try {
+                boolean _ = Thread.ofVirtual().start(() -> keep(text)).join(CLOSING);
+            } catch (InterruptedException _) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+}

@@ -1,0 +1,89 @@
+package io.spillway.tiering.target;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.ServiceLoader;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+import io.spillway.cloud.api.CloudStore;
+import io.spillway.cloud.api.probe.TargetProbe;
+import io.spillway.cloud.api.provider.TargetCredentials;
+import io.spillway.cloud.api.provider.TargetOptions;
+import io.spillway.cloud.api.provider.TargetProvider;
+import io.spillway.cluster.api.account.Secret;
+import io.spillway.cluster.api.registry.TargetRecords;
+import io.spillway.cluster.api.registry.TargetRecords.TargetRecord;
+import io.spillway.tier.pack.NativeName;
+import io.spillway.tier.pack.PackName;
+import io.spillway.tiering.TierException;
+
+/** The installed target providers, by type. */
+public final class TargetProviders {
+    private final Map<String, TargetProvider> byType = new TreeMap<>();
+
+    private final List<Path> reserved;
+
+    /** Loads the providers on the class path. No target may overlap the data directory or a volume. */
+    public TargetProviders(Path data, List<Path> volumes) {
+        this.reserved = Stream.concat(volumes.stream(), Stream.of(data)).toList();
+        ServiceLoader.load(TargetProvider.class).forEach(provider -> byType.put(provider.type(), provider));
+    }
+
+    /** Converts a request for its provider, and refuses the options that the provider would ignore. */
+    public TargetOptions options(TargetRequest request) throws TierException {
+        request.allowOnly(of(request.type()).options());
+        return new TargetOptions(request.type(), request.settings(), revealed(request.credentials()), reserved);
+    }
+
+    /** Opens a target without sending a request. */
+    public static CloudStore open(TargetProvider provider, Map<String, String> settings, Map<String, Secret> secrets) {
+        TargetCredentials credentials = revealed(secrets);
+        return provider.open(settings, () -> credentials,
+                key -> PackName.of(key).isPresent() || NativeName.is(key) || TargetProbe.isInClassOfPacks(key));
+    }
+
+    /** Describes how a target is reached and verified. */
+    public List<String> details(TargetRecord target) {
+        return of(target).details(target.settings(), revealed(target.credentials()));
+    }
+
+    private static TargetCredentials revealed(Map<String, Secret> secrets) {
+        return new TargetCredentials(secrets.entrySet().stream()
+                .collect(Collectors.toMap(Map.Entry::getKey, secret -> secret.getValue().reveal())));
+    }
+
+    static boolean isFolder(TargetRecord target) {
+        return target.settings().containsKey(TargetOptions.PATH);
+    }
+
+    public TargetProvider of(String type) throws TierException {
+        TargetProvider provider = byType.get(type);
+        if (provider == null) {
+            throw new TierException("there is no type of target \"" + type + "\"; write --type with one of "
+                    + String.join(", ", byType.keySet()));
+        }
+        return provider;
+    }
+
+    /** Returns the provider of a stored target. */
+    public TargetProvider of(TargetRecord record) {
+        TargetProvider provider = byType.get(record.kind());
+        if (provider == null) {
+            throw new IllegalStateException("target " + record.name() + " is of type " + record.kind()
+                    + ", which this version of Spillway does not have; use the version that added it");
+        }
+        return provider;
+    }
+
+    /** The data directory, the volumes, and the folders of all folder targets. */
+    public List<Path> ownFolders(TargetRecords targets) {
+        List<Path> own = new ArrayList<>(reserved);
+        targets.list().stream().filter(TargetProviders::isFolder)
+                .forEach(target -> own.add(Path.of(target.settings().getOrDefault(TargetOptions.PATH, ""))));
+        return own;
+    }
+}

@@ -1,0 +1,214 @@
+package io.spillway.tiering.target;
+
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.time.LocalTime;
+import java.time.ZoneId;
+import java.time.zone.ZoneRulesException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+import io.spillway.cloud.api.PacedCloudStore.Pace;
+import io.spillway.cluster.api.text.DataSize;
+import io.spillway.policy.Weekdays;
+import io.spillway.policy.Window;
+import io.spillway.tiering.TierException;
+
+/** The bandwidth and request limits of moves, recalls and backups on a target. Client reads are never throttled. */
+public final class TargetRateLimit {
+    private static final String BANDWIDTH = "bandwidth";
+    private static final String ZONE = "zone";
+    private static final String CALLS = "calls";
+    private static final String BUDGET = "budget";
+    private static final String NONE = "none";
+    private static final List<String> NAMES = List.of(BANDWIDTH, ZONE, CALLS, BUDGET);
+    private static final Pattern RATE = Pattern
+            .compile("(\\S+?) ?([A-Za-z]*)/s(?: +([a-z]{3}(?:-[a-z]{3})?))?(?: +(\\d\\d:\\d\\d)-(\\d\\d:\\d\\d))?");
+    /** A target gives up a body that takes minutes. */
+    private static final DataSize LEAST = new DataSize(512 << 10);
+    /** Seconds after which the rates repeat. */
+    private static final long WEEK = 7 * 24 * 3600;
+    /** Seconds of which an estimate takes one rate. */
+    private static final long STEP = 15 * 60;
+    private static final String REMEDY = "write it like 20MiB/s, or with other rates for some hours: \"20MiB/s, 5MiB/s mon-fri 08:00-18:00\"; none lifts it";
+
+    private final Map<String, String> settings;
+    private final List<Rate> rates;
+    private final List<TargetBudget.Limit> budget;
+
+    private record Rate(double bytes, Optional<Window> when) {}
+
+    private TargetRateLimit(Map<String, String> settings) throws TierException {
+        this.settings = Map.copyOf(settings);
+        this.rates = List.copyOf(rates(settings));
+        this.budget = settings.containsKey(BUDGET)
+                ? TargetBudget.Limit.all(settings.getOrDefault(BUDGET, ""))
+                : List.of();
+    }
+
+    /** What of a target's settings is its pace. */
+    public static Map<String, String> among(Map<String, String> all) {
+        Map<String, String> own = new HashMap<>(all);
+        own.keySet().retainAll(NAMES);
+        return own;
+    }
+
+    /** That of a target, by its settings. */
+    public static TargetRateLimit of(Map<String, String> all) {
+        try {
+            return new TargetRateLimit(among(all));
+        } catch (TierException e) {
+            throw new IllegalStateException("a pace was stored that cannot be read: " + e.getMessage(), e);
+        }
+    }
+
+    /**
+     * The same with what is given; the rest stays.
+     *
+     * @throws TierException if it cannot be understood
+     */
+    public TargetRateLimit with(Map<String, String> given) throws TierException {
+        Map<String, String> own = new HashMap<>(settings);
+        given.forEach((name, value) -> {
+            if (value.strip().equals(NONE)) {
+                own.remove(name);
+            } else {
+                own.put(name, value.strip());
+            }
+        });
+        if (own.containsKey(CALLS) && !own.getOrDefault(CALLS, "").matches("[1-9]\\d{0,5}")) {
+            throw new TierException(
+                    "\"" + own.get(CALLS) + "\" is no number of calls a second; write 1 to 999999, or none");
+        }
+        return new TargetRateLimit(own);
+    }
+
+    private static List<Rate> rates(Map<String, String> own) throws TierException {
+        ZoneId zone = zone(own.getOrDefault(ZONE, "UTC"));
+        List<Rate> rates = new ArrayList<>();
+        for (String written : own.containsKey(BANDWIDTH)
+                ? own.getOrDefault(BANDWIDTH, "").split(",", -1)
+                : new String[0]) {
+            rates.add(rate(written.strip(), zone));
+        }
+        if (rates.stream().filter(rate -> rate.when().isEmpty()).count() > 1) {
+            throw new TierException("two rates of \"" + own.get(BANDWIDTH) + "\" hold at all times; " + REMEDY);
+        }
+        return rates;
+    }
+
+    private static ZoneId zone(String written) throws TierException {
+        try {
+            return ZoneId.of(written);
+        } catch (ZoneRulesException e) {
+            throw new TierException("there is no time zone \"" + written + "\"; write one like Europe/Paris", e);
+        } catch (DateTimeException e) {
+            throw new TierException("\"" + written + "\" is no time zone; write one like Europe/Paris", e);
+        }
+    }
+
+    private static Rate rate(String written, ZoneId zone) throws TierException {
+        Matcher parts = RATE.matcher(written);
+        if (!parts.matches()) {
+            throw new TierException("\"" + written + "\" is no bandwidth; " + REMEDY);
+        }
+        try {
+            DataSize bytes = DataSize.parse(parts.group(1) + parts.group(2));
+            if (bytes.bytes() < LEAST.bytes()) {
+                throw new TierException(
+                        "a bandwidth of " + bytes + " a second is too little to move large objects; write "
+                                + LEAST + "/s or more");
+            }
+            return new Rate(bytes.bytes(), when(parts, zone));
+        } catch (IllegalArgumentException | DateTimeException e) {
+            throw new TierException("\"" + written + "\" is no bandwidth: " + e.getMessage() + "; " + REMEDY, e);
+        }
+    }
+
+    private static Optional<Window> when(Matcher parts, ZoneId zone) {
+        String days = parts.group(3);
+        String from = parts.group(4);
+        if (days == null && from == null) {
+            return Optional.empty();
+        }
+        Weekdays on = days == null
+                ? Weekdays.ALL
+                : Weekdays.parse(days).orElseThrow(() -> new IllegalArgumentException(days + " are no days"));
+        return Optional.of(new Window(on, from == null ? LocalTime.MIDNIGHT : LocalTime.parse(from),
+                from == null ? LocalTime.MIDNIGHT : LocalTime.parse(parts.group(5)), zone));
+    }
+
+    /** What may be used in a day or a month. */
+    List<TargetBudget.Limit> budget() {
+        return budget;
+    }
+
+    /** Whose days count. */
+    ZoneId zone() {
+        return ZoneId.of(settings.getOrDefault(ZONE, "UTC"));
+    }
+
+    /** What a target's settings are to keep of it. */
+    public Map<String, String> settings() {
+        return settings;
+    }
+
+    /** What holds at this instant: the first rate whose time it is, or the one that has none. */
+    public Pace at(Instant instant) {
+        double bytes = rates.stream().filter(rate -> rate.when().filter(when -> when.isOpen(instant)).isPresent())
+                .findFirst().or(() -> rates.stream().filter(rate -> rate.when().isEmpty()).findFirst())
+                .map(Rate::bytes).orElse(Double.POSITIVE_INFINITY);
+        String calls = settings.get(CALLS);
+        return new Pace(bytes, calls == null ? Double.POSITIVE_INFINITY : Double.parseDouble(calls));
+    }
+
+    /**
+     * How long so many bytes take from now on, by the rates of each time.
+     *
+     * @param otherwise bytes a second at times without a rate
+     */
+    public double seconds(long bytes, Instant now, double otherwise) {
+        double left = bytes;
+        for (long second = 0; second < WEEK; second += STEP) {
+            double limit = at(now.plusSeconds(second)).bytes();
+            double rate = Double.isFinite(limit) ? limit : otherwise;
+            if (left <= rate * STEP) {
+                return second + left / rate;
+            }
+            left -= rate * STEP;
+        }
+        // Each week is like the first.
+        return WEEK * (bytes / (bytes - left));
+    }
+
+    /** Whether there is a rate for all times. */
+    public boolean limitsBytesAlways() {
+        return rates.stream().anyMatch(rate -> rate.when().isEmpty());
+    }
+
+    /** For people; empty if nothing holds the target back. */
+    public Optional<String> text() {
+        return Stream.concat(limits().stream(), Stream.ofNullable(settings.get(BUDGET)))
+                .reduce((limits, budgets) -> limits + "; " + budgets);
+    }
+
+    /** The same without the budget, for which recalls do not wait. */
+    public Optional<String> limits() {
+        List<String> parts = new ArrayList<>();
+        if (settings.containsKey(BANDWIDTH)) {
+            parts.add(settings.get(BANDWIDTH) + (rates.stream().anyMatch(rate -> rate.when().isPresent())
+                    ? " " + settings.getOrDefault(ZONE, "UTC")
+                    : ""));
+        }
+        if (settings.containsKey(CALLS)) {
+            parts.add(settings.get(CALLS) + " calls a second");
+        }
+        return parts.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", parts));
+    }
+}

@@ -1,0 +1,224 @@
+package io.spillway.tiering.target;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+import io.spillway.cloud.api.provider.NetworkSettings;
+import io.spillway.cloud.api.provider.TargetOptions;
+import io.spillway.cloud.api.provider.TargetProvider;
+import io.spillway.cluster.api.account.Secret;
+import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.registry.TargetRecords.TargetRecord;
+import io.spillway.cluster.api.text.DataSize;
+import io.spillway.cluster.api.transition.Transitions.SharedPack;
+import io.spillway.tier.target.Target.Layout;
+import io.spillway.tier.target.Target.PackSize;
+import io.spillway.tiering.TierException;
+import io.spillway.tiering.keys.TargetKeys.Encryption;
+
+/**
+ * A target as an operator describes it.
+ *
+ * @param type which provider opens it
+ * @param settings under the names of the options of {@code target add}: path, bucket, prefix, endpoint, region,
+ *        class, encryption, compression, layout, pack-size, pack-objects, accounts, read-only, proxy, ca (PEM text),
+ *        aws-profile, aws-chain, detect
+ * @param credentials under their names in the file that {@code --credentials} gave
+ */
+public record TargetRequest(String name, String type, Map<String, String> settings, Map<String, Secret> credentials) {
+    public static final String ENCRYPTION = "encryption";
+    public static final String COMPRESSION = "compression";
+    static final String PACK_SIZE = "pack-size";
+    static final String PACK_OBJECTS = "pack-objects";
+    public static final String ACCOUNTS = "accounts";
+    private static final String ALL_ACCOUNTS = "*";
+    /** Those that every type of target has. */
+    private static final Set<String> COMMON = Set.of(ENCRYPTION, COMPRESSION, TargetOptions.LAYOUT, PACK_SIZE,
+            PACK_OBJECTS,
+            ACCOUNTS, TargetOptions.READ_ONLY);
+
+    /** A request of S3 for so much costs less than to keep it there for a month, but in the deepest archive. */
+    public static final PackSize USUAL_PACKS = new PackSize(16 << 20, SharedPack.MOST);
+    public static final PackSize ALONE = new PackSize(0, 1);
+    private static final DataSize LEAST_PACK = new DataSize(1 << 20);
+    /** Packs are put together in memory. */
+    private static final DataSize LARGEST_PACK = new DataSize(64 << 20);
+
+    public TargetRequest {
+        settings = Map.copyOf(settings);
+        credentials = Map.copyOf(credentials);
+    }
+
+    /** Fills in the options that were not given from the stored target. */
+    public TargetRequest over(TargetRecord known, TargetProvider provider) {
+        Map<String, String> all = new HashMap<>(known.settings());
+        all.keySet().removeIf(key -> !COMMON.contains(key) && !provider.options().contains(key));
+        Map<String, Secret> secrets = new HashMap<>(known.credentials());
+        // One source of credentials replaces the other. The proxy's login is none, and stays until another is given.
+        if (provider.credentialOptions().stream().anyMatch(key -> setting(key).isPresent())
+                || !NetworkSettings.LOGIN.containsAll(credentials.keySet())) {
+            all.keySet().removeAll(provider.credentialOptions());
+            secrets.keySet().retainAll(NetworkSettings.LOGIN);
+        }
+        secrets.putAll(credentials);
+        settings.forEach((key, value) -> {
+            if (!value.isBlank()) {
+                all.put(key, value);
+            }
+        });
+        return new TargetRequest(name, type, all, secrets);
+    }
+
+    /** Without the rate limits, which are not the provider's concern. */
+    public TargetRequest withoutRateLimit() {
+        Map<String, String> rest = new HashMap<>(settings);
+        rest.keySet().removeAll(TargetRateLimit.among(settings).keySet());
+        return new TargetRequest(name, type, rest, credentials);
+    }
+
+    /** As a target's settings have it; what they do not name is not encrypted. */
+    public static Encryption encryption(Map<String, String> settings) {
+        return "on".equals(settings.get(ENCRYPTION)) ? Encryption.ON : Encryption.OFF;
+    }
+
+    /** As a target's settings have it; what they do not name has packs. */
+    public static Layout layout(Map<String, String> settings) {
+        return "native".equals(settings.get(TargetOptions.LAYOUT)) ? Layout.NATIVE : Layout.PACKS;
+    }
+
+    /** The same of how much travels there together. */
+    public static PackSize packs(Map<String, String> settings) {
+        return new PackSize(
+                Optional.ofNullable(settings.get(PACK_SIZE)).map(Long::parseLong).orElse(USUAL_PACKS.bytes()),
+                Optional.ofNullable(settings.get(PACK_OBJECTS)).map(Integer::parseInt).orElse(USUAL_PACKS.objects()));
+    }
+
+    /** As the operator wants it, in the form that settings keep. */
+    public Map<String, String> packs() throws TierException {
+        PackSize usual = USUAL_PACKS;
+        long bytes = usual.bytes();
+        int objects = usual.objects();
+        Optional<String> size = setting(PACK_SIZE);
+        if (size.isPresent()) {
+            try {
+                bytes = DataSize.parse(size.get()).bytes();
+            } catch (IllegalArgumentException e) {
+                throw new TierException("--pack-size " + size.get() + ": " + e.getMessage(), e);
+            }
+            if (bytes < LEAST_PACK.bytes() || bytes > LARGEST_PACK.bytes()) {
+                throw new TierException(
+                        "--pack-size is %s; choose %s to %s, or --pack-objects 1 for no packs".formatted(
+                                new DataSize(bytes), LEAST_PACK, LARGEST_PACK));
+            }
+        }
+        Optional<String> most = setting(PACK_OBJECTS);
+        if (most.isPresent()) {
+            objects = most.get().matches("[0-9]{1,4}") ? Integer.parseInt(most.get()) : 0;
+            if (objects < 1 || objects > SharedPack.MOST) {
+                throw new TierException(
+                        "--pack-objects " + most.get() + " is no number of objects; write one from 1 to "
+                                + SharedPack.MOST);
+            }
+        }
+        return Map.of(PACK_SIZE, Long.toString(bytes), PACK_OBJECTS, Integer.toString(objects));
+    }
+
+    /**
+     * Whose lifecycle rules may move objects there. What is moved costs the operator money, so by itself only the first account may, which
+     * is the operator's own.
+     */
+    public static SortedSet<String> accounts(Map<String, String> settings) {
+        return Stream.of(settings.getOrDefault(ACCOUNTS, AccountName.DEFAULT.value()).split(",", -1))
+                .map(String::strip).filter(name -> !name.isEmpty()).collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    public static boolean isOpenTo(String account, Map<String, String> settings) {
+        Set<String> accounts = accounts(settings);
+        return accounts.contains(ALL_ACCOUNTS) || accounts.contains(account);
+    }
+
+    /** The same as it is kept. */
+    public static String checkedAccounts(Map<String, String> settings) throws TierException {
+        SortedSet<String> accounts = accounts(settings);
+        for (String account : accounts) {
+            try {
+                AccountName _ = new AccountName(account.equals(ALL_ACCOUNTS) ? "all" : account);
+            } catch (IllegalArgumentException e) {
+                throw new TierException(e.getMessage() + ", with commas between several, or '*' for all accounts", e);
+            }
+        }
+        return String.join(",", accounts);
+    }
+
+    /** Whether the target is another site's, and is only read from here. */
+    public static boolean isReadOnly(Map<String, String> settings) {
+        return "on".equals(settings.get(TargetOptions.READ_ONLY));
+    }
+
+    public static String text(Layout layout) {
+        return layout.toString().toLowerCase(Locale.ROOT);
+    }
+
+    public Layout layout() throws TierException {
+        String layout = setting(TargetOptions.LAYOUT).orElse("packs");
+        if (!List.of("packs", "native").contains(layout)) {
+            throw new TierException(
+                    "--layout " + layout + " means nothing; write --layout packs or --layout native");
+        }
+        return layout(settings);
+    }
+
+    /**
+     * As the operator wants it, or else as targets of the type usually are. What others are to read there as it is cannot be
+     * encrypted.
+     */
+    public Encryption encryption(Encryption usual) throws TierException {
+        if (layout() == Layout.NATIVE) {
+            if (setting(ENCRYPTION).filter("on"::equals).isPresent()) {
+                throw new TierException("target " + name + " cannot have --layout native and --encryption on: other"
+                        + " programs could not read what is there. Add --encryption off, and names and bytes come there in"
+                        + " plain, or --layout packs");
+            }
+            return Encryption.OFF;
+        }
+        return switch (setting(ENCRYPTION).orElse("")) {
+            case "on" -> Encryption.ON;
+            case "off" -> Encryption.OFF;
+            case "" -> usual;
+            case String other -> throw new TierException(
+                    "--encryption " + other + " means nothing; write --encryption on or --encryption off");
+        };
+    }
+
+    /** {@code on} unless the operator wants it otherwise: what does not become smaller is left as it is. */
+    public String compression() throws TierException {
+        String wanted = setting(COMPRESSION).orElse("on");
+        if (!wanted.equals("on") && !wanted.equals("off")) {
+            throw new TierException(
+                    "--compression " + wanted + " means nothing; write --compression on or --compression off");
+        }
+        return wanted;
+    }
+
+    public Optional<String> setting(String key) {
+        return Optional.ofNullable(settings.get(key)).filter(value -> !value.isBlank());
+    }
+
+    /** Refuses what this type of target would ignore. */
+    public void allowOnly(Set<String> keys) throws TierException {
+        for (String given : settings.keySet()) {
+            if (setting(given).isPresent() && !COMMON.contains(given) && !keys.contains(given)) {
+                throw new TierException(
+                        "--" + given + " means nothing to a target of type " + type + "; leave it out");
+            }
+        }
+    }
+}

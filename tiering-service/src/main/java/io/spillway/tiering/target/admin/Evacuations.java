@@ -1,0 +1,188 @@
+package io.spillway.tiering.target.admin;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.registry.TargetRecords;
+import io.spillway.cluster.api.text.Plural;
+import io.spillway.cluster.api.transition.Candidates;
+import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
+import io.spillway.cluster.api.transition.RemoteObjects;
+import io.spillway.cluster.api.transition.RemoteObjects.Amount;
+import io.spillway.policy.bill.MovePrice;
+import io.spillway.policy.price.Money;
+import io.spillway.policy.price.Tariff;
+import io.spillway.policy.price.Tariff.Stock;
+import io.spillway.tier.engine.TieringEngine;
+import io.spillway.tier.target.Targets.Evacuation;
+import io.spillway.tiering.TierException;
+import io.spillway.tiering.policy.PolicyRegistry;
+import io.spillway.tiering.status.ObjectHistory.Cost;
+
+/** Emptying a target into another one: what it takes, and how far it is. */
+public record Evacuations(TargetAdministration targets, PolicyRegistry policies, Candidates candidates,
+        RemoteObjects objects, TieringEngine engine) {
+    private static final int PAGE = 1000;
+    /** Each damaged object may have an alarm of its own, and the status shows all. */
+    private static final int REASONS = 10;
+
+    /**
+     * How a target stands.
+     *
+     * @param evacuation empty if it is not to be emptied
+     * @param left objects that have their bytes there, or one of their two copies
+     * @param archived what has to happen before they are read; empty if they are read at once
+     * @param cost of moving those to the other target; empty if nobody knows
+     * @param decrypts whether it is encrypted, and the other target is not
+     * @param policies in force that have a rule for it, which moves nothing there meanwhile
+     * @param waits why some or all of it does not move now, for people
+     */
+    public record Look(String target, Optional<Evacuation> evacuation, Amount left, Optional<Archived> archived,
+            Optional<Cost> cost, boolean decrypts, List<String> policies, List<String> waits) {}
+
+    /**
+     * Remote objects of an archive class.
+     *
+     * @param restores as many as there are
+     * @param restoring how many the target is at
+     * @param hours that one takes at most; empty if nobody knows, like the next
+     * @param early at most what is still paid for those that were there for less than the least time
+     */
+    public record Archived(long restores, long restoring, Optional<Integer> hours, Optional<Cost> early) {}
+
+    /**
+     * Counts what is in a target, and changes nothing.
+     *
+     * @param to where it may go; the target that it does go to needs not be named
+     * @throws TierException if there is no such target, or the other one cannot take what it holds
+     */
+    public Look look(String target, Optional<String> to) throws TierException, ObjectStoreException {
+        targets.require(target);
+        if (to.isPresent()) {
+            targets.requireWay(target, to.get());
+        }
+        Optional<Evacuation> evacuation = targets.evacuation(target);
+        Optional<String> other = to.or(() -> evacuation.map(Evacuation::to));
+        Amount left = Amount.NOTHING;
+        Amount archived = Amount.NOTHING;
+        long inBoth = 0;
+        long shredded = 0;
+        List<ContainerEntry> page = candidates.containers(Optional.empty(), PAGE);
+        while (!page.isEmpty()) {
+            for (ContainerEntry container : page) {
+                for (Map.Entry<String, Amount> there : objects.byTarget(container.ref()).entrySet()) {
+                    List<String> members = TargetRecords.members(there.getKey());
+                    if (members.contains(target)) {
+                        left = left.plus(there.getValue());
+                        archived = archived.plus(
+                                members.stream().allMatch(targets::isArchive) ? there.getValue() : Amount.NOTHING);
+                        inBoth += to.filter(members::contains).isPresent() ? there.getValue().objects() : 0;
+                    }
+                }
+            }
+            shredded += evacuation.isPresent() ? shredded(page, target) : 0;
+            Optional<ContainerName> last = Optional.of(page.getLast().name());
+            page = candidates.containers(last, PAGE);
+        }
+        if (inBoth > 0) {
+            throw new TierException("target " + target + " cannot be emptied into target " + to.orElseThrow() + ": "
+                    + inBoth
+                    + " objects have a copy in each of the two. Name a third target, or let their rule name one of"
+                    + " the two alone");
+        }
+        Amount all = left;
+        long unreadable = shredded;
+        Optional<Archived> restores = archived(target, archived);
+        return new Look(target, evacuation, left, restores, other.flatMap(name -> cost(target, name, all)),
+                targets.encrypts(target) && other.filter(name -> !targets.encrypts(name)).isPresent(),
+                policies.movingTo(target), evacuation.filter(wanted -> !wanted.paused() && all.objects() > 0)
+                        .map(wanted -> waits(target, wanted.to(), restores, unreadable)).orElse(List.of()));
+    }
+
+    private long shredded(List<ContainerEntry> containers, String target) throws ObjectStoreException {
+        long count = 0;
+        for (ContainerEntry container : targets.hasShredded() ? containers : List.<ContainerEntry>of()) {
+            count += objects.byTarget(container.ref(), targets::isShredded).entrySet().stream()
+                    .filter(there -> TargetRecords.members(there.getKey()).contains(target))
+                    .mapToLong(there -> there.getValue().objects()).sum();
+        }
+        return count;
+    }
+
+    /** Asks no target, since one may hang. */
+    private List<String> waits(String from, String to, Optional<Archived> archived, long shredded) {
+        List<String> waits = new ArrayList<>();
+        if (shredded > 0) {
+            waits.add(
+                    "nobody can read " + Plural.count(shredded, "object") + " of shredded accounts any more. They stay"
+                            + " there until they are deleted");
+        }
+        Set<String> subjects = Set.of("target " + from, "target " + to, "room in target " + to,
+                "restores in target " + from, "objects missing in target " + from, "objects altered in target " + from,
+                "objects archived in target " + from);
+        engine.alarms().stream()
+                .filter(alarm -> subjects.contains(alarm.subject()) || alarm.message().startsWith("cannot be moved")
+                        && alarm.message().contains("target " + from + ":"))
+                .limit(REASONS).forEach(alarm -> waits.add(alarm.subject() + ": " + alarm.message()));
+        for (String name : List.of(from, to)) {
+            // It becomes an alarm only after a minute.
+            engine.silentSince(name)
+                    .filter(_ -> waits.stream().noneMatch(told -> told.startsWith("target " + name + ":")))
+                    .ifPresent(_ -> waits.add("target " + name + " does not answer"));
+        }
+        engine.waits(to).ifPresent(budget -> waits
+                .add(budget.reason() + budget.until().map(until -> " until " + until).orElse("")));
+        archived.filter(archive -> archive.restoring() > 0)
+                .ifPresent(archive -> waits.add("%,d restores from the archive class are under way%s".formatted(
+                        archive.restoring(),
+                        archive.hours().map(hours -> "; each takes up to " + hours + " hours").orElse(""))));
+        return waits;
+    }
+
+    private Optional<Archived> archived(String target, Amount held) {
+        if (held.remoteObjects() == 0) {
+            return Optional.empty();
+        }
+        Optional<MovePrice> source = policies.price(target);
+        return Optional.of(new Archived(held.remoteObjects(), engine.restores().underWay(target),
+                source.flatMap(price -> price.there().restores().stream().findFirst()).map(Tariff.Restore::hours),
+                source.map(price -> new Cost(price.there().early(held.bytes()), price.currency()))));
+    }
+
+    private Optional<Cost> cost(String from, String to, Amount held) {
+        Optional<MovePrice> source = policies.price(from);
+        return policies.price(to).filter(there -> source.isPresent()
+                && source.get().currency().equals(there.currency())).map(there -> {
+                    Tariff leaves = source.get().there();
+                    Money reading = leaves.isBeside(there.there())
+                            ? leaves.fetching(held.remoteObjects(), held.bytes())
+                            : leaves.reading(new Stock(held.remoteObjects(), held.bytes(), 0, 0, List.of(0.0, 0.0)),
+                                    1);
+                    // Packs go as packs, unless each object is to have its own name there.
+                    long uploads = there.layout().packObjects() == 1 ? held.objects() : held.remoteObjects();
+                    double parts = uploads == 0 ? 0 : uploads * there.layout().parts(held.bytes() / uploads);
+                    return new Cost(reading.plus(there.there().uploads(uploads, parts)),
+                            there.currency());
+                });
+    }
+
+    /** Begins, goes on or pauses. Answers how it stands. */
+    public Look set(String target, Evacuation evacuation) throws TierException, ObjectStoreException {
+        Look _ = look(target, Optional.of(evacuation.to()));
+        targets.empty(target, Optional.of(evacuation));
+        policies.lookAtEmptied(engine.alarmBook());
+        engine.wake();
+        return look(target, Optional.empty());
+    }
+
+    /** Calls it off: what has not moved stays where it is. */
+    public void stop(String target) throws TierException {
+        targets.empty(target, Optional.empty());
+        policies.lookAtEmptied(engine.alarmBook());
+    }
+}

@@ -1,0 +1,140 @@
+package io.spillway.tiering.target.admin;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+import io.spillway.cloud.api.CloudException;
+import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.object.ObjectRef;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.registry.TargetRecords;
+import io.spillway.cluster.api.registry.TargetRecords.TargetRecord;
+import io.spillway.tiering.TierException;
+import io.spillway.tiering.keys.AccountKeys;
+import io.spillway.tiering.keys.MasterKeyRotation;
+import io.spillway.tiering.keys.RecoveryKey;
+import io.spillway.tiering.keys.RecoveryKey.PublicHalf;
+import io.spillway.tiering.keys.TargetKeys;
+import io.spillway.tiering.target.OpenTargets;
+
+/** Rotates and destroys encryption keys, including their wrapped copies in targets. */
+public final class KeyRotation {
+    private final AccountKeys keys;
+    private final OpenTargets open;
+    private final TargetRecords records;
+    private final MasterKeyRotation masterKey;
+    private final LockedObjects locked;
+
+    /** Finds an object of an account of which a version is locked now. */
+    @FunctionalInterface
+    public interface LockedObjects {
+        Optional<ObjectRef> anyOf(AccountName account) throws ObjectStoreException;
+    }
+
+    public KeyRotation(AccountKeys keys, OpenTargets open, TargetRecords records, MasterKeyRotation masterKey,
+            LockedObjects locked) {
+        this.locked = locked;
+        this.masterKey = masterKey;
+        this.keys = keys;
+        this.open = open;
+        this.records = records;
+    }
+
+    /**
+     * What became of a change.
+     *
+     * @param left what could not be done, a sentence each; the next backup to that target does it
+     */
+    public record Changed<T>(T made, List<String> left) {
+        public Changed {
+            left = List.copyOf(left);
+        }
+    }
+
+    @FunctionalInterface
+    private interface Change {
+        void in(TargetKeys target) throws CloudException, IOException;
+    }
+
+    /**
+     * Makes another recovery key, and wraps every key for it in every target. The former one opens them too until somebody
+     * has confirmed the new one. No data is written again.
+     */
+    public synchronized Changed<RecoveryKey> renewRecovery() throws IOException {
+        RecoveryKey fresh = keys.renew();
+        return new Changed<>(fresh, everywhere(TargetKeys::bringAll,
+                "target %s has no keys for the new recovery key yet: %s"));
+    }
+
+    /**
+     * Confirms the recovery key of now: a former one opens nothing any more.
+     *
+     * @return empty if this is another one
+     */
+    public synchronized Optional<Changed<PublicHalf>> confirm(PublicHalf half) throws IOException {
+        return keys.confirm(half)
+                ? Optional.of(new Changed<>(half, everywhere(TargetKeys::bringAll,
+                        "target %s may still have keys for a former recovery key: %s")))
+                : Optional.empty();
+    }
+
+    /** Puts another master key in place of the one of now, which then opens nothing here any more. */
+    public synchronized void renewMasterKey() throws IOException, TierException {
+        if (!keys.damaged().isEmpty()) {
+            throw new TierException("the master key was not renewed: the key files " + keys.damaged()
+                    + " are damaged, and only the master key of now opens good copies of them; put those back and"
+                    + " restart first");
+        }
+        masterKey.run();
+    }
+
+    /**
+     * Destroys an account's key, here and in every target: what is encrypted with it can never be read again. Refused while a
+     * version of the account is locked, since nobody may destroy that.
+     */
+    public synchronized Changed<AccountName> shred(AccountName account)
+            throws IOException, TierException, ObjectStoreException {
+        Optional<ObjectRef> kept = locked.anyOf(account);
+        if (kept.isPresent()) {
+            throw new TierException("nothing was destroyed: account " + account + " has locked objects, such as "
+                    + kept.get().container() + "/" + kept.get().key() + ", and what S3 object lock protects nobody may"
+                    + " destroy. Try again when the retention is over or the legal hold is taken away (spillway explain"
+                    + " shows them)");
+        }
+        if (!keys.damaged().isEmpty()) {
+            throw new TierException(
+                    "nothing was destroyed: the key files " + keys.damaged() + " are damaged, and one may"
+                            + " be of this account; put back good copies and restart first");
+        }
+        if (!keys.destroy(account)) {
+            throw new TierException("account " + account + " has no encryption key, so nothing was destroyed: it is"
+                    + " written otherwise (spillway account list), was shredded before, or has nothing in an encrypted"
+                    + " target");
+        }
+        Set<String> destroyed = keys.destroyed();
+        List<String> left = everywhere(target -> {
+            for (String id : destroyed) {
+                target.remove(id);
+            }
+        }, "target %s may still have a copy of the key, which the recovery key opens: %s");
+        return new Changed<>(account, left);
+    }
+
+    private List<String> everywhere(Change change, String problem) {
+        List<String> left = new ArrayList<>();
+        for (TargetRecord record : records.list()) {
+            try {
+                Optional<TargetKeys> target = open.keys(record.name());
+                if (target.isPresent()) {
+                    change.in(target.get());
+                }
+            } catch (CloudException | IOException e) {
+                left.add(problem.formatted(record.name(), e.getMessage()));
+            }
+        }
+        return left;
+    }
+}

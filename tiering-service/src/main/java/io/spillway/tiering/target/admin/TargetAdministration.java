@@ -1,0 +1,584 @@
+package io.spillway.tiering.target.admin;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+import io.spillway.cloud.api.CloudException;
+import io.spillway.cloud.api.CloudStore;
+import io.spillway.cloud.api.CloudStore.TargetFinding;
+import io.spillway.cloud.api.TargetCapabilities.Versions;
+import io.spillway.cloud.api.owner.Owner;
+import io.spillway.cloud.api.owner.TargetOwnership;
+import io.spillway.cloud.api.probe.ProbeReport;
+import io.spillway.cloud.api.probe.ProbeStep;
+import io.spillway.cloud.api.probe.TargetProbe;
+import io.spillway.cloud.api.provider.InvalidTargetException;
+import io.spillway.cloud.api.provider.TargetOptions;
+import io.spillway.cloud.api.provider.TargetProvider;
+import io.spillway.cluster.api.format.FormatLevels;
+import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.name.ClusterId;
+import io.spillway.cluster.api.object.ObjectStat;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.registry.TargetRecords;
+import io.spillway.cluster.api.registry.TargetRecords.TargetRecord;
+import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
+import io.spillway.policy.language.Suggestion;
+import io.spillway.tier.target.Target;
+import io.spillway.tier.target.Target.Layout;
+import io.spillway.tier.target.Target.PackSize;
+import io.spillway.tier.target.Targets;
+import io.spillway.tier.target.Targets.Evacuation;
+import io.spillway.tiering.TierException;
+import io.spillway.tiering.keys.AccountKeys;
+import io.spillway.tiering.keys.RecoveryKey;
+import io.spillway.tiering.keys.TargetKeys;
+import io.spillway.tiering.keys.TargetKeys.Encryption;
+import io.spillway.tiering.target.EvacuationSetting;
+import io.spillway.tiering.target.OpenTargets;
+import io.spillway.tiering.target.TargetBudget;
+import io.spillway.tiering.target.TargetDiscovery;
+import io.spillway.tiering.target.TargetProviders;
+import io.spillway.tiering.target.TargetRateLimit;
+import io.spillway.tiering.target.TargetRequest;
+
+/** Adding and looking at targets. Two operators who add at once are told apart by the records and the owner's marker. */
+public final class TargetAdministration {
+    private static final String VERSIONS = "turn on the versioning of the S3 bucket, take one of B2, or leave out --layout native";
+    /** Its owner was asked for when the probe began, so the name comes soon or not at all. */
+    private static final Duration OWNER = Duration.ofSeconds(5);
+
+    private final TargetRecords records;
+    private final TargetProviders providers;
+    private final OpenTargets open;
+    private final TargetReferences use;
+    private final ClusterId cluster;
+    private final AccountKeys keys;
+    private final FormatLevels levels;
+    private final Supplier<List<AccountName>> accounts;
+
+    public TargetAdministration(TargetRecords records, TargetProviders providers, OpenTargets open,
+            TargetReferences use, ClusterId cluster, AccountKeys keys, Supplier<List<AccountName>> accounts,
+            FormatLevels levels) {
+        this.levels = levels;
+        this.accounts = accounts;
+        this.records = records;
+        this.providers = providers;
+        this.open = open;
+        this.use = use;
+        this.cluster = cluster;
+        this.keys = keys;
+    }
+
+    /**
+     * A target for people.
+     *
+     * @param owner whose it was when somebody last looked
+     * @param pace how fast the appliance may use it; empty if nothing holds it back
+     * @param budget how the limits of its day and month stand
+     * @param rest why no move there begins now; empty if they may
+     * @param use empty if it was not used since the start
+     * @param details how it is reached and verified
+     */
+    public record Described(TargetRecord record, String shownClass, String where, String owner, Optional<String> pace,
+            List<TargetBudget.Standing> budget, Optional<Targets.Rest> rest, Optional<OpenTargets.Use> use,
+            List<String> details) {
+        /** Of what comes there from now on. */
+        public Encryption encryption() {
+            return TargetRequest.encryption(record.settings());
+        }
+
+        /** {@code on} or {@code off}, of what comes there from now on. */
+        public String compression() {
+            return record.settings().getOrDefault(TargetRequest.COMPRESSION, "on");
+        }
+
+        /** The same of how objects stand there, as {@code --layout} has it. */
+        public String layout() {
+            return TargetRequest.text(TargetRequest.layout(record.settings()));
+        }
+
+        /** How much travels there together from now on. */
+        public PackSize packs() {
+            return TargetRequest.packs(record.settings());
+        }
+
+        /** Whether it is another site's, and is only read from here. */
+        public boolean readOnly() {
+            return TargetRequest.isReadOnly(record.settings());
+        }
+
+        /** Whose lifecycle rules may move objects there; {@code *} stands for all accounts. */
+        public List<String> accounts() {
+            return List.copyOf(TargetRequest.accounts(record.settings()));
+        }
+
+        /** Says where everything in it goes, if it does. */
+        public Optional<String> emptied() {
+            return EvacuationSetting.of(record.settings()).map(evacuation -> "being emptied into " + evacuation.to()
+                    + (evacuation.paused() ? ", paused" : ""));
+        }
+    }
+
+    /**
+     * A target that was added.
+     *
+     * @param recoveryKey to be shown to a person; only the first encrypted target has one
+     */
+    public record Added(Described target, Optional<RecoveryKey> recoveryKey) {}
+
+    /** All targets, by name. */
+    public List<Described> list() {
+        return records.list().stream().map(this::described).toList();
+    }
+
+    public Optional<Described> find(String name) {
+        return records.find(name).map(this::described);
+    }
+
+    /**
+     * Claims a place for this cluster and records it under a name, one at a time. The name of a known target may be
+     * given again: then what is given changes (credentials, class), without a restart, and the rest stays as it was.
+     *
+     * @throws TierException if the description is not legal, the place is another cluster's, cannot be reached, or is
+     *         set up so that data would be lost
+     */
+    public synchronized Added add(TargetRequest wanted) throws TierException {
+        TargetRequest given = wanted.withoutRateLimit();
+        TargetProvider provider = providers.of(given.type());
+        requireName(given);
+        TargetRequest request = records.find(given.name()).filter(record -> record.kind().equals(given.type()))
+                .map(record -> given.over(record, provider)).orElse(given);
+        TargetRateLimit pace = TargetRateLimit
+                .of(records.find(given.name()).map(TargetRecord::settings).orElse(Map.of()))
+                .with(TargetRateLimit.among(wanted.settings()));
+        Layout layout = request.layout();
+        Encryption encryption = request.encryption(provider.encryptsByDefault() ? Encryption.ON : Encryption.OFF);
+        Map<String, String> place = settings(provider, request);
+        // Before discovery, which writes to the place.
+        Optional<TargetRecord> known = known(request, fingerprint(provider, request, place));
+        Map<String, String> settings = new HashMap<>(
+                new TargetDiscovery(providers, levels).complete(request, place, known));
+        request.setting(TargetOptions.CLASS).ifPresent(shown -> settings.put(TargetOptions.CLASS, shown));
+        settings.put(TargetRequest.ENCRYPTION, encryption.toString());
+        settings.put(TargetRequest.COMPRESSION, request.compression());
+        settings.put(TargetOptions.LAYOUT, TargetRequest.text(layout));
+        settings.putAll(request.packs());
+        settings.put(TargetRequest.ACCOUNTS, accounts(request.settings(),
+                records.find(given.name()).map(TargetRecord::settings).orElse(Map.of())));
+        settings.putAll(pace.settings());
+        boolean readOnly = TargetRequest.isReadOnly(request.settings());
+        if (readOnly) {
+            settings.put(TargetOptions.READ_ONLY, "on");
+        }
+        known.ifPresent(record -> EvacuationSetting.put(settings, EvacuationSetting.of(record.settings())));
+        try (CloudStore store = TargetProviders.open(provider, settings, request.credentials())) {
+            String fingerprint = store.identity().fingerprint();
+            refuseDangers(store);
+            if (layout == Layout.NATIVE && store.capabilities().versions() == Versions.NONE) {
+                throw new TierException("--layout native needs a target that keeps versions; " + VERSIONS);
+            }
+            Owner owner = readOnly ? ownerOfOthers(store) : claim(store, known);
+            if (request.setting(TargetOptions.DETECT).isPresent()) {
+                // Restores and second sites read the dialect from the marker.
+                TargetOwnership.of(store).rewrite(owner);
+            }
+            TargetRecord record = new TargetRecord(request.name(), provider.type(), fingerprint,
+                    readOnly ? known.map(TargetRecord::ownerEpoch).orElse(0L) : owner.epoch(), settings,
+                    request.credentials());
+            // What the other site has encrypted is read with its keys.
+            Optional<RecoveryKey> recovery = encryption == Encryption.ON && !readOnly
+                    ? keys.begin()
+                    : Optional.empty();
+            records.put(record);
+            open.claimed(record.name(), owner);
+            return new Added(described(record), recovery);
+        } catch (CloudException e) {
+            throw new TierException("target " + request.name() + " was not added: " + e.getMessage(), e);
+        } catch (IOException e) {
+            throw new TierException("target " + request.name() + " was not added: " + e, e);
+        } catch (IllegalArgumentException | IllegalStateException e) {
+            throw new TierException("target " + request.name() + " was not added: " + e.getMessage(), e);
+        }
+    }
+
+    /** A place is marked as a target only when nothing speaks against it, so that a refusal leaves nothing behind. */
+    private Map<String, String> settings(TargetProvider provider, TargetRequest request) throws TierException {
+        Optional<TargetRecord> known = records.find(request.name());
+        TargetOptions options = providers.options(request);
+        try {
+            if (known.isEmpty()) {
+                provider.requireApart(options,
+                        records.list().stream().filter(other -> other.kind().equals(request.type()))
+                                .collect(Collectors.toMap(TargetRecord::name, TargetRecord::settings)));
+            }
+            // A read-only target exists already, so nothing is initialised at its location.
+            return known.isPresent() || options.isReadOnly()
+                    ? provider.settingsOfExisting(options)
+                    : provider.settings(options);
+        } catch (InvalidTargetException e) {
+            throw known
+                    .filter(record -> !request.setting(TargetOptions.PATH)
+                            .equals(Optional.ofNullable(record.settings().get(TargetOptions.PATH))))
+                    .map(this::elsewhere).orElseGet(() -> new TierException(e));
+        }
+    }
+
+    private static String fingerprint(TargetProvider provider, TargetRequest request, Map<String, String> place)
+            throws TierException {
+        try (CloudStore store = TargetProviders.open(provider, place, request.credentials())) {
+            return store.identity().fingerprint();
+        } catch (IllegalArgumentException | IllegalStateException e) {
+            throw new TierException("target " + request.name() + " was not added: " + e.getMessage(), e);
+        }
+    }
+
+    private TierException elsewhere(TargetRecord known) {
+        return new TierException("target " + known.name() + " is " + providers.of(known).where(known.settings())
+                + ", and a target never becomes another place; add the new one under a name of its own");
+    }
+
+    private static void requireName(TargetRequest request) throws TierException {
+        try {
+            TargetRecord.requireName(request.name());
+        } catch (IllegalArgumentException e) {
+            throw new TierException(String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    /**
+     * Changes how fast the appliance may use a target.
+     *
+     * @param given bandwidth, its time zone, calls, and the budget; what is not given stays, and {@code none} lifts it
+     * @throws TierException if there is no such target, or it cannot be understood
+     */
+    public synchronized Described pace(String name, Map<String, String> given) throws TierException {
+        Target _ = target(name);
+        TargetRecord record = records.find(name).orElseThrow();
+        Map<String, String> settings = new HashMap<>(record.settings());
+        TargetRateLimit former = TargetRateLimit.of(settings);
+        settings.keySet().removeAll(former.settings().keySet());
+        settings.putAll(former.with(given).settings());
+        return described(put(record, settings));
+    }
+
+    /**
+     * Changes whose lifecycle rules may move objects to a target. What has begun to move arrives.
+     *
+     * @param more accounts that may from now on; {@code *} is all of them
+     * @param fewer that may no longer
+     * @throws TierException if there is no such target or account
+     */
+    public synchronized Described accounts(String name, Collection<String> more, Collection<String> fewer)
+            throws TierException {
+        require(name);
+        TargetRecord record = records.find(name).orElseThrow();
+        Map<String, String> settings = new HashMap<>(record.settings());
+        Set<String> named = TargetRequest.accounts(settings);
+        named.addAll(more);
+        named.removeAll(fewer);
+        settings.put(TargetRequest.ACCOUNTS, String.join(",", named));
+        settings.put(TargetRequest.ACCOUNTS, accounts(settings, record.settings()));
+        return described(put(record, settings));
+    }
+
+    /** Those that were named before may be gone since. */
+    private String accounts(Map<String, String> settings, Map<String, String> before) throws TierException {
+        String checked = TargetRequest.checkedAccounts(settings);
+        Set<String> unknown = TargetRequest.accounts(settings);
+        unknown.removeAll(TargetRequest.accounts(before));
+        unknown.removeAll(Set.of("*", AccountName.DEFAULT.value()));
+        accounts.get().forEach(account -> unknown.remove(account.value()));
+        if (!unknown.isEmpty()) {
+            throw new TierException("there is no account " + unknown.iterator().next()
+                    + "; its first key makes it. See which there are with: spillway account list");
+        }
+        return checked;
+    }
+
+    private TargetRecord put(TargetRecord record, Map<String, String> settings) {
+        TargetRecord changed = new TargetRecord(record.name(), record.kind(), record.fingerprint(),
+                record.ownerEpoch(), settings, record.credentials());
+        records.put(changed);
+        return changed;
+    }
+
+    /** Where a target is emptied into, if it is. */
+    Optional<Evacuation> evacuation(String name) {
+        return open.evacuation(name);
+    }
+
+    /**
+     * Has everything that a target holds moved to another one, or calls that off.
+     *
+     * @throws TierException if there is no such target, or the other one cannot take it
+     */
+    public synchronized void empty(String name, Optional<Evacuation> evacuation) throws TierException {
+        require(name);
+        if (evacuation.isPresent()) {
+            String to = evacuation.get().to();
+            requireWay(name, to);
+            try {
+                target(to).ownership().prove();
+            } catch (CloudException e) {
+                throw new TierException("target " + to + " cannot be used now: " + e.getMessage(), e);
+            }
+        }
+        TargetRecord record = records.find(name).orElseThrow();
+        Map<String, String> settings = new HashMap<>(record.settings());
+        EvacuationSetting.put(settings, evacuation);
+        put(record, settings);
+    }
+
+    /**
+     * Asks no target.
+     *
+     * @throws TierException if one target cannot be emptied into the other
+     */
+    synchronized void requireWay(String name, String to) throws TierException {
+        require(to);
+        if (to.equals(name)) {
+            throw new TierException("target " + name + " cannot be emptied into itself; name another one");
+        }
+        if (open.evacuation(to).isPresent()) {
+            throw new TierException("target " + to + " is being emptied itself; name another one");
+        }
+        requireNoneEmptiedInto(name);
+    }
+
+    private void requireNoneEmptiedInto(String name) throws TierException {
+        for (TargetRecord record : records.list()) {
+            if (EvacuationSetting.of(record.settings()).filter(into -> into.to().equals(name)).isPresent()) {
+                throw new TierException("target " + record.name() + " is being emptied into " + name
+                        + "; when that is done, end it with: spillway target evacuate " + record.name() + " --stop");
+            }
+        }
+    }
+
+    /**
+     * Takes a known target back from whoever has it now, who can then change nothing in it any more.
+     *
+     * @throws TierException if there is no such target, or it does not let itself be claimed
+     */
+    public synchronized Described takeOver(String name) throws TierException {
+        Target target = target(name);
+        TargetRecord record = records.find(name).orElseThrow();
+        try {
+            TargetOwnership ownership = TargetOwnership.of(target.store());
+            Owner owner = ownership.takeOver(cluster.value());
+            while (owner.epoch() <= record.ownerEpoch()) {
+                // Somebody had removed the marker, so the epochs began anew.
+                owner = ownership.takeOver(cluster.value());
+            }
+            Map<String, String> settings = new HashMap<>(record.settings());
+            settings.remove(TargetOptions.READ_ONLY);
+            TargetRecord ours = new TargetRecord(name, record.kind(), record.fingerprint(), owner.epoch(), settings,
+                    record.credentials());
+            records.put(ours);
+            target(name).ownership().prove();
+            return described(ours);
+        } catch (CloudException | IOException | IllegalStateException e) {
+            throw new TierException("target " + name + " was not taken over: " + e.getMessage(), e);
+        }
+    }
+
+    /**
+     * Removes a target that nothing needs, and the copies of encryption keys in it.
+     *
+     * @throws TierException if there is no such target, or something needs it; the message says what, and what to do
+     */
+    public synchronized void remove(String name) throws TierException, ObjectStoreException {
+        require(name);
+        String place = records.find(name).orElseThrow().fingerprint();
+        // The keys there are another site's, or still needed under the place's other name.
+        boolean shared = open.findReadOnly(name).isPresent()
+                || records.list().stream().filter(other -> other.fingerprint().equals(place)).count() > 1;
+        Optional<TargetKeys> copies = open.keys(name).filter(_ -> !shared);
+        TargetRecord record = remove(name, use::of, () -> {});
+        try {
+            if (copies.isPresent()) {
+                copies.get().withdraw();
+            }
+        } catch (CloudException e) {
+            records.put(record);
+            throw new TierException("target " + name + " stays, because the copies of encryption keys cannot be removed"
+                    + " from it: " + e.getMessage() + ". Try again, or add --lost to leave them there", e);
+        }
+    }
+
+    boolean hasShredded() {
+        return !keys.destroyed().isEmpty();
+    }
+
+    /** Whether nobody can read a remote object any more. */
+    boolean isShredded(RemoteObject object) {
+        return keys.isShredded(object.key());
+    }
+
+    /** What waits in a target for its removal. */
+    public TargetReferences.Left left(String name) throws TierException, ObjectStoreException {
+        require(name);
+        return use.left(name);
+    }
+
+    /**
+     * Removes a target that is lost for good, and to which nothing points any more. What waits there for its removal stays there.
+     *
+     * @throws TierException as of {@link #remove(String)}
+     */
+    public synchronized void removeLost(String name) throws TierException, ObjectStoreException {
+        TargetRecord _ = remove(name, use::pointing, () -> use.giveUp(name, open));
+    }
+
+    private interface Uses {
+        List<String> of(String target) throws ObjectStoreException;
+    }
+
+    private interface GivingUp {
+        void run() throws ObjectStoreException;
+    }
+
+    private TargetRecord remove(String name, Uses uses, GivingUp rest) throws TierException, ObjectStoreException {
+        require(name);
+        requireNoneEmptiedInto(name);
+        requireNone(name, uses);
+        // Whoever is interrupted can do it again as long as there is a record.
+        rest.run();
+        TargetRecord record = records.find(name).orElseThrow();
+        records.remove(name);
+        try {
+            // A run may have planned a move there meanwhile; from now on none can.
+            requireNone(name, uses);
+            rest.run();
+            return record;
+        } catch (TierException | ObjectStoreException | RuntimeException e) {
+            records.put(record);
+            throw e;
+        }
+    }
+
+    private static void requireNone(String name, Uses uses) throws TierException, ObjectStoreException {
+        List<String> found = uses.of(name);
+        if (!found.isEmpty()) {
+            throw new TierException("target " + name + " is still needed: " + String.join("; ", found));
+        }
+    }
+
+    /**
+     * Tries a target out, on an object of the probe's own, and asks whose it is. That has a thread of its own, since a target that hangs
+     * must not keep its probe from saying so.
+     *
+     * @param told of each step as it ends
+     * @throws TierException if there is no such target
+     */
+    ProbeReport probe(String name, TargetProbe.Depth depth, Consumer<ProbeStep> told)
+            throws TierException, InterruptedException {
+        Target target = target(name);
+        Thread owner = Thread.ofPlatform().daemon().name("target-owner").start(() -> {
+            try {
+                target.ownership().prove();
+            } catch (CloudException _) {
+                // The report tells what is wrong, or the owner's name does.
+            }
+        });
+        // What waits for the target's pace would look like a target that hangs.
+        TargetProbe probe = new TargetProbe(open.withoutRateLimit(name).orElseGet(target::store));
+        ProbeReport report = open.findReadOnly(name).isPresent() ? probe.runReading(told) : probe.run(depth, told);
+        boolean _ = owner.join(OWNER);
+        return target.layout() == Layout.NATIVE
+                && report.capabilities().filter(can -> can.versions() == Versions.NONE).isPresent()
+                        ? report.with(new TargetFinding(TargetFinding.Severity.DANGER,
+                                "objects stand there under their own names, and a new one would replace a former one, which"
+                                        + " backups still need",
+                                VERSIONS))
+                        : report;
+    }
+
+    /** Whether what is there may have to be restored before it is read. */
+    boolean isArchive(String name) {
+        return records.find(name).map(OpenTargets::shownClass).filter(ObjectStat::isArchive).isPresent();
+    }
+
+    /** Whether what comes to a target now is encrypted. */
+    public boolean encrypts(String name) {
+        return records.find(name).filter(record -> TargetRequest.encryption(record.settings()) == Encryption.ON)
+                .isPresent();
+    }
+
+    void require(String name) throws TierException {
+        Target _ = target(name);
+    }
+
+    private Target target(String name) throws TierException {
+        List<String> members = TargetRecords.members(name);
+        if (members.size() > 1) {
+            throw new TierException(name + " is a pair of targets, which has no settings of its own; name "
+                    + String.join(" or ", members));
+        }
+        return open.find(name).or(() -> open.findReadOnly(name))
+                .orElseThrow(() -> new TierException("there is no target \"" + name + "\": "
+                        + Suggestion.among(name, records.list().stream().map(TargetRecord::name).toList())));
+    }
+
+    private Optional<TargetRecord> known(TargetRequest request, String fingerprint) throws TierException {
+        for (TargetRecord record : records.list()) {
+            boolean sameName = record.name().equals(request.name());
+            boolean samePlace = record.fingerprint().equals(fingerprint);
+            if (sameName && !samePlace) {
+                throw elsewhere(record);
+            }
+            if (samePlace && !sameName) {
+                throw new TierException(
+                        "this place is target " + record.name() + " already; use that name, or another prefix");
+            }
+            if (sameName) {
+                return Optional.of(record);
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static void refuseDangers(CloudStore store) throws CloudException, TierException {
+        for (TargetFinding finding : store.inspect()) {
+            if (finding.severity() == TargetFinding.Severity.DANGER) {
+                throw new TierException("the target is not fit: " + finding.what() + "; " + finding.remedy());
+            }
+        }
+    }
+
+    private Owner ownerOfOthers(CloudStore store) throws CloudException, TierException {
+        Owner owner = TargetOwnership.of(store).owner().orElseThrow(() -> new TierException(
+                "it is no target of a Spillway node yet; add it at the site that takes the writes first, or leave out"
+                        + " --read-only"));
+        if (owner.cluster().equals(cluster.value())) {
+            throw new TierException("it belongs to this very site; leave out --read-only");
+        }
+        return owner;
+    }
+
+    private Owner claim(CloudStore store, Optional<TargetRecord> known) throws CloudException, IOException {
+        TargetOwnership ownership = TargetOwnership.of(store);
+        if (known.isEmpty()) {
+            return ownership.claim(cluster.value());
+        }
+        Owner ours = new Owner(cluster.value(), known.get().ownerEpoch());
+        ownership.confirm(ours);
+        return ours;
+    }
+
+    private Described described(TargetRecord record) {
+        return new Described(record, OpenTargets.shownClass(record), providers.of(record).where(record.settings()),
+                open.owner(record), TargetRateLimit.of(record.settings()).text(), open.budget(record),
+                open.rest(record.name()),
+                open.use(record.name()), providers.details(record));
+    }
+}

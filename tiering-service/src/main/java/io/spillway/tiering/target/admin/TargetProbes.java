@@ -1,0 +1,76 @@
+package io.spillway.tiering.target.admin;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+import io.spillway.cloud.api.probe.ProbeReport;
+import io.spillway.cloud.api.probe.ProbeStep;
+import io.spillway.cloud.api.probe.TargetProbe;
+import io.spillway.tier.engine.TieringEngine;
+import io.spillway.tiering.TierException;
+
+/** Probes of targets, in the background: whoever asked sees each step as it ends, also where a target hangs. */
+public final class TargetProbes {
+    /** Whoever asked looks soon. */
+    private static final int REMEMBERED = 16;
+
+    private final TargetAdministration targets;
+    private final TieringEngine engine;
+    private final Map<String, Probe> probes = new LinkedHashMap<>() {
+        @Override
+        protected boolean removeEldestEntry(Map.Entry<String, Probe> eldest) {
+            return size() > REMEMBERED;
+        }
+    };
+
+    public TargetProbes(TargetAdministration targets, TieringEngine engine) {
+        this.targets = targets;
+        this.engine = engine;
+    }
+
+    /**
+     * One that goes on, or is over.
+     *
+     * @param steps those that have ended; more come until there is a report
+     */
+    public record Probe(String id, String target, List<ProbeStep> steps, CompletableFuture<ProbeReport> report) {}
+
+    /** Begins to probe a target. */
+    public Probe begin(String target, TargetProbe.Depth depth) throws TierException {
+        targets.require(target);
+        Probe begun = new Probe(UUID.randomUUID().toString(), target, new CopyOnWriteArrayList<>(),
+                new CompletableFuture<>());
+        synchronized (probes) {
+            if (probes.values().stream().filter(probe -> !probe.report().isDone()).count() >= REMEMBERED) {
+                throw new TierException(REMEMBERED + " probes are under way already; try again when one has ended");
+            }
+            probes.put(begun.id(), begun);
+        }
+        Thread.ofVirtual().name("target-probe").start(() -> run(begun, depth));
+        return begun;
+    }
+
+    private void run(Probe probe, TargetProbe.Depth depth) {
+        try {
+            ProbeReport report = targets.probe(probe.target(), depth, probe.steps()::add);
+            if (report.usable()) {
+                // Moves that were paused need not wait for the next look.
+                engine.lookAtTargets();
+            }
+            probe.report().complete(report);
+        } catch (Exception e) {
+            probe.report().completeExceptionally(e);
+        }
+    }
+
+    public Optional<Probe> find(String id) {
+        synchronized (probes) {
+            return Optional.ofNullable(probes.get(id));
+        }
+    }
+}

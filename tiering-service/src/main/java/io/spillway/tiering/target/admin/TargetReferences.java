@@ -1,0 +1,198 @@
+package io.spillway.tiering.target.admin;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+
+import io.spillway.cloud.api.CloudKey;
+import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.registry.TargetRecords;
+import io.spillway.cluster.api.text.Plural;
+import io.spillway.cluster.api.transition.Candidates;
+import io.spillway.cluster.api.transition.Garbage;
+import io.spillway.cluster.api.transition.GarbageNote;
+import io.spillway.cluster.api.transition.Intent;
+import io.spillway.cluster.api.transition.Intent.Movement;
+import io.spillway.cluster.api.transition.RemoteObjects;
+import io.spillway.cluster.api.transition.RemoteObjects.Amount;
+import io.spillway.cluster.api.transition.TransitionState.Committed;
+import io.spillway.cluster.api.transition.Transitions;
+import io.spillway.tier.target.Targets;
+import io.spillway.tiering.policy.PolicyRegistry;
+
+/** Finds the policies, objects and open work that still refer to a target. */
+public record TargetReferences(PolicyRegistry policies, Candidates candidates, RemoteObjects remote,
+        Transitions transitions, Garbage garbage) {
+    private static final int PAGE = 1000;
+    /** When all notes are due. */
+    private static final Instant EVER = Instant.ofEpochMilli(Long.MAX_VALUE);
+
+    /** What there is, with its count and what to do about it; empty if nothing needs the target. */
+    List<String> of(String target) throws ObjectStoreException {
+        List<String> uses = pointing(target);
+        AtomicLong notes = new AtomicLong();
+        eachNote(target, (_, note) -> notes.incrementAndGet());
+        if (notes.get() > 0) {
+            uses.add(notes + " deleted or recalled objects still have bytes there (they are removed after"
+                    + " tier.garbage-grace; if the target is lost for good: spillway target remove " + target
+                    + " --lost)");
+        }
+        return uses;
+    }
+
+    /** The same without what only waits there for its removal. */
+    List<String> pointing(String target) throws ObjectStoreException {
+        List<String> uses = new ArrayList<>();
+        policies.movingTo(target).forEach(policy -> uses.add("policy " + policy
+                + " has a rule that moves objects there (change the rule first)"));
+        long objects = 0;
+        long paired = 0;
+        long moves = 0;
+        List<Candidates.ContainerEntry> page = candidates.containers(Optional.empty(), PAGE);
+        while (!page.isEmpty()) {
+            for (Candidates.ContainerEntry container : page) {
+                for (Map.Entry<String, Amount> there : remote.byTarget(container.ref()).entrySet()) {
+                    if (there.getKey().equals(target)) {
+                        objects += there.getValue().objects();
+                    } else if (isIn(there.getKey(), target)) {
+                        paired += there.getValue().objects();
+                    }
+                }
+                moves += moves(container.ref(), target);
+            }
+            Optional<ContainerName> last = Optional.of(page.getLast().name());
+            page = candidates.containers(last, PAGE);
+        }
+        if (objects > 0) {
+            uses.add(Plural.count(objects, "object", "is", "are")
+                    + " stored there (move them with: spillway target evacuate " + target
+                    + " --to OTHER, bring them back with: spillway recall, or delete them)");
+        }
+        if (paired > 0) {
+            uses.add(Plural.count(paired, "object", "has", "have")
+                    + " one of two copies there (move those with: spillway target evacuate "
+                    + target + " --to OTHER, or let their rule name other targets)");
+        }
+        if (moves > 0) {
+            uses.add(Plural.count(moves, "object", "is", "are")
+                    + " on the way there, or away from it with the last proof still to come (wait for that)");
+        }
+        return uses;
+    }
+
+    private long moves(ContainerRef container, String target) throws ObjectStoreException {
+        long count = 0;
+        List<Intent> page = transitions.open(container, Optional.empty(), PAGE);
+        while (!page.isEmpty()) {
+            count += page.stream().filter(intent -> concerns(intent, target)).count();
+            page = transitions.open(container, Optional.of(page.getLast().id()), PAGE);
+        }
+        return count;
+    }
+
+    private static boolean concerns(Intent intent, String target) {
+        return intent.movement() instanceof Movement.Tier tier && (isIn(tier.target(), target)
+                || intent.state() instanceof Committed there
+                        && there.former().filter(former -> isIn(former.remote().target(), target)).isPresent());
+    }
+
+    /** Whether a place is this target, or a pair that it belongs to. */
+    private static boolean isIn(String place, String target) {
+        return TargetRecords.members(place).contains(target);
+    }
+
+    /**
+     * What waits in a target for its removal.
+     *
+     * @param objects of the target, each of which may have the bytes of many of ours
+     */
+    public record Left(long objects, long bytes) {}
+
+    Left left(String target) throws ObjectStoreException {
+        // As many as there are packs and large objects; versions that share one have a note each.
+        Map<String, Long> lengths = new HashMap<>();
+        eachNote(target, (_, note) -> {
+            switch (note) {
+                case GarbageNote.RemoteBytes bytes -> lengths.put(bytes.remote().key(), bytes.remote().length());
+                case GarbageNote.DeadBytes dead -> lengths.put(dead.remote().key(), dead.remote().length());
+                case GarbageNote.RemoteAttempt _,GarbageNote.LocalChunks _,GarbageNote.ExpiredVersions _ -> {
+                    // Nobody knows whether anything stands there.
+                }
+            }
+        });
+        return new Left(lengths.size(), lengths.values().stream().mapToLong(Long::longValue).sum());
+    }
+
+    /**
+     * Gives up what waits in a target that is lost, to which nothing points any more. Of an object that had a copy in another target
+     * too, that one is removed still.
+     */
+    void giveUp(String lost, Targets targets) throws ObjectStoreException {
+        eachNote(lost, (container, note) -> {
+            Optional<GarbageNote> other = otherCopy(note, lost, targets);
+            if (other.isPresent()) {
+                garbage.defer(container, other.get());
+            } else {
+                garbage.settle(container, List.of(note.id()));
+            }
+        });
+    }
+
+    /** The same note of the other copy alone, whatever it is called there after repairs. */
+    private static Optional<GarbageNote> otherCopy(GarbageNote note, String lost, Targets targets) {
+        return switch (note) {
+            case GarbageNote.RemoteBytes bytes ->
+                attempt(note, bytes.remote().target(), bytes.remote().key(), lost, targets);
+            case GarbageNote.RemoteAttempt attempt ->
+                attempt(note, attempt.target(), attempt.remoteKey(), lost, targets);
+            case GarbageNote.DeadBytes _,GarbageNote.LocalChunks _,GarbageNote.ExpiredVersions _ -> Optional.empty();
+        };
+    }
+
+    private static Optional<GarbageNote> attempt(GarbageNote note, String place, String key, String lost,
+            Targets targets) {
+        return TargetRecords.members(place).stream().filter(member -> !member.equals(lost)).findFirst()
+                .flatMap(targets::find)
+                .map(other -> new GarbageNote.RemoteAttempt(note.id(), note.due(), other.name(), other.fingerprint(),
+                        other.bucket(), other.bucketKey(new CloudKey(key)), Optional.empty(), Optional.empty(),
+                        Optional.empty(), Optional.empty()));
+    }
+
+    private interface Visitor {
+        void visit(ContainerRef container, GarbageNote note) throws ObjectStoreException;
+    }
+
+    /** Also of buckets that are gone. */
+    private void eachNote(String target, Visitor visitor) throws ObjectStoreException {
+        List<ContainerRef> containers = garbage.containersWithGarbage(EVER, Optional.empty(), PAGE);
+        while (!containers.isEmpty()) {
+            for (ContainerRef container : containers) {
+                List<GarbageNote> page = garbage.remoteDue(container, EVER, Optional.empty(), PAGE);
+                while (!page.isEmpty()) {
+                    for (GarbageNote note : page) {
+                        if (names(note, target)) {
+                            visitor.visit(container, note);
+                        }
+                    }
+                    page = garbage.remoteDue(container, EVER, Optional.of(page.getLast()), PAGE);
+                }
+            }
+            containers = garbage.containersWithGarbage(EVER, Optional.of(containers.getLast()), PAGE);
+        }
+    }
+
+    private static boolean names(GarbageNote note, String target) {
+        return switch (note) {
+            case GarbageNote.RemoteBytes bytes -> isIn(bytes.remote().target(), target);
+            case GarbageNote.DeadBytes dead -> isIn(dead.remote().target(), target);
+            case GarbageNote.RemoteAttempt attempt -> isIn(attempt.target(), target);
+            case GarbageNote.LocalChunks _,GarbageNote.ExpiredVersions _ -> false;
+        };
+    }
+}

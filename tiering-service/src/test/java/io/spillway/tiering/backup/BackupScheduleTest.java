@@ -1,0 +1,63 @@
+package io.spillway.tiering.backup;
+
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+
+import io.spillway.cluster.api.registry.KeptTexts;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+class BackupScheduleTest {
+    private static final Duration DAY = Duration.ofDays(1);
+    private static final Instant START = Instant.parse("2026-12-17T02:00:00Z");
+
+    private final KeptTexts texts = new KeptTexts.InMemoryTexts();
+
+    private BackupSchedule at(Instant now) {
+        return new BackupSchedule(texts, DAY, Clock.fixed(now, ZoneOffset.UTC));
+    }
+
+    @Test
+    void aNewTargetHasItsFirstTurnAfterOneInterval() {
+        assertThat(at(START).of("cold").next()).isEqualTo(START.plus(DAY));
+        assertThat(at(START.plus(DAY).minusSeconds(1)).isDue("cold")).as("restarts do not put it off").isFalse();
+        assertThat(at(START.plus(DAY)).isDue("cold")).isTrue();
+        assertThat(at(START.plus(DAY)).of("cold").last()).isEmpty();
+    }
+
+    @Test
+    void oneMakesUpForAllThatWereMissed() {
+        at(START).made("cold", START);
+        Instant late = START.plus(DAY.multipliedBy(5));
+        assertThat(at(late).isDue("cold")).isTrue();
+        at(late).made("cold", late);
+        assertThat(at(late.plusSeconds(60)).isDue("cold")).isFalse();
+        assertThat(at(late).of("cold").last()).contains(late);
+        assertThat(at(late).of("cold").next()).isEqualTo(late.plus(DAY));
+    }
+
+    @Test
+    void aBackupFromTheFutureIsDueNow() {
+        Instant ahead = START.plus(DAY.multipliedBy(365));
+        at(ahead).made("cold", ahead);
+        BackupSchedule schedule = at(START);
+        assertThat(schedule.isDue("cold")).isTrue();
+        schedule.failed("cold");
+        assertThat(schedule.isDue("cold")).as("it is tried again after an hour").isFalse();
+        assertThat(at(START.plus(DAY)).isDue("cold")).isTrue();
+    }
+
+    @Test
+    void oneThatFailedIsTriedAgainAfterAnHour() {
+        Instant due = START.plus(DAY);
+        at(START).made("cold", START);
+        BackupSchedule schedule = at(due);
+        schedule.failed("cold");
+        assertThat(schedule.isDue("cold")).isFalse();
+        assertThat(schedule.of("cold").next()).isEqualTo(due.plus(Duration.ofHours(1)));
+        assertThat(schedule.of("cold").last()).contains(START);
+    }
+}

@@ -1,0 +1,301 @@
+package io.spillway.tiering.keys;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Clock;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.stream.Stream;
+
+import io.spillway.cloud.api.CloudException;
+import io.spillway.cloud.api.CloudKey;
+import io.spillway.cloud.api.CloudSource.BytesSource;
+import io.spillway.cloud.api.CloudStore.PutCondition;
+import io.spillway.cloud.api.UploadJournal.InMemoryUploadJournal;
+import io.spillway.cloud.directory.DirectoryCloudStore;
+import io.spillway.cloud.directory.DirectoryTarget;
+import io.spillway.cluster.account.MasterKey;
+import io.spillway.cluster.api.account.CredentialsException;
+import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.name.ClusterId;
+import io.spillway.cluster.datadirectory.SecretFiles;
+import io.spillway.tier.encryption.EncryptionKey;
+import io.spillway.tier.target.OwnershipProof;
+import io.spillway.tiering.keys.RecoveredKeys.Missing;
+import io.spillway.tiering.keys.TargetKeys.Encryption;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
+/** Keys in a data directory and their copies in a folder that is a target. */
+class AccountKeysTest {
+    private static final ClusterId CLUSTER = new ClusterId(new UUID(1, 2));
+    private static final AccountName ALICE = new AccountName("alice");
+    private static final AccountName BOB = new AccountName("bob");
+    private static final OwnershipProof OURS = () -> {};
+
+    @TempDir
+    Path folder;
+    private Path target;
+    private DirectoryCloudStore store;
+    private AccountKeys keys;
+
+    @BeforeEach
+    void open() throws Exception {
+        target = Files.createDirectory(folder.resolve("target"));
+        store = new DirectoryCloudStore(new DirectoryTarget(target, DirectoryCloudStore.mark(target), ""));
+        keys = openKeys();
+    }
+
+    private AccountKeys openKeys() throws IOException {
+        MasterKey master = MasterKey.load(folder.resolve("master.key"), true, new SecureRandom());
+        return AccountKeys.open(folder, master, new SecureRandom(), Clock.systemUTC());
+    }
+
+    private TargetKeys targetKeys(Encryption encryption) {
+        return new TargetKeys(keys, store, OURS, CLUSTER, "cold", encryption);
+    }
+
+    private TargetKeys targetKeys() {
+        return targetKeys(Encryption.ON);
+    }
+
+    private RecoveredKeys recover(RecoveryKey key) throws Exception {
+        return RecoveredKeys.in(store, "cold", CLUSTER, Optional.of(key), Missing.REFUSED);
+    }
+
+    private List<String> filesWith(String text) throws IOException {
+        try (Stream<Path> files = Files.walk(folder)) {
+            return files.filter(Files::isRegularFile).filter(file -> {
+                try {
+                    return Files.readString(file, StandardCharsets.ISO_8859_1).contains(text);
+                } catch (IOException e) {
+                    throw new UncheckedIOException(e);
+                }
+            }).map(Path::toString).toList();
+        }
+    }
+
+    private void removeCopies() throws IOException {
+        try (Stream<Path> files = Files.walk(target)) {
+            for (Path file : files.filter(file -> file.toString().contains("/keys/") && Files.isRegularFile(file))
+                    .toList()) {
+                Files.delete(file);
+            }
+        }
+    }
+
+    @Test
+    void aKeyStaysTheSameAndTheRecoveryKeyOpensItsCopy() throws Exception {
+        RecoveryKey recovery = keys.begin().orElseThrow();
+        assertThat(keys.begin()).as("shown once").isEmpty();
+        EncryptionKey alice = targetKeys().of(ALICE).orElseThrow();
+        EncryptionKey namespace = targetKeys().ofNamespace().orElseThrow();
+
+        keys = openKeys();
+
+        assertThat(targetKeys().of(ALICE).orElseThrow().secret()).isEqualTo(alice.secret());
+        assertThat(targetKeys().of(BOB).orElseThrow().id()).isNotEqualTo(alice.id());
+        RecoveredKeys recovered = recover(RecoveryKey.parse(recovery.text()));
+        assertThat(recovered.owners()).hasSize(3).containsValue("alice").containsValue("bob");
+        assertThat(recovered.find(alice.id()).orElseThrow().secret()).isEqualTo(alice.secret());
+        assertThat(recovered.find(namespace.id()).orElseThrow().secret()).isEqualTo(namespace.secret());
+        assertThat(filesWith(HexFormat.of().formatHex(alice.secret()))).isEmpty();
+        assertThat(filesWith("alice")).as("only here").allMatch(file -> !file.startsWith(target.toString()));
+    }
+
+    @Test
+    void withoutTheRightRecoveryKeyNothingIsOpened() throws Exception {
+        keys.begin();
+        targetKeys().of(ALICE);
+
+        assertThatExceptionOfType(CredentialsException.class)
+                .isThrownBy(() -> RecoveredKeys.in(store, "cold", CLUSTER, Optional.empty(), Missing.ACCEPTED))
+                .withMessageContaining("--recovery-key");
+        assertThatExceptionOfType(CredentialsException.class)
+                .isThrownBy(() -> recover(RecoveryKey.create(new SecureRandom())))
+                .withMessageContaining("opens no key");
+    }
+
+    @Test
+    void aDamagedFileIsToldAndItsCopyInTheTargetStays() throws Exception {
+        RecoveryKey recovery = keys.begin().orElseThrow();
+        EncryptionKey alice = targetKeys().of(ALICE).orElseThrow();
+        EncryptionKey bob = targetKeys().of(BOB).orElseThrow();
+        Path file = folder.resolve(SecretFiles.ACCOUNT_KEYS).resolve(alice.id() + ".key");
+        String good = Files.readString(file);
+        Files.writeString(file, good.replaceFirst("wrapped=.", "wrapped=z"));
+
+        keys = openKeys();
+
+        assertThat(keys.damaged()).containsExactly(file);
+        assertThat(targetKeys().find(alice.id())).isEmpty();
+        assertThat(targetKeys().find(bob.id())).isPresent();
+        RecoveryKey fresh = keys.renew();
+        targetKeys().bringAll();
+        assertThat(keys.confirm(fresh.publicHalf())).isTrue();
+        targetKeys().bringAll();
+        assertThat(recover(recovery).find(alice.id())).as("all that is left of the key").isPresent();
+        Files.writeString(file, good);
+        assertThat(openKeys().damaged()).isEmpty();
+    }
+
+    /** So that a restore from there can read what is in others. */
+    @Test
+    void aPlainTargetGetsCopiesOfTheKeysToo() throws Exception {
+        RecoveryKey recovery = keys.begin().orElseThrow();
+        Path other = Files.createDirectory(folder.resolve("other"));
+        EncryptionKey alice = new TargetKeys(keys,
+                new DirectoryCloudStore(new DirectoryTarget(other, DirectoryCloudStore.mark(other), "")), OURS, CLUSTER,
+                "other",
+                Encryption.ON).of(ALICE).orElseThrow();
+
+        assertThat(targetKeys(Encryption.OFF).ofNamespace()).isEmpty();
+
+        assertThat(recover(recovery).find(alice.id())).isPresent();
+        assertThat(recover(recovery).there()).isEqualTo(Encryption.OFF);
+        assertThatExceptionOfType(CredentialsException.class)
+                .isThrownBy(() -> RecoveredKeys.in(store, "cold", CLUSTER, Optional.empty(), Missing.REFUSED))
+                .withMessageContaining("--without-recovery-key");
+        assertThat(RecoveredKeys.in(store, "cold", CLUSTER, Optional.empty(), Missing.ACCEPTED).owners()).isEmpty();
+    }
+
+    @Test
+    void theFormerRecoveryKeyWorksUntilTheNewOneIsConfirmed() throws Exception {
+        RecoveryKey former = keys.begin().orElseThrow();
+        EncryptionKey alice = targetKeys().of(ALICE).orElseThrow();
+        assertThat(keys.confirm(former.publicHalf())).isTrue();
+        assertThat(openKeys().recovery().orElseThrow().confirmed()).isPresent();
+
+        RecoveryKey fresh = keys.renew();
+
+        assertThat(recover(former).find(alice.id())).as("nothing has reached the target yet").isPresent();
+        targetKeys().bringAll();
+        assertThat(recover(former).find(alice.id())).isPresent();
+        assertThat(recover(fresh).find(alice.id()).orElseThrow().secret()).isEqualTo(alice.secret());
+        assertThat(keys.confirm(former.publicHalf())).isFalse();
+
+        assertThat(keys.confirm(fresh.publicHalf())).isTrue();
+        targetKeys().bringAll();
+
+        assertThat(recover(fresh).find(alice.id())).isPresent();
+        assertThatExceptionOfType(CredentialsException.class).isThrownBy(() -> recover(former));
+    }
+
+    @Test
+    void copiesThatSomebodyRemovedComeBackWithTheNextBackup() throws Exception {
+        RecoveryKey recovery = keys.begin().orElseThrow();
+        TargetKeys there = targetKeys();
+        EncryptionKey alice = there.of(ALICE).orElseThrow();
+        removeCopies();
+
+        there.ofNamespace();
+
+        assertThat(recover(recovery).find(alice.id())).isPresent();
+    }
+
+    /** The public half stands in the bucket, so anybody who may write there could wrap a key with it. */
+    @Test
+    void aKeyThatSomebodyPlantedIsNotTakenOver() throws Exception {
+        RecoveryKey recovery = keys.begin().orElseThrow();
+        EncryptionKey alice = targetKeys().of(ALICE).orElseThrow();
+        EncryptionKey planted = new EncryptionKey("0".repeat(32), new byte[32]);
+        byte[] wrapped = recovery.publicHalf().wrap(
+                ("alice\n" + HexFormat.of().formatHex(planted.secret())).getBytes(StandardCharsets.US_ASCII),
+                planted.id(), new SecureRandom());
+        WrappedKey copy = new WrappedKey(planted.id(), recovery.publicHalf(), "cold", Encryption.ON,
+                HexFormat.of().formatHex(wrapped));
+        var _ = store.put(copy.name(CLUSTER), new BytesSource(copy.encode(new byte[32])), PutCondition.ALWAYS,
+                new InMemoryUploadJournal());
+        var _ = store.put(new CloudKey(WrappedKey.folder(CLUSTER) + "letter"), new BytesSource(new byte[10]),
+                PutCondition.ALWAYS, new InMemoryUploadJournal());
+
+        assertThat(recover(recovery).owners()).hasSize(1);
+        assertThat(recover(recovery).find(alice.id())).isPresent();
+    }
+
+    @Test
+    void theCopiesOfAPlainTargetDoNotPassInAnEncryptedOne() throws Exception {
+        RecoveryKey recovery = keys.begin().orElseThrow();
+        targetKeys().of(ALICE);
+        assertThat(recover(recovery).isKnownToBePlain()).isFalse();
+
+        removeCopies();
+        assertThat(recover(recovery).isKnownToBePlain()).as("without any").isFalse();
+        new TargetKeys(keys, store, OURS, CLUSTER, "plain", Encryption.OFF).bringAll();
+
+        assertThatExceptionOfType(CredentialsException.class).isThrownBy(() -> recover(recovery))
+                .withMessageContaining("written for a target named \"plain\"");
+    }
+
+    @Test
+    void aNodeThatIsRestoredKnowsWhatWasDestroyedAndTellsATargetThatWasAway(@TempDir Path again) throws Exception {
+        RecoveryKey recovery = keys.begin().orElseThrow();
+        Path other = Files.createDirectory(folder.resolve("other"));
+        var away = new DirectoryCloudStore(new DirectoryTarget(other, DirectoryCloudStore.mark(other), ""));
+        String alice = new TargetKeys(keys, away, OURS, CLUSTER, "away", Encryption.ON).of(ALICE).orElseThrow().id();
+        String bob = targetKeys().of(BOB).orElseThrow().id();
+        keys.destroy(ALICE);
+        targetKeys().remove(alice);
+        WrappedKey forged = new WrappedKey(bob, recovery.publicHalf(), "cold", Encryption.ON, "");
+        var _ = store.put(forged.name(CLUSTER), new BytesSource(forged.encode(new byte[32])), PutCondition.ALWAYS,
+                new InMemoryUploadJournal());
+
+        MasterKey master = MasterKey.load(again.resolve("master.key"), true, new SecureRandom());
+        AccountKeys.open(again, master, new SecureRandom(), Clock.systemUTC()).take(recover(recovery));
+        AccountKeys restored = AccountKeys.open(again, master, new SecureRandom(), Clock.systemUTC());
+        new TargetKeys(restored, away, OURS, CLUSTER, "away", Encryption.ON).bringAll();
+
+        assertThat(restored.destroyed()).containsExactly(alice);
+        assertThat(RecoveredKeys.in(away, "away", CLUSTER, Optional.of(recovery), Missing.REFUSED).owners().values())
+                .containsExactly("bob");
+        assertThat(filesWith("key=")).noneMatch(file -> file.contains("/keys/" + alice));
+    }
+
+    @Test
+    void aNodeThatWasReplacedChangesNoKeys() throws Exception {
+        RecoveryKey recovery = keys.begin().orElseThrow();
+        targetKeys().of(ALICE);
+        TargetKeys fenced = new TargetKeys(keys, store, () -> {
+            throw new CloudException.Refused("using it", "another node has taken it over");
+        }, CLUSTER, "cold", Encryption.ON);
+        keys.renew();
+
+        assertThatExceptionOfType(CloudException.Refused.class).isThrownBy(() -> fenced.of(ALICE));
+        assertThatExceptionOfType(CloudException.Refused.class).isThrownBy(fenced::ofNamespace);
+        assertThatExceptionOfType(CloudException.Refused.class).isThrownBy(() -> fenced.remove("0"));
+        assertThat(recover(recovery).owners()).hasSize(1);
+    }
+
+    @Test
+    void aDestroyedKeyIsNowhereEvenAfterAPowerCut() throws Exception {
+        RecoveryKey recovery = keys.begin().orElseThrow();
+        EncryptionKey alice = targetKeys().of(ALICE).orElseThrow();
+        targetKeys().of(BOB);
+        Path file = folder.resolve(SecretFiles.ACCOUNT_KEYS).resolve(alice.id() + ".key");
+        String before = Files.readString(file);
+
+        keys.destroy(ALICE);
+
+        assertThat(file).doesNotExist();
+        Files.writeString(file, before); // As if its removal had not reached the disk.
+        keys = openKeys();
+        assertThat(file).doesNotExist();
+        assertThat(targetKeys().find(alice.id())).isEmpty();
+        assertThat(recover(recovery).owners()).as("the target was away").containsValue("alice");
+        targetKeys().ofNamespace();
+        assertThat(recover(recovery).owners()).as("its next backup removes the copy").containsValue("bob")
+                .doesNotContainValue("alice");
+        assertThat(targetKeys().of(ALICE).orElseThrow().id()).as("what comes now has a key of its own")
+                .isNotEqualTo(alice.id());
+    }
+}

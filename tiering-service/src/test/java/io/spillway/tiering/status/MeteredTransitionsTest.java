@@ -1,0 +1,44 @@
+package io.spillway.tiering.status;
+
+import java.lang.reflect.Proxy;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+
+import io.spillway.cluster.api.transition.TransitionState;
+import io.spillway.cluster.api.transition.Transitions;
+import io.spillway.cluster.api.transition.Transitions.Advance;
+import io.spillway.tiering.status.MeteredTransitions.Moves;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+class MeteredTransitionsTest {
+    private static final Instant NOON = Instant.parse("2027-01-01T12:00:00Z");
+    private final Transitions journal = (Transitions) Proxy.newProxyInstance(Transitions.class.getClassLoader(),
+            new Class<?>[]{Transitions.class}, (_, _, _) -> new Advance.Advanced(null));
+
+    @TempDir
+    Path folder;
+
+    private MeteredTransitions at(Instant now) {
+        return new MeteredTransitions(journal, folder.resolve("moved-today"), Clock.fixed(now, ZoneOffset.UTC));
+    }
+
+    @Test
+    void aRestartGoesOnWithTheDayAndTheNextDayBeginsAnew() throws Exception {
+        for (int start = 1; start <= 3; start++) {
+            try (MeteredTransitions counted = at(NOON)) {
+                counted.advance(null, new TransitionState.Recalled());
+                assertThat(counted.today()).containsEntry(MeteredTransitions.HERE, new Moves(0, 0, 0, start, 0));
+                assertThat(counted.sinceStart()).containsEntry(MeteredTransitions.HERE, new Moves(0, 0, 0, 1, 0));
+            }
+        }
+        try (MeteredTransitions counted = at(NOON.plus(Duration.ofDays(1)))) {
+            assertThat(counted.today()).isEmpty();
+        }
+    }
+}
