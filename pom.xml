@@ -44,6 +44,8 @@
     <aws-crt.version>0.50.0</aws-crt.version>
     <aws-sdk.version>2.56.0</aws-sdk.version>
     <b2-sdk.version>6.2.1</b2-sdk.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
+    <caffeine.version>3.2.4</caffeine.version>
     <cel.version>0.14.0</cel.version>
     <error-prone.version>2.50.0</error-prone.version>
     <fastcsv.version>4.2.0</fastcsv.version>
@@ -159,6 +161,18 @@
       <dependency><groupId>org.apache.httpcomponents</groupId><artifactId>httpcore</artifactId><version>${httpcore4.version}</version></dependency>
       <dependency><groupId>org.apache.httpcomponents.client5</groupId><artifactId>httpclient5</artifactId><version>${httpclient5.version}</version></dependency>
       <dependency><groupId>org.apache.httpcomponents.core5</groupId><artifactId>httpcore5</artifactId><version>${httpcore5.version}</version></dependency>
+      <dependency>
+        <groupId>org.bouncycastle</groupId>
+        <artifactId>bc-jdk18on-bom</artifactId>
+        <version>${bouncycastle.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>com.github.ben-manes.caffeine</groupId>
+        <artifactId>caffeine</artifactId>
+        <version>${caffeine.version}</version>
+      </dependency>
       <!-- The version that cel-java uses. -->
       <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId><version>1.8</version></dependency>
       <dependency><groupId>dev.cel</groupId><artifactId>common</artifactId><version>${cel.version}</version></dependency>

@@ -18,5 +18,6 @@
     <dependency><groupId>dev.cel</groupId><artifactId>compiler</artifactId></dependency>
     <dependency><groupId>dev.cel</groupId><artifactId>runtime</artifactId></dependency>
     <dependency><groupId>org.snakeyaml</groupId><artifactId>snakeyaml-engine</artifactId></dependency>
+    <dependency><groupId>com.github.ben-manes.caffeine</groupId><artifactId>caffeine</artifactId></dependency>
   </dependencies>
 </project>

@@ -18,6 +18,7 @@
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-annotations</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>cloud-api</artifactId></dependency>
+    <dependency><groupId>com.github.ben-manes.caffeine</groupId><artifactId>caffeine</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>policies</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>tiering-engine</artifactId><scope>test</scope></dependency>
   </dependencies>

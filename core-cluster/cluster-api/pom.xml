@@ -11,6 +11,7 @@
   <name>Spillway: cluster API</name>
   <dependencies>
     <dependency><groupId>io.spillway</groupId><artifactId>policies</artifactId></dependency>
+    <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
   </dependencies>
   <build>
     <plugins>

@@ -18,6 +18,7 @@ import io.spillway.cluster.api.event.MissedEvent;
 import io.spillway.cluster.api.event.NotificationRule;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.schedule.PeriodicTask;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
 import io.spillway.cluster.directory.engine.DirectoryEngine;
 import io.spillway.cluster.registry.SealedWebhooks;
@@ -25,12 +26,9 @@ import io.spillway.cluster.registry.SealedWebhooks.Webhook;
 import io.spillway.notifications.WebhookClient.CheckedAddresses;
 import io.spillway.notifications.WebhookDelivery.Patience;
 import io.spillway.tier.alarm.AlarmBook;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The webhooks that operators have added, and how each of them is told of events. */
 public final class Webhooks implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(Webhooks.class);
     /** A webhook that restarts is away for some seconds, which is worth no alarm. */
     private static final int FAILURES_BEFORE_ALARM = 4;
     private static final int BUCKETS = 1000;
@@ -51,7 +49,7 @@ public final class Webhooks implements AutoCloseable {
     private final Set<String> late = ConcurrentHashMap.newKeySet();
 
     /** Looks whether another node has changed them. */
-    private final Thread watch;
+    private final PeriodicTask watch;
 
     private record Failures(int count, String reason) {}
 
@@ -78,22 +76,7 @@ public final class Webhooks implements AutoCloseable {
                     .ifPresent(event -> new Told().raise(webhook, event));
             begin(webhook);
         }
-        this.watch = Thread.ofVirtual().name("webhooks-watch").start(this::watch);
-    }
-
-    private void watch() {
-        try {
-            while (true) {
-                Thread.sleep(LOOK_EVERY);
-                try {
-                    takeOver();
-                } catch (RuntimeException e) {
-                    LOG.warn("webhooks that another node has changed cannot be read now: {}", e.toString());
-                }
-            }
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-        }
+        this.watch = PeriodicTask.of("webhook-reload", LOOK_EVERY, this::takeOver).start();
     }
 
     /** Tells those that were added or changed on another node, in case this one leads next. */
@@ -209,7 +192,7 @@ public final class Webhooks implements AutoCloseable {
 
     @Override
     public synchronized void close() {
-        watch.interrupt();
+        watch.close();
         deliveries.values().forEach(WebhookDelivery::close);
         deliveries.clear();
     }

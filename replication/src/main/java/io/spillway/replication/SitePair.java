@@ -15,6 +15,7 @@ import io.spillway.cluster.api.account.Secret;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.schedule.PeriodicTask;
 import io.spillway.cluster.api.transition.SiteCopies;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
 import io.spillway.cluster.directory.SealedSite.Role;
@@ -69,7 +70,7 @@ public final class SitePair implements AutoCloseable {
     private final SealedSites sites;
     private final FollowerRoleView roles;
     private final LeaderForwarder handed;
-    private final Thread watch;
+    private final PeriodicTask watch;
     private volatile boolean closed;
     /** When a node led last, and was sure that clients write here. */
     private Instant sure = Instant.EPOCH;
@@ -96,16 +97,14 @@ public final class SitePair implements AutoCloseable {
         this.handed = new LeaderForwarder(members);
         members.keys().belongTo(() -> sites.find().filter(site -> site.role() != Role.WRITES).map(Site::name));
         followLeader();
-        this.watch = Thread.ofVirtual().name("site-leader").start(this::watch);
+        this.watch = PeriodicTask.of("site-leader", LOOK, this::watch).start();
     }
 
     private void watch() {
-        while (Intervals.sleep(LOOK)) {
-            try {
-                followLeader();
-            } catch (RuntimeException e) {
-                LOG.warn("whether this node speaks with the other site is not settled yet: {}", e.getMessage());
-            }
+        try {
+            followLeader();
+        } catch (RuntimeException e) {
+            LOG.warn("whether this node speaks with the other site is not settled yet: {}", e.getMessage());
         }
     }
 
@@ -536,7 +535,7 @@ public final class SitePair implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
-        watch.interrupt();
+        watch.close();
         handed.close();
         ReplicationSession now = conversation;
         if (now != null) {

@@ -196,7 +196,7 @@ final class SiteOnDisk implements AutoCloseable {
 
     void open() throws Exception {
         SecureRandom random = new SecureRandom();
-        SiteAuthoriser authoriser = new SiteAuthoriser(new AccountAuthoriser());
+        SiteAuthoriser authoriser = new SiteAuthoriser(new AccountAuthoriser(), () -> pair().siteForWrite());
         Storage usual = Storage.DEFAULT;
         Storage storage = new Storage(usual.policies(), metachunk, usual.inlineBytes(), usual.garbageGrace(),
                 usual.idleUploads(), usual.orphanAge(), 1 << 20, 10_000, usual.longestRetention());
@@ -216,7 +216,6 @@ final class SiteOnDisk implements AutoCloseable {
         pair = new SitePair(new SiteContext(opened, opened.reader(RemoteChunks.NONE), sites, opening,
                 LocalTargets.NONE, owner.cluster(), new PresentChoice(), new AlarmMap(), others::ask,
                 new PairClock(), random), patience);
-        authoriser.follow(pair()::siteForWrite);
     }
 
     /** What a test has chosen last. */

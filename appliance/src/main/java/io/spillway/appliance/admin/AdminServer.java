@@ -3,14 +3,13 @@ package io.spillway.appliance.admin;
 import java.net.URI;
 import java.nio.file.Path;
 import java.security.cert.CertificateException;
-import java.time.Clock;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 
 import io.micronaut.context.ApplicationContext;
+import io.micronaut.context.ApplicationContextBuilder;
 import io.micronaut.runtime.server.EmbeddedServer;
 import io.micronaut.web.router.Router;
 import io.netty.handler.ssl.SslContext;
@@ -19,36 +18,11 @@ import io.netty.handler.ssl.SslProvider;
 import io.spillway.appliance.configuration.AdminConfiguration;
 import io.spillway.appliance.configuration.Configuration;
 import io.spillway.appliance.configuration.HostPort;
-import io.spillway.appliance.credentials.AccessKeyGenerator;
-import io.spillway.appliance.credentials.AdminKeys;
-import io.spillway.appliance.metrics.Metrics;
-import io.spillway.appliance.transfer.TransferRequests;
-import io.spillway.cluster.account.Quotas;
-import io.spillway.cluster.api.account.AccessKeyRegister;
 import io.spillway.cluster.api.account.Secret;
 import io.spillway.cluster.api.name.NodeId;
-import io.spillway.cluster.api.registry.PolicyRecords;
-import io.spillway.cluster.api.view.ClusterView;
 import io.spillway.dashboard.Sessions;
 import io.spillway.gateway.s3.tls.CertificateFiles;
 import io.spillway.membership.AdminRequestHandler;
-import io.spillway.membership.ClusterMembership;
-import io.spillway.notifications.Webhooks;
-import io.spillway.replication.SitePair;
-import io.spillway.tier.engine.TieringEngine;
-import io.spillway.tiering.backup.BackupScheduler;
-import io.spillway.tiering.cost.CostEstimates;
-import io.spillway.tiering.keys.AccountKeys;
-import io.spillway.tiering.policy.PolicyPlans;
-import io.spillway.tiering.policy.PolicyRegistry;
-import io.spillway.tiering.policy.PolicyScheduler;
-import io.spillway.tiering.recall.Recalls;
-import io.spillway.tiering.status.MeteredTransitions;
-import io.spillway.tiering.status.ObjectHistory;
-import io.spillway.tiering.status.TierStatistics;
-import io.spillway.tiering.target.admin.Evacuations;
-import io.spillway.tiering.target.admin.KeyRotation;
-import io.spillway.tiering.target.admin.TargetAdministration;
 import io.swagger.v3.oas.annotations.OpenAPIDefinition;
 import io.swagger.v3.oas.annotations.enums.SecuritySchemeType;
 import io.swagger.v3.oas.annotations.info.Info;
@@ -61,83 +35,48 @@ import io.swagger.v3.oas.annotations.security.SecurityScheme;
 public final class AdminServer implements AutoCloseable {
     private final ApplicationContext context;
     private final URI address;
-    private final Optional<CertificateFiles> certificate;
-    private final SiteHistory sites;
 
-    private AdminServer(ApplicationContext context, URI address, Optional<CertificateFiles> certificate,
-            SiteHistory sites) {
-        this.sites = sites;
-        this.certificate = certificate;
+    private AdminServer(ApplicationContext context, URI address) {
         this.context = context;
         this.address = address;
     }
 
-    /** What the routes ask. */
-    public record Ports(ClusterView view, AccessKeyRegister keys, AccessKeyGenerator generator, Quotas quotas,
-            Clock clock, Tier tier, Metrics metrics, Optional<SitePair> site, Optional<ClusterMembership> nodes) {
-        /** Of an appliance that has no part for another site, nor for other nodes. */
-        public Ports(ClusterView view, AccessKeyRegister keys, AccessKeyGenerator generator, Quotas quotas,
-                Clock clock, Tier tier, Metrics metrics) {
-            this(view, keys, generator, quotas, clock, tier, metrics, Optional.empty(), Optional.empty());
-        }
-    }
-
-    /** What the routes of the tier ask. */
-    public record Tier(TargetAdministration targets, Evacuations evacuations, PolicyRegistry policies,
-            PolicyRecords records,
-            PolicyPlans plans, PolicyScheduler runs, BackupScheduler backups,
-            Recalls recalls, ObjectHistory history, TieringEngine engine, MeteredTransitions moves,
-            TierStatistics census, CostEstimates bills, AccountKeys keys, KeyRotation encryption,
-            Webhooks webhooks, TransferRequests transfers) {}
-
     /**
      * What connections have to keep to.
      *
-     * @param patience for a whole request to come in
+     * @param timeout for a whole request to come in
      */
-    record ConnectionRules(Duration patience, Optional<SslContext> tls) {}
+    public record ConnectionRules(Duration timeout, Optional<CertificateFiles> certificate,
+            Optional<SslContext> tls) implements AutoCloseable {
+        /** Loads the certificate, if there is one, and reloads it on change until closed. */
+        public static ConnectionRules of(AdminConfiguration configuration, Duration timeout)
+                throws CertificateException {
+            Optional<CertificateFiles> certificate = configuration.tls().isPresent()
+                    ? Optional.of(CertificateFiles.open(configuration.tls().get().certificate(),
+                            configuration.tls().get().key()))
+                    : Optional.empty();
+            return new ConnectionRules(timeout, certificate, certificate.map(AdminServer::tls));
+        }
 
-    /**
-     * Listens on the address alone.
-     *
-     * @throws RuntimeException if it cannot; the cause tells why
-     */
-    public static AdminServer start(AdminConfiguration configuration, AdminKeys keys, Facts facts, Ports ports)
-            throws CertificateException {
-        return start(configuration, keys, facts, ports, Duration.ofSeconds(30));
+        @Override
+        public void close() {
+            certificate.ifPresent(CertificateFiles::close);
+        }
     }
 
-    static AdminServer start(AdminConfiguration configuration, AdminKeys keys, Facts facts, Ports ports,
-            Duration patience) throws CertificateException {
-        HostPort listen = configuration.address();
-        Optional<CertificateFiles> certificate = configuration.tls().isPresent()
-                ? Optional.of(CertificateFiles.open(configuration.tls().get().certificate(),
-                        configuration.tls().get().key()))
-                : Optional.empty();
-        ConnectionRules rules = new ConnectionRules(patience, certificate.map(AdminServer::tls));
-        SiteHistory sites = new SiteHistory(facts.dataDirectory(), ports.clock());
-        ApplicationContext context = ApplicationContext.builder().deduceEnvironment(false)
-                .environmentPropertySource(false).banner(false).properties(properties(listen))
-                .singletons(Stream.of(ports.site(), ports.nodes()).flatMap(Optional::stream).toArray())
-                .singletons(sites, ports.view(), ports.keys(), ports.generator(), ports.quotas(), ports.clock(), facts,
-                        configuration, keys, rules, ports.metrics(),
-                        ports.tier().targets(), ports.tier().evacuations(), ports.tier().policies(),
-                        ports.tier().records(),
-                        ports.tier().plans(), ports.tier().runs(),
-                        ports.tier().backups(), ports.tier().recalls(),
-                        ports.tier().history(), ports.tier().engine(), ports.tier().moves(), ports.tier().census(),
-                        ports.tier().bills(), ports.tier().keys(), ports.tier().encryption(), ports.tier().webhooks(),
-                        ports.tier().transfers())
-                .build();
-        try {
-            EmbeddedServer server = context.start().getBean(EmbeddedServer.class).start();
-            ports.site().ifPresent(sites::watch);
-            return new AdminServer(context, configuration.uri(server.getPort()), certificate, sites);
-        } catch (RuntimeException e) {
-            context.close();
-            certificate.ifPresent(CertificateFiles::close);
-            throw e;
-        }
+    /** Prepares a context whose HTTP server is the admin port. */
+    public static ApplicationContextBuilder context(AdminConfiguration configuration) {
+        return ApplicationContext.builder().deduceEnvironment(false).environmentPropertySource(false).banner(false)
+                .properties(properties(configuration.address()));
+    }
+
+    /**
+     * Starts the context's HTTP server. Closing the server stops the context, which drops open connections.
+     *
+     * @throws RuntimeException if it cannot listen; the cause tells why
+     */
+    public static AdminServer start(ApplicationContext context, AdminConfiguration configuration) {
+        return new AdminServer(context, configuration.uri(context.getBean(EmbeddedServer.class).start().getPort()));
     }
 
     /** Every route, for the test that looks at them all. */
@@ -162,9 +101,7 @@ public final class AdminServer implements AutoCloseable {
 
     @Override
     public void close() {
-        sites.close();
         context.close();
-        certificate.ifPresent(CertificateFiles::close);
     }
 
     private static SslContext tls(CertificateFiles certificate) {
@@ -177,7 +114,7 @@ public final class AdminServer implements AutoCloseable {
     }
 
     /** Few requests come here: one event loop, and bodies that are small or refused. */
-    private static Map<String, Object> properties(HostPort listen) {
+    static Map<String, Object> properties(HostPort listen) {
         return Map.of("micronaut.application.name", "spillway-admin", "micronaut.server.host", listen.host(),
                 "micronaut.server.port", listen.port(), "micronaut.server.max-request-size", "1MB",
                 "micronaut.serde.serialization.inclusion", "ALWAYS", "micronaut.server.netty.parent.threads", 1,

@@ -195,7 +195,7 @@ final class Connections implements BeanCreatedEventListener<NettyServerCustomize
             if (unanswered <= 0) {
                 deadline = ctx.executor().schedule(() -> {
                     var _ = ctx.close();
-                }, rules.patience().toMillis(), TimeUnit.MILLISECONDS);
+                }, rules.timeout().toMillis(), TimeUnit.MILLISECONDS);
             }
         }
 

@@ -11,6 +11,7 @@ import io.spillway.admin.SiteAnswer.DrillAnswer;
 import io.spillway.admin.SiteAnswer.ProofAnswer;
 import io.spillway.admin.SiteHistoryAnswer;
 import io.spillway.admin.SiteHistoryAnswer.LagAnswer;
+import io.spillway.cluster.api.schedule.PeriodicTask;
 import io.spillway.replication.SitePair;
 import io.spillway.replication.status.ReplicationLag;
 
@@ -18,7 +19,7 @@ import io.spillway.replication.status.ReplicationLag;
  * How far the site that follows was behind, for as long as a day, and the certificates of comparisons and
  * drills.
  */
-final class SiteHistory implements AutoCloseable {
+public final class SiteHistory {
     private static final Duration LOOK = Duration.ofSeconds(1);
     /** As many as a picture can show. When there are more, two become one, until each stands for some minutes. */
     private static final int POINTS = 360;
@@ -29,12 +30,11 @@ final class SiteHistory implements AutoCloseable {
     private final Certificates<ProofAnswer> proofs;
     private final Certificates<DrillAnswer> drills;
     private final InstantSource clock;
-    private Optional<Thread> watcher = Optional.empty();
     private List<LagAnswer> lag = new ArrayList<>();
     private Duration each = LOOK;
 
     /** @param folder which keeps the certificates */
-    SiteHistory(Path folder, InstantSource clock) {
+    public SiteHistory(Path folder, InstantSource clock) {
         this.proofs = new Certificates<>(folder.resolve("site-certificates.jsonl"), ProofAnswer.class,
                 proof -> proof.buckets().size());
         this.drills = new Certificates<>(folder.resolve("site-drills.jsonl"), DrillAnswer.class,
@@ -42,18 +42,9 @@ final class SiteHistory implements AutoCloseable {
         this.clock = clock;
     }
 
-    /** Looks from now on how far the one of them that follows is behind. */
-    synchronized void watch(SitePair pair) {
-        watcher = Optional.of(Thread.ofVirtual().name("site-history").start(() -> {
-            while (!Thread.currentThread().isInterrupted()) {
-                note(pair.lag());
-                try {
-                    Thread.sleep(LOOK);
-                } catch (InterruptedException _) {
-                    Thread.currentThread().interrupt();
-                }
-            }
-        }));
+    /** Samples the replication lag until the returned task is closed. */
+    public PeriodicTask watch(SitePair pair) {
+        return PeriodicTask.of("lag-history", LOOK, () -> note(pair.lag())).startNow();
     }
 
     /** @param now empty if there is no other site; then nothing is left of the former one */
@@ -101,10 +92,5 @@ final class SiteHistory implements AutoCloseable {
 
     synchronized SiteHistoryAnswer answer() {
         return new SiteHistoryAnswer(List.copyOf(lag), proofs.all(), drills.all());
-    }
-
-    @Override
-    public synchronized void close() {
-        watcher.ifPresent(Thread::interrupt);
     }
 }

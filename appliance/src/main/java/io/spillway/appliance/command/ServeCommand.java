@@ -12,7 +12,7 @@ import java.util.concurrent.CountDownLatch;
 import io.spillway.appliance.command.SpillwayCommand.Release;
 import io.spillway.appliance.configuration.Configuration;
 import io.spillway.appliance.configuration.Configuration.ConfigurationException;
-import io.spillway.appliance.node.Appliance;
+import io.spillway.appliance.wiring.Appliance;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;

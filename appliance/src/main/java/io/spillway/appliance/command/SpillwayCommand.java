@@ -10,7 +10,7 @@ import java.util.function.Function;
 import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.admin.AdminClient.UnreachableException;
 import io.spillway.appliance.configuration.Configuration.ConfigurationException;
-import io.spillway.appliance.node.Appliance.StartException;
+import io.spillway.appliance.node.StartException;
 import io.spillway.cluster.api.account.CredentialsException;
 import io.spillway.cluster.datadirectory.DataDirectory.DataDirectoryException;
 import io.spillway.cluster.datadirectory.NodeIdentity;

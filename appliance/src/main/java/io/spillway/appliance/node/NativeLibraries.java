@@ -10,13 +10,13 @@ import java.util.List;
  * Where SQLite's driver and zstd's unpack their native libraries, each when it is first used. By default they leave one in the
  * system's temporary folder for each process that was killed; here the next start clears them away.
  */
-final class NativeLibraries {
+public final class NativeLibraries {
     private static final List<String> PROPERTIES = List.of("org.sqlite.tmpdir", "ZstdTempFolder");
 
     private NativeLibraries() {}
 
     /** Uses this folder, whose data directory is claimed; a folder that the operator set for Java stays. */
-    static void keepIn(Path folder) throws IOException {
+    public static void keepIn(Path folder) throws IOException {
         Files.createDirectories(folder);
         try (DirectoryStream<Path> files = Files.newDirectoryStream(folder)) {
             for (Path file : files) {

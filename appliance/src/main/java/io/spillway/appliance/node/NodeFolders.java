@@ -11,7 +11,6 @@ import java.util.Set;
 import java.util.UUID;
 
 import io.spillway.appliance.configuration.NodeConfiguration;
-import io.spillway.appliance.node.Appliance.StartException;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.name.VolumeId;
@@ -27,8 +26,8 @@ import io.spillway.membership.ClusterJoin;
 /** Makes the data directory and the volumes of a node, and claims them for this process. */
 public final class NodeFolders {
     /** The names in a data directory that more than one part knows. */
-    static final String DIRECTORY = "directory";
-    static final String NATIVE = "native";
+    public static final String DIRECTORY = "directory";
+    public static final String NATIVE = "native";
     public static final String MASTER_KEY = "master.key";
 
     private final NodeConfiguration configuration;
@@ -66,13 +65,13 @@ public final class NodeFolders {
     }
 
     /** Asks other nodes to take this one in. */
-    interface Question {
+    public interface Question {
         /** @param former the node whose volumes it has */
         ClusterJoin ask(Optional<NodeId> former) throws IOException;
     }
 
     /** Makes the data directory of a node that joins others. They are asked last, since an invitation is good once. */
-    void join(Question others) throws DataDirectoryException, StartException {
+    public void join(Question others) throws DataDirectoryException, StartException {
         try (DataDirectory directory = DataDirectory.claim(configuration.data())) {
             if (directory.identity().isPresent()) {
                 throw new StartException("there is a node in " + configuration.data()
@@ -138,7 +137,7 @@ public final class NodeFolders {
     }
 
     /** Converts the data directory of the first release; any other is left as it is. Answers the identity that it has afterwards. */
-    static NodeIdentity convertFirstFormat(Path data, NodeIdentity identity, Clock clock) throws StartException {
+    public static NodeIdentity convertFirstFormat(Path data, NodeIdentity identity, Clock clock) throws StartException {
         FirstFormatDirectory directory = new FirstFormatDirectory(data.resolve(DIRECTORY));
         boolean first = identity.format() == NodeIdentity.FIRST_FORMAT;
         try {

@@ -18,7 +18,6 @@ import java.util.stream.Stream;
 
 import io.spillway.appliance.configuration.Configuration;
 import io.spillway.appliance.configuration.NodeConfiguration;
-import io.spillway.appliance.node.Appliance.StartException;
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cluster.account.MasterKey;
 import io.spillway.cluster.account.SealedAccessKeys;

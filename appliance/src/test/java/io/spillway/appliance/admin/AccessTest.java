@@ -30,7 +30,7 @@ import io.spillway.appliance.configuration.HostPort;
 import io.spillway.appliance.credentials.AccessKeyGenerator;
 import io.spillway.appliance.credentials.AdminKeys;
 import io.spillway.appliance.credentials.AdminKeys.Role;
-import io.spillway.appliance.node.TierOnDisk;
+import io.spillway.appliance.wiring.TierOnDisk;
 import io.spillway.cluster.api.account.Secret;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -255,9 +255,9 @@ class AccessTest {
 
     private static AdminServer start(AdminConfiguration.Metrics metrics, Duration patience)
             throws Exception {
-        return AdminServer.start(new AdminConfiguration(new HostPort("127.0.0.1", 0), Optional.empty(), metrics), keys,
+        return AdminFixture.start(new AdminConfiguration(new HostPort("127.0.0.1", 0), Optional.empty(), metrics), keys,
                 OneObjectView.FACTS,
-                new AdminServer.Ports(new OneObjectView(), tier.keys(),
+                new AdminFixture.Ports(new OneObjectView(), tier.keys(),
                         new AccessKeyGenerator(new SecureRandom()), tier.quotas(), Clock.systemUTC(), tier.routes(),
                         tier.metrics(new OneObjectView())),
                 patience);

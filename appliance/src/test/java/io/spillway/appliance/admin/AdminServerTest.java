@@ -17,7 +17,7 @@ import io.spillway.appliance.configuration.AdminConfiguration;
 import io.spillway.appliance.configuration.HostPort;
 import io.spillway.appliance.credentials.AccessKeyGenerator;
 import io.spillway.appliance.credentials.AdminKeys;
-import io.spillway.appliance.node.TierOnDisk;
+import io.spillway.appliance.wiring.TierOnDisk;
 import io.spillway.cluster.api.account.AccessKeyRegister;
 import io.spillway.cluster.api.account.AccessKeys.AccessKey;
 import io.spillway.cluster.api.account.Secret;
@@ -222,11 +222,11 @@ class AdminServerTest {
     }
 
     private static AdminServer start(int port) throws Exception {
-        return AdminServer.start(
+        return AdminFixture.start(
                 new AdminConfiguration(new HostPort("127.0.0.1", port), Optional.empty(),
                         AdminConfiguration.Metrics.OPEN),
                 AdminKeys.open(folder, new Secret(TOKEN), new SecureRandom(), Clock.systemUTC()),
-                OneObjectView.FACTS, new AdminServer.Ports(new OneObjectView(), keys,
+                OneObjectView.FACTS, new AdminFixture.Ports(new OneObjectView(), keys,
                         new AccessKeyGenerator(new SecureRandom()), tier.quotas(), Clock.systemUTC(), tier.routes(),
                         tier.metrics(new OneObjectView())));
     }

@@ -25,7 +25,7 @@ import io.spillway.appliance.credentials.AccessKeyGenerator;
 import io.spillway.appliance.credentials.AdminKeys;
 import io.spillway.appliance.credentials.AdminKeys.Role;
 import io.spillway.appliance.log.Logs;
-import io.spillway.appliance.node.TierOnDisk;
+import io.spillway.appliance.wiring.TierOnDisk;
 import io.spillway.cluster.api.account.Secret;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -52,10 +52,10 @@ class AuditTest {
     void start() throws Exception {
         tier = TierOnDisk.open(folder);
         keys = AdminKeys.open(folder, new Secret(OWNER), new SecureRandom(), Clock.systemUTC());
-        server = AdminServer.start(
+        server = AdminFixture.start(
                 new AdminConfiguration(new HostPort("127.0.0.1", 0), Optional.empty(), AdminConfiguration.Metrics.OPEN),
                 keys, OneObjectView.FACTS,
-                new AdminServer.Ports(new OneObjectView(), tier.keys(), new AccessKeyGenerator(new SecureRandom()),
+                new AdminFixture.Ports(new OneObjectView(), tier.keys(), new AccessKeyGenerator(new SecureRandom()),
                         tier.quotas(), Clock.systemUTC(), tier.routes(), tier.metrics(new OneObjectView())));
     }
 

@@ -28,7 +28,7 @@ import io.spillway.appliance.configuration.AdminConfiguration;
 import io.spillway.appliance.configuration.HostPort;
 import io.spillway.appliance.credentials.AccessKeyGenerator;
 import io.spillway.appliance.credentials.AdminKeys;
-import io.spillway.appliance.node.TierOnDisk;
+import io.spillway.appliance.wiring.TierOnDisk;
 import io.spillway.cluster.api.account.Secret;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.policy.check.CheckResult;
@@ -60,10 +60,10 @@ class EvacuationRoutesTest {
     @BeforeEach
     void start() throws Exception {
         tier = TierOnDisk.open(folder);
-        server = AdminServer.start(
+        server = AdminFixture.start(
                 new AdminConfiguration(new HostPort("127.0.0.1", 0), Optional.empty(), AdminConfiguration.Metrics.OPEN),
                 AdminKeys.open(folder, TOKEN, new SecureRandom(), Clock.systemUTC()),
-                OneObjectView.FACTS, new AdminServer.Ports(new OneObjectView(), tier.keys(),
+                OneObjectView.FACTS, new AdminFixture.Ports(new OneObjectView(), tier.keys(),
                         new AccessKeyGenerator(new SecureRandom()), tier.quotas(), Clock.systemUTC(), tier.routes(),
                         tier.metrics(new OneObjectView())));
         client = AdminClient.at(server.address(), TOKEN, Optional.empty());

@@ -14,7 +14,7 @@ import java.util.UUID;
 import io.spillway.admin.AdminClient;
 import io.spillway.admin.ExpiredAnswer.BroughtBack;
 import io.spillway.appliance.command.SpillwayCommand;
-import io.spillway.appliance.node.TierOnDisk;
+import io.spillway.appliance.wiring.TierOnDisk;
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.name.ObjectKey;
@@ -50,7 +50,7 @@ class ExpiredControllerTest {
                 new ClusterId(UUID.fromString((String) restored.get("cluster"))),
                 new NodeId(UUID.fromString((String) restored.get("node"))), Instant.now());
         try (TierOnDisk node = TierOnDisk.open(folder.resolve("again"), identity, Clock.systemUTC())) {
-            AdminServer.Tier tier = node.routes();
+            TierOnDisk.Tier tier = node.routes();
             var controller = new ExpiredController(tier.engine(), tier.recalls(), tier.policies(), tier.runs(),
                     tier.census(), tier.history(), Clock.systemUTC());
 

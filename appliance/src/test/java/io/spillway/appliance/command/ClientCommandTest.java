@@ -16,6 +16,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
+import io.spillway.appliance.admin.AdminFixture;
 import io.spillway.appliance.admin.AdminServer;
 import io.spillway.appliance.admin.AdminServer.Facts;
 import io.spillway.appliance.admin.OneObjectView;
@@ -24,7 +25,7 @@ import io.spillway.appliance.configuration.HostPort;
 import io.spillway.appliance.credentials.AccessKeyGenerator;
 import io.spillway.appliance.credentials.AdminKeys;
 import io.spillway.appliance.credentials.AdminToken;
-import io.spillway.appliance.node.TierOnDisk;
+import io.spillway.appliance.wiring.TierOnDisk;
 import io.spillway.cluster.api.account.AccessKeyRegister;
 import io.spillway.cluster.api.account.Secret;
 import io.spillway.cluster.api.name.ContainerName;
@@ -56,14 +57,13 @@ class ClientCommandTest {
         tier.createBucket(OneObjectView.BUCKET.value());
         token = AdminToken.ensure(data, random);
         keys = tier.keys();
-        server = AdminServer
-                .start(new AdminConfiguration(new HostPort("127.0.0.1", 0), Optional.empty(),
-                        AdminConfiguration.Metrics.OPEN),
-                        AdminKeys.open(data, token, random, Clock.systemUTC()),
-                        new Facts("1.2.3", OneObjectView.NODE, S3, data, OneObjectView.FACTS.configuration()),
-                        new AdminServer.Ports(new OneObjectView(), keys, new AccessKeyGenerator(random),
-                                tier.quotas(), Clock.systemUTC(),
-                                tier.routes(), tier.metrics(new OneObjectView())));
+        server = AdminFixture.start(new AdminConfiguration(new HostPort("127.0.0.1", 0), Optional.empty(),
+                AdminConfiguration.Metrics.OPEN),
+                AdminKeys.open(data, token, random, Clock.systemUTC()),
+                new Facts("1.2.3", OneObjectView.NODE, S3, data, OneObjectView.FACTS.configuration()),
+                new AdminFixture.Ports(new OneObjectView(), keys, new AccessKeyGenerator(random),
+                        tier.quotas(), Clock.systemUTC(),
+                        tier.routes(), tier.metrics(new OneObjectView())));
         new RunFile(S3, server.address(), 1, Optional.empty()).write(data);
     }
 
@@ -480,9 +480,9 @@ class ClientCommandTest {
         Secret secret = AdminToken.ensure(other, new SecureRandom());
         AdminConfiguration configuration = new AdminConfiguration(new HostPort("127.0.0.1", 0),
                 Optional.of(new Tls(certificate, key)), AdminConfiguration.Metrics.OPEN);
-        try (AdminServer https = AdminServer.start(configuration,
+        try (AdminServer https = AdminFixture.start(configuration,
                 AdminKeys.open(other, secret, new SecureRandom(), Clock.systemUTC()), OneObjectView.FACTS,
-                new AdminServer.Ports(new OneObjectView(), keys, new AccessKeyGenerator(new SecureRandom()),
+                new AdminFixture.Ports(new OneObjectView(), keys, new AccessKeyGenerator(new SecureRandom()),
                         tier.quotas(), Clock.systemUTC(), tier.routes(), tier.metrics(new OneObjectView())))) {
             new RunFile(S3, https.address(), 1, Optional.of(certificate)).write(other);
 

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
+import io.spillway.appliance.admin.AdminFixture;
 import io.spillway.appliance.admin.AdminServer;
 import io.spillway.appliance.admin.OneObjectView;
 import io.spillway.appliance.configuration.AdminConfiguration;
@@ -19,7 +20,7 @@ import io.spillway.appliance.credentials.AccessKeyGenerator;
 import io.spillway.appliance.credentials.AdminKeys;
 import io.spillway.appliance.credentials.AdminToken;
 import io.spillway.appliance.metrics.Metrics;
-import io.spillway.appliance.node.TierOnDisk;
+import io.spillway.appliance.wiring.TierOnDisk;
 import io.spillway.cluster.datadirectory.NodeIdentity;
 import io.spillway.cluster.datadirectory.RunFile;
 import org.junit.jupiter.api.AfterAll;
@@ -43,10 +44,10 @@ class TieredObjectCommandsTest {
         NodeIdentity identity = NodeIdentity.fresh(clock);
         tier = TierOnDisk.open(folder, identity, clock);
         tier.routes().runs().start();
-        server = AdminServer.start(
+        server = AdminFixture.start(
                 new AdminConfiguration(new HostPort("127.0.0.1", 0), Optional.empty(), AdminConfiguration.Metrics.OPEN),
                 AdminKeys.open(folder, AdminToken.ensure(folder, random), random, clock), OneObjectView.FACTS,
-                new AdminServer.Ports(tier.view(identity), tier.keys(), new AccessKeyGenerator(random), tier.quotas(),
+                new AdminFixture.Ports(tier.view(identity), tier.keys(), new AccessKeyGenerator(random), tier.quotas(),
                         clock, tier.routes(), tier.metrics(new OneObjectView())));
         new RunFile(OneObjectView.FACTS.s3(), server.address(), 1, Optional.empty()).write(folder);
     }

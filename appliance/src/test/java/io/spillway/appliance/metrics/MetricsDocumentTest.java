@@ -18,8 +18,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 import io.spillway.appliance.admin.OneObjectView;
-import io.spillway.appliance.node.TierOnDisk;
 import io.spillway.appliance.text.GeneratedDocument;
+import io.spillway.appliance.wiring.TierOnDisk;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.ArchivedObjects.Speed;

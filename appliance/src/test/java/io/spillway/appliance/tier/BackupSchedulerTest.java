@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
-import io.spillway.appliance.node.TierOnDisk;
+import io.spillway.appliance.wiring.TierOnDisk;
 import io.spillway.tiering.backup.BackupRun;
 import io.spillway.tiering.backup.BackupScheduler;
 import io.spillway.tiering.target.TargetRequest;

@@ -12,8 +12,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.stream.Stream;
 
-import io.spillway.appliance.admin.AdminServer;
-import io.spillway.appliance.node.TierOnDisk;
+import io.spillway.appliance.wiring.TierOnDisk;
 import io.spillway.cluster.api.account.AccessKeys.AccessKey;
 import io.spillway.cluster.api.account.Secret;
 import io.spillway.cluster.api.name.AccountName;
@@ -60,7 +59,7 @@ class BucketLifecyclesTest {
         node.close();
     }
 
-    private AdminServer.Tier tier() {
+    private TierOnDisk.Tier tier() {
         return node.routes();
     }
 

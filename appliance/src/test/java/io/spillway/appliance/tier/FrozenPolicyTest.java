@@ -7,8 +7,7 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.Set;
 
-import io.spillway.appliance.admin.AdminServer;
-import io.spillway.appliance.node.TierOnDisk;
+import io.spillway.appliance.wiring.TierOnDisk;
 import io.spillway.cluster.datadirectory.NodeIdentity;
 import io.spillway.policy.Policy;
 import io.spillway.policy.Policy.PolicyVersion;
@@ -49,7 +48,7 @@ class FrozenPolicyTest {
             former.routes().records().register("archive", REFUSED);
         }
         try (TierOnDisk node = TierOnDisk.open(folder, identity, Clock.systemUTC())) {
-            AdminServer.Tier tier = node.routes();
+            TierOnDisk.Tier tier = node.routes();
 
             PolicyVersion governing = tier.policies().governing("default", "raw-1").orElseThrow();
             assertThat(Evaluator.evaluate(governing, Facts.of("default", "raw-1", "legal/a"), Instant.EPOCH).action())
@@ -97,7 +96,7 @@ class FrozenPolicyTest {
         }
     }
 
-    private static void apply(AdminServer.Tier tier, String policy, String condition) throws Exception {
+    private static void apply(TierOnDisk.Tier tier, String policy, String condition) throws Exception {
         String text = TEXT.formatted(policy, condition);
         Policy checked = ((CheckResult.Accepted) tier.policies().check(text)).policy();
         PolicyPlans.Planned planned = tier.plans().plan(checked, text, Optional.empty());

@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-import io.spillway.appliance.node.TierOnDisk;
+import io.spillway.appliance.wiring.TierOnDisk;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.transition.Garbage;
 import io.spillway.cluster.datadirectory.NodeIdentity;

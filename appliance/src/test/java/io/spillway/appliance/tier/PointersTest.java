@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import io.spillway.appliance.node.TierOnDisk;
+import io.spillway.appliance.wiring.TierOnDisk;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.location.Location;
 import io.spillway.cluster.api.name.AccountName;

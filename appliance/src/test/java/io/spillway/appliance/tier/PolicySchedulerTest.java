@@ -14,8 +14,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-import io.spillway.appliance.admin.AdminServer;
-import io.spillway.appliance.node.TierOnDisk;
+import io.spillway.appliance.wiring.TierOnDisk;
 import io.spillway.cluster.api.registry.PolicyRecords;
 import io.spillway.cluster.api.registry.PolicyRunRecord;
 import io.spillway.cluster.api.transition.Candidates;
@@ -89,7 +88,7 @@ class PolicySchedulerTest {
             }
         };
         try (TierOnDisk node = TierOnDisk.open(folder, NodeIdentity.fresh(clock), clock)) {
-            AdminServer.Tier tier = node.routes();
+            TierOnDisk.Tier tier = node.routes();
             node.createBucket("logs");
             node.setLifecycle("logs", "<Rule><ID>old</ID><Status>Enabled</Status><Filter/><Expiration><Days>9</Days>"
                     + "</Expiration></Rule>");
@@ -118,7 +117,7 @@ class PolicySchedulerTest {
     void aRunThatFailsByADefectEndsAndTheOthersHaveTheirTurn(@TempDir Path folder) throws Exception {
         Clock clock = Clock.systemUTC();
         try (TierOnDisk node = TierOnDisk.open(folder, NodeIdentity.fresh(clock), clock)) {
-            AdminServer.Tier tier = node.routes();
+            TierOnDisk.Tier tier = node.routes();
             for (String name : List.of("broken", "fine")) {
                 String text = """
                         apiVersion: spillway/v1

@@ -13,8 +13,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
-import io.spillway.appliance.admin.AdminServer;
-import io.spillway.appliance.node.TierOnDisk;
+import io.spillway.appliance.wiring.TierOnDisk;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.registry.PolicyRunRecord;
@@ -174,7 +173,7 @@ class PolicyWeekTest {
         assertThat(state("hot-2", "k")).isPresent();
     }
 
-    private AdminServer.Tier tier() {
+    private TierOnDisk.Tier tier() {
         return node.routes();
     }
 

@@ -9,8 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 
-import io.spillway.appliance.admin.AdminServer;
-import io.spillway.appliance.node.TierOnDisk;
+import io.spillway.appliance.wiring.TierOnDisk;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
@@ -149,7 +148,7 @@ class StorageRuleTest {
                 });
     }
 
-    private AdminServer.Tier tier() {
+    private TierOnDisk.Tier tier() {
         return node.routes();
     }
 

@@ -30,6 +30,7 @@ import io.spillway.cluster.api.object.ObjectImports;
 import io.spillway.cluster.api.object.ObjectReader;
 import io.spillway.cluster.api.object.ObjectStore;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.schedule.PeriodicTask;
 import io.spillway.cluster.api.transition.LocalChunks;
 import io.spillway.cluster.chunk.BlockBuffers;
 import io.spillway.cluster.chunk.ChunkException;
@@ -57,7 +58,6 @@ import io.spillway.cluster.upkeep.Marks;
 import io.spillway.cluster.upkeep.OrphanSweep;
 import io.spillway.cluster.upkeep.OtherNodes;
 import io.spillway.cluster.upkeep.Repair;
-import io.spillway.cluster.upkeep.Upkeep;
 import io.spillway.cluster.upkeep.Verification;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -65,6 +65,8 @@ import org.slf4j.LoggerFactory;
 /** One node, open: its volumes, its directory, the object store over both, and the chores that keep them. */
 public final class ClusterNode implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterNode.class);
+    /** A task stops at its next file, which may take this long on a slow disk. */
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
     /** How long a request waits for a buffer before it is told to come again. */
     private static final Duration BUFFER_PATIENCE = Duration.ofSeconds(10);
     private static final Duration NOTES_EVERY = Duration.ofMinutes(1);
@@ -187,10 +189,9 @@ public final class ClusterNode implements AutoCloseable {
         localChunks = new RecalledChunks(local);
         arriving = closing.opened(new ArrivingChunks(local));
         configuration.member().ifPresent(this::look);
-        closing.opened(new Upkeep(chores(storage, restored.map(RestoredMark::at), notes)));
-        // They may take days, so they have threads of their own.
-        closing.opened(new Upkeep(List.of(new Upkeep.Chore(Repair.NAME, REPAIR_EVERY, repair::runIfDue),
-                new Upkeep.Chore(Verification.NAME, VERIFY_EVERY, verification::runIfDue))));
+        List<PeriodicTask> tasks = maintenance(storage, restored.map(RestoredMark::at), notes);
+        closing.opened(() -> PeriodicTask.drain(tasks, STOP_TIMEOUT));
+        tasks.forEach(PeriodicTask::start);
         closing.opened(repair);
         closing.opened(verification);
     }
@@ -228,29 +229,31 @@ public final class ClusterNode implements AutoCloseable {
         };
     }
 
-    /** One that a single node does for all. */
-    private Upkeep.Chore forAll(String name, Duration interval, Upkeep.Work work) {
-        return new Upkeep.Chore(name, interval, () -> {
+    /** Defines a task that runs on the leader only. */
+    private PeriodicTask onLeader(String name, Duration interval, PeriodicTask.Work work) {
+        return PeriodicTask.diskBound(name, interval, () -> {
             if (directory.leads()) {
                 work.run();
             }
         });
     }
 
-    private List<Upkeep.Chore> chores(ClusterConfiguration.Storage storage, Optional<Instant> restored,
+    private List<PeriodicTask> maintenance(ClusterConfiguration.Storage storage, Optional<Instant> restored,
             ReadNotes notes) {
         OrphanSweep sweep = new OrphanSweep(directory, storage.orphanAge(), restored);
-        return List.of(new Upkeep.Chore("note reads", NOTES_EVERY, () -> notes.flush(directory)),
-                forAll("collect garbage", COLLECT_EVERY, collector::run),
-                new Upkeep.Chore("replace damaged copies", DOUBTS_EVERY, verification::lookAtDoubts),
-                forAll("forget old damage", FORGET_EVERY, verification::forgetOldDamage),
-                forAll("drive containers on", DRIVE_ON_EVERY, directory::driveOn),
-                new Upkeep.Chore("keep room for deletes", KEEP_ROOM_EVERY, directory::keepRoom),
-                forAll("bound change logs", BOUND_LOGS_EVERY,
+        return List.of(PeriodicTask.diskBound("note reads", NOTES_EVERY, () -> notes.flush(directory)),
+                PeriodicTask.diskBound(Repair.NAME, REPAIR_EVERY, repair::runIfDue),
+                PeriodicTask.diskBound(Verification.NAME, VERIFY_EVERY, verification::runIfDue),
+                onLeader("collect garbage", COLLECT_EVERY, collector::run),
+                PeriodicTask.diskBound("replace damaged copies", DOUBTS_EVERY, verification::lookAtDoubts),
+                onLeader("forget old damage", FORGET_EVERY, verification::forgetOldDamage),
+                onLeader("drive containers on", DRIVE_ON_EVERY, directory::driveOn),
+                PeriodicTask.diskBound("keep room for deletes", KEEP_ROOM_EVERY, directory::keepRoom),
+                onLeader("bound change logs", BOUND_LOGS_EVERY,
                         () -> directory.boundChangeLogs(storage.keptChanges())),
-                forAll("abort idle uploads", IDLE_UPLOADS_EVERY,
+                onLeader("abort idle uploads", IDLE_UPLOADS_EVERY,
                         () -> directory.abortIdleUploads(storage.idleUploads())),
-                new Upkeep.Chore("sweep orphans", SWEEP_EVERY, () -> {
+                PeriodicTask.diskBound("sweep orphans", SWEEP_EVERY, () -> {
                     for (ChunkVolume volume : conscience.own()) {
                         tell(volume, sweep.run(volume));
                     }

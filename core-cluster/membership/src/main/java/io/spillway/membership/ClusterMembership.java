@@ -25,6 +25,7 @@ import java.util.concurrent.locks.LockSupport;
 
 import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.api.name.NodeId;
+import io.spillway.cluster.api.schedule.PeriodicTask;
 import io.spillway.cluster.chunk.ChunkVolume;
 import io.spillway.cluster.datadirectory.NodeIdentity;
 import io.spillway.cluster.directory.engine.DirectoryEngine;
@@ -88,7 +89,8 @@ public final class ClusterMembership implements AutoCloseable {
     };
     private volatile Reading newFiles = () -> {};
     private final Upgrade upgrade;
-    private final Thread watch;
+    private final PeriodicTask watch;
+    private long round;
 
     /** @param configured where others reach this node, if the configuration says so */
     public ClusterMembership(Path data, NodeIdentity identity, Optional<NodeAddress> configured, SecureRandom random,
@@ -111,7 +113,7 @@ public final class ClusterMembership implements AutoCloseable {
                     other, known));
             listen(known);
         }
-        this.watch = Thread.ofVirtual().name("cluster-watch").unstarted(this::watch);
+        this.watch = PeriodicTask.of("membership", LOOK_EVERY, this::watch);
     }
 
     private void listen(NodeAddress address) throws IOException {
@@ -485,21 +487,14 @@ public final class ClusterMembership implements AutoCloseable {
     }
 
     private void watch() {
-        try {
-            for (long round = 0;; round++) {
-                Thread.sleep(LOOK_EVERY);
-                Optional<MemberFile> known = membership;
-                if (known.isPresent()) {
-                    recordLevel();
-                    look();
-                    departures.look(cluster(), identity.node());
-                    if (round % ROUNDS_A_RENEWAL == 0) {
-                        renewCertificate(known.get());
-                    }
-                }
+        Optional<MemberFile> known = membership;
+        if (known.isPresent()) {
+            recordLevel();
+            look();
+            departures.look(cluster(), identity.node());
+            if (round++ % ROUNDS_A_RENEWAL == 0) {
+                renewCertificate(known.get());
             }
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
         }
     }
 
@@ -581,7 +576,7 @@ public final class ClusterMembership implements AutoCloseable {
 
     @Override
     public void close() {
-        watch.interrupt();
+        watch.close();
         NodeServer listening = server;
         if (listening != null) {
             listening.close();

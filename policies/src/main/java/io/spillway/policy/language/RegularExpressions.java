@@ -2,10 +2,10 @@ package io.spillway.policy.language;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.regex.Matcher;
 
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
 import org.jspecify.annotations.Nullable;
@@ -24,12 +24,8 @@ final class RegularExpressions {
             "\\{([0-9]+)(,([0-9]*))?}");
     private static final java.util.regex.Pattern FLAGS = java.util.regex.Pattern.compile("\\(\\?[A-Za-z-]*\\)");
 
-    private static final Map<String, Pattern> COMPILED = new LinkedHashMap<>(KEPT, 0.75f, /* accessOrder= */ true) {
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<String, Pattern> eldest) {
-            return size() > KEPT;
-        }
-    };
+    private static final Cache<String, Pattern> COMPILED = Caffeine.newBuilder().maximumSize(KEPT)
+            .executor(Runnable::run).build();
 
     private RegularExpressions() {}
 
@@ -38,8 +34,8 @@ final class RegularExpressions {
         return pattern(expression).matcher(text).find();
     }
 
-    private static synchronized Pattern pattern(String expression) {
-        return COMPILED.computeIfAbsent(expression, RegularExpressions::compile);
+    private static Pattern pattern(String expression) {
+        return COMPILED.get(expression, RegularExpressions::compile);
     }
 
     /** Refuses an expression that is not valid or too large with an {@link IllegalArgumentException}. */

@@ -14,15 +14,11 @@ public final class SiteAuthoriser implements Authoriser {
     private static final Duration SOON = Duration.ofSeconds(1);
 
     private final Authoriser next;
-    private volatile Supplier<Optional<Site>> site = Optional::empty;
+    private final Supplier<Optional<Site>> site;
 
-    public SiteAuthoriser(Authoriser next) {
+    public SiteAuthoriser(Authoriser next, Supplier<Optional<Site>> site) {
+        this.site = site;
         this.next = next;
-    }
-
-    /** The store is opened before it can be known whether there is another site. */
-    public void follow(Supplier<Optional<Site>> other) {
-        site = other;
     }
 
     @Override

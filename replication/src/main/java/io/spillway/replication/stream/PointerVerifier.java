@@ -3,7 +3,6 @@ package io.spillway.replication.stream;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
@@ -14,6 +13,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.zip.CRC32C;
 
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
 import io.spillway.cluster.api.location.Location;
 import io.spillway.cluster.api.location.Location.RemoteCopy;
 import io.spillway.cluster.api.location.RemoteChunks;
@@ -37,12 +38,8 @@ public final class PointerVerifier {
     private final RemoteChunks chunks;
     private final ExecutorService threads;
     private final Semaphore places = new Semaphore(AT_ONCE);
-    private final Map<RemoteObject, Long> known = new LinkedHashMap<>(16, 0.75f, true) {
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<RemoteObject, Long> eldest) {
-            return size() > KNOWN;
-        }
-    };
+    private final Cache<RemoteObject, Boolean> known = Caffeine.newBuilder().maximumSize(KNOWN).expireAfterWrite(LATELY)
+            .executor(Runnable::run).build();
 
     public PointerVerifier(RemoteChunks chunks, ExecutorService threads) {
         this.chunks = chunks;
@@ -52,22 +49,16 @@ public final class PointerVerifier {
     /** Why objects cannot be read here; those that can are left out. */
     Map<RemoteObject, String> unreadable(Map<RemoteObject, Pointer> pointers) {
         Map<RemoteObject, Future<Optional<String>>> running = new HashMap<>();
-        synchronized (known) {
-            pointers.forEach((object, pointer) -> {
-                Long read = known.get(object);
-                if (read == null || System.nanoTime() - read > LATELY.toNanos()) {
-                    running.put(object, threads.submit(() -> problem(pointer.first())));
-                }
-            });
-        }
+        pointers.forEach((object, pointer) -> {
+            if (known.getIfPresent(object) == null) {
+                running.put(object, threads.submit(() -> problem(pointer.first())));
+            }
+        });
         long end = System.nanoTime() + PATIENCE.toNanos();
         Map<RemoteObject, String> problems = new HashMap<>();
         running.forEach((object, proof) -> await(proof, end).ifPresentOrElse(
-                problem -> problems.put(object, "the other site cannot read it: " + problem), () -> {
-                    synchronized (known) {
-                        known.put(object, System.nanoTime());
-                    }
-                }));
+                problem -> problems.put(object, "the other site cannot read it: " + problem),
+                () -> known.put(object, true)));
         return problems;
     }
 

@@ -18,6 +18,7 @@ import io.spillway.cluster.api.object.ArchivedObjects.Speed;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.PolicyRunRecord.RunReport;
 import io.spillway.cluster.api.registry.TargetRecords;
+import io.spillway.cluster.api.schedule.PeriodicTask;
 import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
 import io.spillway.cluster.api.transition.Expiry;
 import io.spillway.cluster.api.transition.Intent.Cause;
@@ -46,7 +47,6 @@ import io.spillway.tier.run.RunRequest;
 import io.spillway.tier.run.Spending;
 import io.spillway.tier.schedule.ReleaseWorkers;
 import io.spillway.tier.schedule.TransitionScheduler;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -68,13 +68,7 @@ public final class TieringEngine implements AutoCloseable {
     private final Semaphore wake = new Semaphore(0);
     private final AtomicReference<Optional<Epoch>> epoch = new AtomicReference<>(Optional.empty());
     private volatile boolean closed;
-    private @Nullable Thread worker;
-    private @Nullable Thread cleaner;
-    private @Nullable Thread watcher;
-    private @Nullable Thread restorer;
-    private @Nullable Thread auditor;
-    private @Nullable Thread copier;
-    private @Nullable Thread locker;
+    private List<PeriodicTask> tasks = List.of();
 
     public TieringEngine(TieringPorts ports, EngineSettings settings, TieringTools tools) {
         this.ports = ports;
@@ -91,28 +85,18 @@ public final class TieringEngine implements AutoCloseable {
 
     /** Begins to work in the background, recovery first. */
     public synchronized void start() {
-        worker = Thread.ofPlatform().name("tiering").daemon()
-                .start(() -> repeat("a pass of the tiering engine", this::round, this::restUntilWoken));
-        cleaner = Thread.ofPlatform().name("tiering-garbage").daemon().start(() -> repeat("a collection of garbage",
-                this::beginToCollect, () -> TimeUnit.MILLISECONDS.sleep(settings.interval().toMillis())));
-        watcher = Thread.ofPlatform().name("tiering-watch").daemon()
-                .start(() -> repeat("a look at the targets", () -> {
+        Duration interval = settings.interval();
+        tasks = List.of(whenWoken("tiering", this::round, this::restUntilWoken),
+                whenWoken("tiering-watch", () -> {
                     parts.brakes().look();
                     parts.watch().look();
-                }, () -> parts.watch().rest(transitions::standStill)));
-        restorer = Thread.ofVirtual().name("tiering-restores").start(() -> repeat("a look at restores", () -> {
-            do {
-                if (parts.restores().look()) {
-                    wake.release();
-                }
-            } while (!closed && parts.ahead().ask());
-        }, () -> TimeUnit.MILLISECONDS.sleep(settings.interval().toMillis())));
-        auditor = Thread.ofPlatform().name("tiering-audit").daemon()
-                .start(() -> repeat("an audit of the targets", parts.auditor()::look, parts.auditor()::rest));
-        copier = Thread.ofVirtual().name("tiering-copies").start(() -> repeat("a look at copies that are to move",
-                parts.copies()::lookAgain, () -> TimeUnit.MILLISECONDS.sleep(settings.interval().toMillis())));
-        locker = Thread.ofVirtual().name("tiering-retention").start(() -> repeat("a look at retentions",
-                parts.retention()::look, () -> TimeUnit.MILLISECONDS.sleep(settings.interval().toMillis())));
+                }, () -> parts.watch().rest(transitions::standStill)),
+                whenWoken("tiering-audit", parts.auditor()::look, parts.auditor()::rest),
+                PeriodicTask.diskBound("tiering-garbage", interval, onLeader(this::beginToCollect)),
+                PeriodicTask.of("tiering-restores", interval, onLeader(this::checkRestores)),
+                PeriodicTask.of("tiering-copies", interval, onLeader(parts.copies()::lookAgain)),
+                PeriodicTask.of("tiering-retention", interval, onLeader(parts.retention()::look)));
+        tasks.forEach(PeriodicTask::startNow);
         parts.jobs().start();
     }
 
@@ -365,14 +349,9 @@ public final class TieringEngine implements AutoCloseable {
         closed = true;
         transitions.end();
         try {
-            end(worker);
-            end(cleaner);
+            tasks.forEach(PeriodicTask::close);
+            PeriodicTask.drain(tasks, CLOSING);
             parts.collector().end(CLOSING);
-            end(watcher);
-            end(restorer);
-            end(auditor);
-            end(copier);
-            end(locker);
             parts.jobs().close();
             if (!transitions.awaitQuiet(CLOSING)) {
                 LOG.info("moves are still running; they go on after the next start");
@@ -382,40 +361,37 @@ public final class TieringEngine implements AutoCloseable {
         }
     }
 
-    private static void end(@Nullable Thread running) throws InterruptedException {
-        if (running != null) {
-            running.interrupt();
-            running.join(CLOSING);
-        }
+    private void checkRestores() throws ObjectStoreException, InterruptedException {
+        do {
+            if (parts.restores().look()) {
+                wake.release();
+            }
+        } while (!closed && parts.ahead().ask());
     }
 
-    /** Something that the engine does again and again. */
-    private interface Chore {
-        void run() throws ObjectStoreException, InterruptedException;
+    /** Defines a task that waits between its runs by itself, because an event can end the wait. */
+    private PeriodicTask whenWoken(String name, PeriodicTask.Work work, PeriodicTask.Work await) {
+        return PeriodicTask.diskBound(name, Duration.ZERO, () -> {
+            onLeader(work).run();
+            if (!closed) {
+                await.run();
+            }
+        });
     }
 
-    private void repeat(String what, Chore chore, Chore rest) {
-        while (!closed) {
+    private PeriodicTask.Work onLeader(PeriodicTask.Work work) {
+        return () -> {
             try {
                 if (isOurTurn()) {
                     begin();
-                    chore.run();
+                    work.run();
                 }
             } catch (ObjectStoreException e) {
-                LOG.warn("{} ended early: {}", what, e.getMessage());
-            } catch (InterruptedException e) {
-                return;
+                LOG.warn("Task {} ended early: {}", Thread.currentThread().getName(), e.getMessage());
             } catch (RuntimeException e) {
-                LOG.error("{} failed by a defect", what, e);
+                LOG.error("Task {} failed with an internal error", Thread.currentThread().getName(), e);
             }
-            try {
-                rest.run();
-            } catch (InterruptedException e) {
-                return;
-            } catch (ObjectStoreException e) {
-                throw new IllegalStateException("resting asks nothing of the directory", e);
-            }
-        }
+        };
     }
 
     /** When this node's turn begins, others may have worked before: how audits and targets stand is looked at anew. */

@@ -2,11 +2,11 @@ package io.spillway.tier.read;
 
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cloud.api.CloudKey;
 import io.spillway.cloud.api.CloudReader.CloudContent;
@@ -42,12 +42,8 @@ public final class CloudRemoteChunks implements RemoteChunks {
 
     private final ReadableTargets targets;
     private final ReadAhead ahead;
-    private final Map<RemoteCopy, BlockTable> tables = new LinkedHashMap<>(16, 0.75f, true) {
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<RemoteCopy, BlockTable> eldest) {
-            return size() > TABLES;
-        }
-    };
+    private final Cache<RemoteCopy, BlockTable> tables = Caffeine.newBuilder().maximumSize(TABLES)
+            .executor(Runnable::run).build();
 
     public CloudRemoteChunks(ReadableTargets targets) {
         this(targets, System::nanoTime);
@@ -126,26 +122,20 @@ public final class CloudRemoteChunks implements RemoteChunks {
     }
 
     private void forget(RemoteCopy copy) {
-        synchronized (tables) {
-            tables.remove(copy);
-        }
+        tables.invalidate(copy);
     }
 
     /** Asks for the places of the blocks, if there are several and nobody did of late. */
     private BlockTable table(RemoteCopy copy, Stored stored) throws ObjectStoreException {
-        synchronized (tables) {
-            BlockTable known = tables.get(copy);
-            if (known != null) {
-                return known;
-            }
+        BlockTable known = tables.getIfPresent(copy);
+        if (known != null) {
+            return known;
         }
         int lengths = BlockTable.bytes(copy.length());
         try (RemoteBytes head = stored.open(new ByteRange(0, lengths))) {
             BlockTable table = CompressedBytes.table(copy, head);
             if (lengths > 0) {
-                synchronized (tables) {
-                    tables.put(copy, table);
-                }
+                tables.put(copy, table);
             }
             return table;
         }

@@ -9,15 +9,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import io.spillway.cluster.api.registry.TargetRecords;
 import io.spillway.cluster.api.registry.TargetRecords.TargetRecord;
+import io.spillway.cluster.api.schedule.PeriodicTask;
 import io.spillway.tier.backup.BackupReport;
 import io.spillway.tier.engine.TieringEngine;
 import io.spillway.tiering.TierException;
@@ -45,8 +44,7 @@ public final class BackupScheduler implements AutoCloseable {
     private final TargetRecords targets;
     private final BackupSchedule schedule;
     private final Clock clock;
-    private final ScheduledExecutorService looker = Executors
-            .newSingleThreadScheduledExecutor(Thread.ofPlatform().name("backups").daemon().factory());
+    private final PeriodicTask timer = PeriodicTask.of("backup-schedule", LOOK, this::runDue);
     /** By target, as many as there are. */
     private final Map<String, Line> lines = new ConcurrentHashMap<>();
     private final Map<String, BackupRun> runs = new LinkedHashMap<>() {
@@ -97,21 +95,17 @@ public final class BackupScheduler implements AutoCloseable {
 
     /** Begins to look for backups that are due by the clock. */
     public void start() {
-        var _ = looker.scheduleWithFixedDelay(this::runDue, LOOK.toMillis(), LOOK.toMillis(), TimeUnit.MILLISECONDS);
+        timer.start();
     }
 
     /** Begins the backups that are due now, where none is under way. */
     private void runDue() {
-        try {
-            for (TargetRecord target : targets.list()) {
-                if (engine.isOurTurn() && !TargetRequest.isReadOnly(target.settings())
-                        && schedule.isDue(target.name())) {
-                    boolean _ = line(target.name()).add(1, () -> run(
-                            new BackupRun(UUID.randomUUID().toString(), target.name(), BackupRun.Running.BEGUN)));
-                }
+        for (TargetRecord target : targets.list()) {
+            if (engine.isOurTurn() && !TargetRequest.isReadOnly(target.settings())
+                    && schedule.isDue(target.name())) {
+                boolean _ = line(target.name()).add(1, () -> run(
+                        new BackupRun(UUID.randomUUID().toString(), target.name(), BackupRun.Running.BEGUN)));
             }
-        } catch (RuntimeException e) {
-            LOG.error("backups by the clock were left out by a defect; they are tried again", e);
         }
     }
 
@@ -190,10 +184,11 @@ public final class BackupScheduler implements AutoCloseable {
     @Override
     public void close() {
         long end = System.nanoTime() + CLOSING.toNanos();
-        looker.shutdownNow();
+        timer.close();
+        timer.drain(CLOSING);
         lines.values().forEach(line -> line.thread.shutdownNow());
         try {
-            boolean over = looker.awaitTermination(CLOSING.toNanos(), TimeUnit.NANOSECONDS);
+            boolean over = true;
             for (Line line : lines.values()) {
                 over &= line.thread.awaitTermination(end - System.nanoTime(), TimeUnit.NANOSECONDS);
             }

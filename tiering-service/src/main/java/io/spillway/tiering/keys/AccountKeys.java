@@ -56,7 +56,7 @@ public final class AccountKeys {
     private final Set<String> destroyed = ConcurrentHashMap.newKeySet();
     private final List<Path> damaged = new CopyOnWriteArrayList<>();
     private volatile Optional<Recovery> recovery;
-    private volatile Spread spread = () -> {};
+    private final Spread spread;
 
     /** Has other nodes get the files of this one. */
     @FunctionalInterface
@@ -80,7 +80,8 @@ public final class AccountKeys {
      */
     public record Recovery(PublicHalf publicHalf, Secret signing, Instant made, Optional<Instant> confirmed) {}
 
-    private AccountKeys(Path data, MasterKey master, SecureRandom random, InstantSource clock) {
+    private AccountKeys(Path data, MasterKey master, Spread spread, SecureRandom random, InstantSource clock) {
+        this.spread = spread;
         this.data = data;
         this.folder = data.resolve(SecretFiles.ACCOUNT_KEYS);
         this.master = master;
@@ -92,7 +93,13 @@ public final class AccountKeys {
     /** Reads the keys of a data directory. */
     public static AccountKeys open(Path dataDirectory, MasterKey master, SecureRandom random, InstantSource clock)
             throws IOException {
-        AccountKeys keys = new AccountKeys(dataDirectory, master, random, clock);
+        return open(dataDirectory, master, () -> {}, random, clock);
+    }
+
+    /** Opens the keys of a cluster node. {@code spread} replicates each new key before anything is encrypted with it. */
+    public static AccountKeys open(Path dataDirectory, MasterKey master, Spread spread, SecureRandom random,
+            InstantSource clock) throws IOException {
+        AccountKeys keys = new AccountKeys(dataDirectory, master, spread, random, clock);
         if (Files.exists(keys.folder)) {
             List<Path> files;
             try (Stream<Path> all = Files.list(keys.folder)) {
@@ -110,11 +117,6 @@ public final class AccountKeys {
             }
         }
         return keys;
-    }
-
-    /** Each new key is on other nodes before anything is encrypted with it. */
-    public void spreadBy(Spread others) {
-        spread = others;
     }
 
     /** After another node has changed the files. */

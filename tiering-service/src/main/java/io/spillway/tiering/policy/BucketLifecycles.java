@@ -5,17 +5,16 @@ import java.time.Clock;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.zip.CRC32;
 
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
@@ -53,14 +52,8 @@ public final class BucketLifecycles {
     private final PolicyRegistry policies;
     private final PolicyRecords records;
     private final Clock clock;
-    private final Map<ContainerRef, Compiled> compiled = Collections.synchronizedMap(new LinkedHashMap<>() {
-        private static final long serialVersionUID = 1;
-
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<ContainerRef, Compiled> eldest) {
-            return size() > KEPT;
-        }
-    });
+    private final Cache<ContainerRef, Compiled> compiled = Caffeine.newBuilder().maximumSize(KEPT)
+            .executor(Runnable::run).build();
 
     /** What a policy was made of, and the policy; empty if there is nothing to do. */
     private record Compiled(long change, String beside, Set<String> closed, Instant midnight,
@@ -216,7 +209,7 @@ public final class BucketLifecycles {
         String besides = beside.map(version -> version.policy().name() + " " + version.number()).orElse("");
         Set<String> closed = policies.closedTo(bucket.account().value());
         Instant midnight = LifecyclePolicy.midnight(now);
-        Compiled known = compiled.get(bucket.ref());
+        Compiled known = compiled.getIfPresent(bucket.ref());
         if (known == null || known.change != stored.get().change() || !known.beside.equals(besides)
                 || !known.closed.equals(closed)
                 || !known.midnight.equals(midnight)) {

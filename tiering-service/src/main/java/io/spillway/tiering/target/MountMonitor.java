@@ -11,6 +11,7 @@ import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.TargetRecords;
 import io.spillway.cluster.api.registry.TargetRecords.TargetRecord;
+import io.spillway.cluster.api.schedule.PeriodicTask;
 import io.spillway.cluster.conscience.Conscience;
 import io.spillway.cluster.directory.engine.DirectoryEngine;
 import io.spillway.cluster.directory.engine.GroupMember;
@@ -36,7 +37,7 @@ public final class MountMonitor implements AutoCloseable {
     private final DirectoryEngine directory;
     private final Conscience conscience;
     private final NodeId self;
-    private final Thread thread = Thread.ofVirtual().name("target-folders").unstarted(this::follow);
+    private final PeriodicTask monitor = PeriodicTask.of("mount-monitor", LOOK_EVERY, this::check);
     private @Nullable FutureTask<Long> reading;
     private int lacking;
     private int resting;
@@ -51,23 +52,16 @@ public final class MountMonitor implements AutoCloseable {
     }
 
     public void start() {
-        thread.start();
+        monitor.start();
     }
 
-    private void follow() {
+    private void check() throws InterruptedException {
         try {
-            while (true) {
-                Thread.sleep(LOOK_EVERY);
-                try {
-                    if (conscience.nodes() > 1) {
-                        look();
-                    }
-                } catch (ExecutionException | ObjectStoreException | RuntimeException e) {
-                    LOG.debug("the folders of targets are looked at again soon", e);
-                }
+            if (conscience.nodes() > 1) {
+                look();
             }
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
+        } catch (ExecutionException | ObjectStoreException | RuntimeException e) {
+            LOG.debug("the folders of targets are looked at again soon", e);
         }
     }
 
@@ -118,6 +112,6 @@ public final class MountMonitor implements AutoCloseable {
 
     @Override
     public void close() {
-        thread.interrupt();
+        monitor.close();
     }
 }

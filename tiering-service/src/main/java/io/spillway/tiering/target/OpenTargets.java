@@ -32,6 +32,8 @@ import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.registry.TargetRecords;
 import io.spillway.cluster.api.registry.TargetRecords.TargetRecord;
+import io.spillway.cluster.datadirectory.SecretFiles;
+import io.spillway.tier.alarm.AlarmBook;
 import io.spillway.tier.read.ReadableTargets.ReadableTarget;
 import io.spillway.tier.target.Compression;
 import io.spillway.tier.target.Target;
@@ -347,6 +349,19 @@ public final class OpenTargets implements Targets, AutoCloseable {
             open.clear();
             retired.forEach(CloudStore::close);
             retired.clear();
+        }
+    }
+
+    /** Raises alarms for key files that are damaged or missing. */
+    public void checkKeys(AlarmBook alarms) {
+        keys.damaged().forEach(file -> alarms.raise("encryption key " + file.getFileName(),
+                file + " is damaged, and what is encrypted with it cannot be read; put back a good copy and restart"));
+        if (keys.recovery().isEmpty() && anyEncrypted()) {
+            alarms.raise("recovery key",
+                    "its file is missing, so nothing moves to encrypted targets; put back the folder "
+                            + SecretFiles.ACCOUNT_KEYS
+                            + " of the data directory and restart. Only if it is lost for good: spillway"
+                            + " recovery renew");
         }
     }
 }

@@ -17,6 +17,11 @@ import io.spillway.cloud.api.CloudSource.CorruptSourceException;
  * says and plans the work anew, it does not loop on the call.
  */
 public interface CloudStore extends CloudReader, CloudRemover, CloudArchive, CloudRetention, AutoCloseable {
+    /** The size from which uploads go in parts by default. Cost estimates assume it for every vendor. */
+    long MULTIPART_THRESHOLD = 32L << 20;
+    /** The default size of a part. */
+    long PART_SIZE = 16L << 20;
+
     /** What the target is, whatever its settings: two stores with one fingerprint hold the same objects. */
     TargetIdentity identity();
 

@@ -6,6 +6,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 import io.spillway.cloud.api.CloudKey;
+import io.spillway.cloud.api.CloudStore;
 import io.spillway.cloud.api.CloudStore.PutCondition;
 
 /**
@@ -79,7 +80,7 @@ public record S3Settings(String storageClass, Predicate<CloudKey> archived, S3Di
 
     /** 16 MiB parts bound what a broken connection costs; below 32 MiB a second round trip costs more. */
     public static final S3Settings DEFAULT = new S3Settings("STANDARD", ConditionalWrites.SUPPORTED,
-            new Parts(32L << 20, 16L << 20), Limits.DEFAULT);
+            new Parts(CloudStore.MULTIPART_THRESHOLD, CloudStore.PART_SIZE), Limits.DEFAULT);
 
     public S3Settings {
         if (!storageClass.matches("[A-Z][A-Z0-9_]*")) {

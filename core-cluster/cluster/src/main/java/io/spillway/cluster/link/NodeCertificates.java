@@ -1,15 +1,11 @@
 package io.spillway.cluster.link;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.net.Socket;
-import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
@@ -21,13 +17,10 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.net.ssl.KeyManager;
@@ -42,13 +35,14 @@ import javax.net.ssl.X509TrustManager;
 
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.name.NodeId;
+import io.spillway.cluster.datadirectory.PrivateFile;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The certificate by which a node proves itself to the others, and the authority of the cluster that signs them all. Each
  * node has the authority's key, so that any of them can take in another one.
  *
- * <p>Both are in one PKCS #12 file. Java's own keytool makes it, since Java has no public way to sign a certificate.
+ * <p>Both are in one PKCS #12 file.
  */
 public final class NodeCertificates {
     private static final String AUTHORITY = "authority";
@@ -56,12 +50,8 @@ public final class NodeCertificates {
     private static final String TYPE = "PKCS12";
     /** The format asks for one. What protects the file is that only its owner may read it. */
     private static final String PASSWORD = "spillway";
-    private static final int AUTHORITY_DAYS = 36_500;
-    private static final int NODE_DAYS = 365;
     /** When less is left, there is a new one. */
     private static final Duration LEFT = Duration.ofDays(120);
-    private static final long KEYTOOL_SECONDS = 60;
-    private static final Pattern NUMERIC = Pattern.compile("[0-9.]+|.*:.*");
     private static final Pattern NAME = Pattern.compile("CN=([0-9a-f-]{36})");
 
     private final Path file;
@@ -77,13 +67,11 @@ public final class NodeCertificates {
 
     /** Makes an authority for a cluster, and this node's certificate. */
     public static NodeCertificates found(Path file, ClusterId cluster, NodeId node, String host) throws IOException {
-        Path fresh = fresh(file);
-        keytool(fresh, "-genkeypair", "-alias", AUTHORITY, "-dname", "CN=Spillway cluster " + cluster, "-validity",
-                String.valueOf(AUTHORITY_DAYS), "-ext", "bc:critical=ca:true", "-ext",
-                "ku:critical=keyCertSign,cRLSign");
-        sign(fresh, node, host);
-        keep(fresh, file);
-        return new NodeCertificates(file);
+        try {
+            return accept(file, issue(CertificateAuthority.create(cluster), node, host));
+        } catch (GeneralSecurityException e) {
+            throw new IOException("cannot issue a certificate for " + host + ": " + e.getMessage(), e);
+        }
     }
 
     /** Opens what was made here, or given to this node when it joined. */
@@ -93,34 +81,35 @@ public final class NodeCertificates {
 
     /** Keeps what {@link #forNode} made elsewhere. */
     public static NodeCertificates accept(Path file, byte[] given) throws IOException {
-        Path fresh = fresh(file);
-        Files.write(fresh, given);
-        keep(fresh, file);
+        Files.createDirectories(Objects.requireNonNull(file.toAbsolutePath().getParent()),
+                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+        PrivateFile.write(file, given);
         return new NodeCertificates(file);
     }
 
     /** A file for another node: the authority, and a certificate of its own. */
     public byte[] forNode(NodeId node, String host) throws IOException {
-        Path fresh = fresh(file.resolveSibling("joining-" + node + ".p12"));
         try {
-            signAnew(fresh, node, host);
-            return Files.readAllBytes(fresh);
-        } finally {
-            Files.deleteIfExists(fresh);
-        }
-    }
-
-    private void signAnew(Path fresh, NodeId node, String host) throws IOException {
-        try {
-            KeyStore store = load(file);
-            store.deleteEntry(NODE);
-            try (OutputStream out = Files.newOutputStream(fresh)) {
-                store.store(out, PASSWORD.toCharArray());
-            }
+            return issue(
+                    new CertificateAuthority((KeyStore.PrivateKeyEntry) load(file).getEntry(AUTHORITY, protection())),
+                    node, host);
         } catch (GeneralSecurityException e) {
             throw unusable(file, e);
         }
-        sign(fresh, node, host);
+    }
+
+    private static byte[] issue(CertificateAuthority authority, NodeId node, String host)
+            throws IOException, GeneralSecurityException {
+        KeyStore store = empty();
+        store.setEntry(AUTHORITY, authority.entry(), protection());
+        store.setEntry(NODE, authority.issue(node, host), protection());
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        store.store(out, PASSWORD.toCharArray());
+        return out.toByteArray();
+    }
+
+    private static KeyStore.PasswordProtection protection() {
+        return new KeyStore.PasswordProtection(PASSWORD.toCharArray());
     }
 
     /**
@@ -132,9 +121,7 @@ public final class NodeCertificates {
         if (Duration.between(now, keys.node.getNotAfter().toInstant()).compareTo(LEFT) > 0) {
             return false;
         }
-        Path fresh = fresh(file);
-        signAnew(fresh, node, host);
-        keep(fresh, file);
+        PrivateFile.write(file, forNode(node, host));
         keys = read(file);
         return true;
     }
@@ -188,55 +175,6 @@ public final class NodeCertificates {
                 ? Optional.of(NAME.matcher(certificate.getSubjectX500Principal().getName())).filter(Matcher::find)
                         .map(name -> new NodeId(UUID.fromString(name.group(1))))
                 : Optional.empty();
-    }
-
-    private static void sign(Path store, NodeId node, String host) throws IOException {
-        keytool(store, "-genkeypair", "-alias", NODE, "-signer", AUTHORITY, "-dname", "CN=" + node, "-validity",
-                String.valueOf(NODE_DAYS), "-ext", "eku=serverAuth,clientAuth", "-ext",
-                "san=" + (NUMERIC.matcher(host).matches() ? "ip:" : "dns:") + host);
-    }
-
-    private static void keytool(Path store, String... arguments) throws IOException {
-        List<String> command = new ArrayList<>(
-                List.of(Path.of(System.getProperty("java.home"), "bin", "keytool").toString()));
-        command.addAll(List.of(arguments));
-        // A clock that is a little behind on another node must not refuse it.
-        command.addAll(List.of("-startdate", "-1d", "-keyalg", "EC", "-groupname", "secp256r1", "-keystore",
-                store.toString(), "-storetype", TYPE, "-storepass", PASSWORD));
-        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-        try (InputStream said = process.getInputStream()) {
-            String text = new String(said.readAllBytes(), StandardCharsets.UTF_8).strip();
-            if (!process.waitFor(KEYTOOL_SECONDS, TimeUnit.SECONDS) || process.exitValue() != 0) {
-                throw new IOException("Java's keytool could not make a certificate: " + text);
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IOException("interrupted while a certificate was made", e);
-        } finally {
-            process.destroyForcibly();
-        }
-    }
-
-    private static Path fresh(Path file) throws IOException {
-        Path folder = Objects.requireNonNull(file.toAbsolutePath().getParent(), "a file of certificates has a folder");
-        Files.createDirectories(folder, PosixFilePermissions
-                .asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-        Path fresh = file.resolveSibling(file.getFileName() + ".tmp");
-        Files.deleteIfExists(fresh);
-        return fresh;
-    }
-
-    private static void keep(Path fresh, Path file) throws IOException {
-        Files.setPosixFilePermissions(fresh, PosixFilePermissions.fromString("rw-------"));
-        sync(fresh);
-        Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);
-        sync(Objects.requireNonNull(file.toAbsolutePath().getParent()));
-    }
-
-    private static void sync(Path path) throws IOException {
-        try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
-            channel.force(true);
-        }
     }
 
     private static KeyStore load(Path file) throws IOException, GeneralSecurityException {

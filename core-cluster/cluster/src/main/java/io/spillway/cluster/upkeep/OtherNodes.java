@@ -17,6 +17,7 @@ import io.spillway.cluster.api.location.Location.ChunkId;
 import io.spillway.cluster.api.location.Location.ChunkReplica;
 import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.name.VolumeId;
+import io.spillway.cluster.api.schedule.PeriodicTask;
 import io.spillway.cluster.chunk.BlockBuffers;
 import io.spillway.cluster.chunk.ChunkVolume;
 import io.spillway.cluster.chunk.ChunkVolume.VolumeStatus;
@@ -67,7 +68,7 @@ public final class OtherNodes implements AutoCloseable {
     private final ClientUse clients;
     /** As many as there are nodes, and have been since the start. */
     private final Map<NodeId, Other> others = new ConcurrentHashMap<>();
-    private final Thread thread;
+    private final PeriodicTask heartbeat;
 
     public OtherNodes(GroupMember self, DirectoryEngine directory, Conscience conscience, BlockBuffers buffers,
             ClientUse clients) {
@@ -76,22 +77,7 @@ public final class OtherNodes implements AutoCloseable {
         this.conscience = conscience;
         this.buffers = buffers;
         this.clients = clients;
-        this.thread = Thread.ofVirtual().name("other-nodes").start(this::run);
-    }
-
-    private void run() {
-        try {
-            while (true) {
-                try {
-                    look();
-                } catch (RuntimeException e) {
-                    LOG.warn("the other nodes cannot be looked at now, and are again in a second", e);
-                }
-                Thread.sleep(EVERY);
-            }
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-        }
+        this.heartbeat = PeriodicTask.of("node-heartbeat", EVERY, this::look).startNow();
     }
 
     private void look() {
@@ -279,7 +265,7 @@ public final class OtherNodes implements AutoCloseable {
 
     @Override
     public void close() {
-        thread.interrupt();
+        heartbeat.close();
         others.values().forEach(other -> other.client.close());
     }
 }

@@ -10,7 +10,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-import io.spillway.cloud.s3.S3Settings;
+import io.spillway.cloud.api.CloudStore;
 import io.spillway.policy.bill.RemoteLayout;
 import io.spillway.policy.bill.Terms;
 import io.spillway.policy.bill.Terms.Growth;
@@ -46,8 +46,7 @@ public record BillRequest(Map<String, String> targets, Optional<String> staying,
 
     /** How the engine sends objects; all services are sent parts as S3 is. A pack costs a question less than a large object. */
     static RemoteLayout layout(PackSize packs) {
-        RemoteLayout alone = RemoteLayout.single(S3Settings.DEFAULT.parts().resumableFrom(),
-                S3Settings.DEFAULT.parts().partBytes());
+        RemoteLayout alone = RemoteLayout.single(CloudStore.MULTIPART_THRESHOLD, CloudStore.PART_SIZE);
         return packs.objects() == 1
                 ? alone
                 : new RemoteLayout(packs.bytes(), packs.objects(), alone.partsFrom(), alone.partBytes(), 2);

@@ -19,6 +19,7 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedKeyManager;
 
+import io.spillway.cluster.api.schedule.PeriodicTask;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,7 +38,8 @@ public final class CertificateFiles implements AutoCloseable {
 
     private final Path certificateFile;
     private final Path keyFile;
-    private final Thread watcher;
+    private final PeriodicTask watcher;
+    private int checks;
     /** The text that was read last, good or bad, so that a broken file is complained of once. */
     private Text seen;
     private volatile Pair pair;
@@ -61,7 +63,7 @@ public final class CertificateFiles implements AutoCloseable {
         this.seen = read();
         this.pair = parse(seen, "0");
         this.former = pair;
-        this.watcher = Thread.ofVirtual().name("certificates").start(() -> watch(every));
+        this.watcher = PeriodicTask.of("certificate-reload", every, () -> look(Integer.toString(++checks))).start();
     }
 
     /**
@@ -89,18 +91,7 @@ public final class CertificateFiles implements AutoCloseable {
 
     @Override
     public void close() {
-        watcher.interrupt();
-    }
-
-    private void watch(Duration every) {
-        try {
-            for (int number = 1;; number++) {
-                Thread.sleep(every);
-                look(Integer.toString(number));
-            }
-        } catch (InterruptedException _) {
-            // Closed.
-        }
+        watcher.close();
     }
 
     private void look(String name) {

@@ -3,12 +3,13 @@ package io.spillway.cluster.directory.group;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.directory.container.ContainerWork;
 import io.spillway.cluster.directory.raft.LogPosition;
@@ -56,12 +57,8 @@ public final class WorkIndex implements AutoCloseable {
     private static final int FILE_GONE = 2;
 
     private final LoggedFile file;
-    private final Map<ContainerRef, ContainerWork> written = new LinkedHashMap<>(16, 0.75f, true) {
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<ContainerRef, ContainerWork> eldest) {
-            return size() > REMEMBERED;
-        }
-    };
+    private final Cache<ContainerRef, ContainerWork> written = Caffeine.newBuilder().maximumSize(REMEMBERED)
+            .executor(Runnable::run).build();
 
     private WorkIndex(LoggedFile file) {
         this.file = file;
@@ -82,7 +79,7 @@ public final class WorkIndex implements AutoCloseable {
     /** Writes what an entry has left to do in each container that it touched. Called by the applier only. */
     public void update(LogPosition position, Map<ContainerRef, ContainerWork> works) {
         boolean same = works.entrySet().stream()
-                .allMatch(entry -> entry.getValue().equals(written.get(entry.getKey())));
+                .allMatch(entry -> entry.getValue().equals(written.getIfPresent(entry.getKey())));
         if (same) {
             return;
         }

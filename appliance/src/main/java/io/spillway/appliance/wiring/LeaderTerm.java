@@ -1,4 +1,4 @@
-package io.spillway.appliance.node;
+package io.spillway.appliance.wiring;
 
 import java.io.IOException;
 import java.util.Optional;
@@ -9,14 +9,14 @@ import io.spillway.cluster.directory.engine.DirectoryEngine;
 import io.spillway.cluster.directory.engine.GroupMember;
 import io.spillway.tier.engine.TieringPorts.Turn;
 
-/** The tier works on the node that leads the directory, each time under an epoch of its own. */
-final class LeaderTurn implements Turn {
+/** Lets tiering run on the leader only, under a new epoch for each term. */
+final class LeaderTerm implements Turn {
     private final DirectoryEngine directory;
     private final NodeId node;
     private long term;
     private Epoch epoch;
 
-    LeaderTurn(DirectoryEngine directory, NodeId node) throws IOException {
+    LeaderTerm(DirectoryEngine directory, NodeId node) throws IOException {
         this.directory = directory;
         this.node = node;
         this.term = directory.term();

@@ -1,4 +1,4 @@
-package io.spillway.appliance.node;
+package io.spillway.appliance.wiring;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -14,13 +14,13 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.atomic.AtomicReference;
 
+import io.micronaut.context.ApplicationContext;
 import io.spillway.appliance.admin.AdminServer;
 import io.spillway.appliance.configuration.Configuration;
 import io.spillway.appliance.metrics.Metrics;
 import io.spillway.appliance.metrics.StateMetrics;
-import io.spillway.appliance.transfer.MasterSeal;
+import io.spillway.appliance.transfer.TransferRequests;
 import io.spillway.cluster.ClusterConfiguration;
 import io.spillway.cluster.ClusterConfiguration.Storage;
 import io.spillway.cluster.ClusterNode;
@@ -48,6 +48,8 @@ import io.spillway.cluster.api.object.ObjectWriter.WriteCondition;
 import io.spillway.cluster.api.object.RequestContext;
 import io.spillway.cluster.api.object.RequestContext.Principal;
 import io.spillway.cluster.api.object.Tags;
+import io.spillway.cluster.api.registry.PolicyRecords;
+import io.spillway.cluster.api.registry.TargetRecords;
 import io.spillway.cluster.api.transition.SiteCopies;
 import io.spillway.cluster.api.view.ClusterView;
 import io.spillway.cluster.chunk.DirectoryChunkVolume;
@@ -59,39 +61,47 @@ import io.spillway.cluster.directory.engine.DirectoryEngine;
 import io.spillway.cluster.placement.StoragePolicies;
 import io.spillway.cluster.registry.SealedSites;
 import io.spillway.cluster.registry.SealedSites.Site;
-import io.spillway.cluster.registry.SealedTargets;
-import io.spillway.cluster.registry.SealedWebhooks;
-import io.spillway.cluster.registry.StoredPolicies;
 import io.spillway.cluster.store.AccountAuthoriser;
 import io.spillway.cluster.view.NodeView;
+import io.spillway.membership.ClusterMembership;
+import io.spillway.notifications.Webhooks;
 import io.spillway.policy.lifecycle.Lifecycle.SmallObjects;
 import io.spillway.replication.SitePair;
-import io.spillway.replication.site.AlarmSink;
 import io.spillway.replication.site.SiteContext;
 import io.spillway.replication.status.ReplicationLag;
-import io.spillway.tier.read.CloudRemoteChunks;
-import io.spillway.tier.read.ReadableTargets;
+import io.spillway.tier.engine.TieringEngine;
+import io.spillway.tiering.backup.BackupScheduler;
+import io.spillway.tiering.cost.CostEstimates;
 import io.spillway.tiering.keys.AccountKeys;
 import io.spillway.tiering.keys.MasterKeyRotation;
-import io.spillway.transfer.job.JobStore;
+import io.spillway.tiering.policy.PolicyPlans;
+import io.spillway.tiering.policy.PolicyRegistry;
+import io.spillway.tiering.policy.PolicyScheduler;
+import io.spillway.tiering.recall.Recalls;
+import io.spillway.tiering.status.MeteredTransitions;
+import io.spillway.tiering.status.ObjectHistory;
+import io.spillway.tiering.status.TierStatistics;
+import io.spillway.tiering.target.admin.Evacuations;
+import io.spillway.tiering.target.admin.KeyRotation;
+import io.spillway.tiering.target.admin.TargetAdministration;
 
 /** A cluster of one node in a folder and the tier over it, as the appliance puts them together, without its doors. */
 public final class TierOnDisk implements AutoCloseable {
     private final AccountName account;
-    private final RunningParts parts;
+    private final ShutdownStack parts;
     private final ClusterNode cluster;
     public static final String PRICES = "prices.yaml";
     /** One that objects get only if somebody says so. */
     public static final String STORAGE_POLICY = "archive-disks";
 
-    private final TierStart.Tier tier;
+    private final ApplicationContext beans;
     private final SealedAccessKeys keys;
     private final MasterKey master;
     private final Path directory;
 
     private final Clock clock;
 
-    private TierOnDisk(AccountName account, RunningParts parts, ClusterNode cluster, TierStart.Tier tier,
+    private TierOnDisk(AccountName account, ShutdownStack parts, ClusterNode cluster, ApplicationContext beans,
             SealedAccessKeys keys, MasterKey master, Clock clock, Path directory) {
         this.account = account;
         this.master = master;
@@ -99,7 +109,7 @@ public final class TierOnDisk implements AutoCloseable {
         this.directory = directory;
         this.parts = parts;
         this.cluster = cluster;
-        this.tier = tier;
+        this.beans = beans;
         this.keys = keys;
     }
 
@@ -128,45 +138,46 @@ public final class TierOnDisk implements AutoCloseable {
                 usual.garbageGrace(),
                 usual.idleUploads(), usual.orphanAge(), usual.reserve(), usual.keptChanges(),
                 usual.longestRetention());
-        RunningParts parts = new RunningParts();
+        ShutdownStack parts = new ShutdownStack();
         var random = new SecureRandom();
         Path volume = folder.resolve("data/volume");
         if (!Files.exists(volume)) {
             DirectoryChunkVolume.initialise(volume,
                     new VolumeIdentity(identity.cluster(), identity.node(), new VolumeId(UUID.randomUUID())));
         }
-        var readable = new AtomicReference<ReadableTargets>(_ -> Optional.empty());
+        ApplicationContext beans = parts.add("context",
+                new PartialContext(AdminServer.context(configuration.admin()),
+                        List.of(BackReferences.class, KeyFactory.class, TargetFactory.class, TieringFactory.class,
+                                PolicyFactory.class, NotificationFactory.class, TransferFactory.class)));
+        var membership = parts.add("membership",
+                new ClusterMembership(folder.resolve("data"), identity, Optional.empty(), random, clock));
+        List.of(configuration, identity, clock, random, parts, membership, SiteCopies.NONE)
+                .forEach(beans::registerSingleton);
+        beans.start();
         ClusterNode cluster = parts.add("cluster", ClusterNode.open(
                 ClusterConfiguration.of(folder.resolve("data/directory"), configuration.node().volumes(),
                         new VolumeOwner(identity.cluster(), identity.node()))
                         .withStorage(storage).withProfile(ClusterConfiguration.Profile.SMALL),
                 new ClusterNode.Surroundings((_, _, _) -> {},
-                        new CloudRemoteChunks(name -> readable.get().find(name)), clock,
+                        beans.getBean(BackReferences.class).clientReads(), clock,
                         () -> clock.millis() * 1_000_000, random)));
         var directory = cluster.directory();
-        MasterKey master = MasterKey.load(folder.resolve("data/master.key"), !directory.holdsSecrets(), random);
+        membership.enter(cluster);
+        beans.registerSingleton(cluster);
+        MasterKey master = beans.getBean(MasterKey.class);
         SealedAccessKeys keys = SealedAccessKeys.open(directory, directory::accessKeys, master, clock,
                 "the-first-key");
-        SealedTargets targets = SealedTargets.open(directory, directory::targets, master);
-        SealedWebhooks webhooks = SealedWebhooks.open(directory, master);
-        AccountKeys accountKeys = AccountKeys.open(folder.resolve("data"), master, random, clock);
-        JobStore transfers = new JobStore(directory.texts(), new MasterSeal(master));
-        MasterKeyRotation renewal = new MasterKeyRotation(master, keys, targets, webhooks,
-                SealedSites.open(directory, master), () -> {}, accountKeys, MasterKeyRotation.Others.NONE);
-        renewal.resume();
-        TierStart.Tier tier = new TierStart(configuration, identity, clock, random, parts).run(cluster,
-                new TierStart.Registry(targets, StoredPolicies.open(directory), webhooks, accountKeys, renewal,
-                        transfers),
-                SiteCopies.NONE);
-        readable.set(tier.readable());
-        tier.engine().start();
-        return new TierOnDisk(AccountName.DEFAULT, parts, cluster, tier, keys, master, clock,
+        beans.registerSingleton(keys);
+        List.of(MasterKeyRotation.class, PolicyScheduler.class, Webhooks.class).forEach(beans::getBean);
+        beans.getBean(BackupScheduler.class).start();
+        beans.getBean(TieringEngine.class).start();
+        return new TierOnDisk(AccountName.DEFAULT, parts, cluster, beans, keys, master, clock,
                 folder.resolve("data/directory"));
     }
 
     /** The same as another account sees it. Close one of them only. */
     public TierOnDisk as(AccountName other) {
-        return new TierOnDisk(other, parts, cluster, tier, keys, master, clock, directory);
+        return new TierOnDisk(other, parts, cluster, beans, keys, master, clock, directory);
     }
 
     /** The keys that its directory holds. */
@@ -179,9 +190,24 @@ public final class TierOnDisk implements AutoCloseable {
     }
 
     /** What the administration's routes ask. */
-    public AdminServer.Tier routes() {
-        return tier.routes();
+    public Tier routes() {
+        return new Tier(beans.getBean(TargetAdministration.class), beans.getBean(Evacuations.class),
+                beans.getBean(PolicyRegistry.class), beans.getBean(PolicyRecords.class),
+                beans.getBean(PolicyPlans.class), beans.getBean(PolicyScheduler.class),
+                beans.getBean(BackupScheduler.class), beans.getBean(Recalls.class), beans.getBean(ObjectHistory.class),
+                beans.getBean(TieringEngine.class), beans.getBean(MeteredTransitions.class),
+                beans.getBean(TierStatistics.class), beans.getBean(CostEstimates.class),
+                beans.getBean(AccountKeys.class), beans.getBean(KeyRotation.class), beans.getBean(Webhooks.class),
+                beans.getBean(TransferRequests.class));
     }
+
+    /** What the routes of the tier ask. */
+    public record Tier(TargetAdministration targets, Evacuations evacuations, PolicyRegistry policies,
+            PolicyRecords records,
+            PolicyPlans plans, PolicyScheduler runs, BackupScheduler backups,
+            Recalls recalls, ObjectHistory history, TieringEngine engine, MeteredTransitions moves,
+            TierStatistics census, CostEstimates bills, AccountKeys keys, KeyRotation encryption,
+            Webhooks webhooks, TransferRequests transfers) {}
 
     /** The cluster as it is, for tests that need more than a view that is made up. */
     public ClusterView view(NodeIdentity identity) {
@@ -191,7 +217,7 @@ public final class TierOnDisk implements AutoCloseable {
 
     /** Metrics of this cluster, with a view that a test gives. */
     public Metrics metrics(ClusterView view) {
-        AdminServer.Tier routes = tier.routes();
+        Tier routes = routes();
         return new Metrics(new StateMetrics.Sources(view, cluster.directory().garbage(), routes.targets(),
                 routes.policies(), routes.engine(), routes.moves(), routes.census(), routes.backups(),
                 routes.webhooks(), routes.transfers().jobs(), Map::of,
@@ -209,18 +235,11 @@ public final class TierOnDisk implements AutoCloseable {
     /** Makes it one of two sites, which may be told of the other one. It is closed with the node. */
     public SitePair pair(ClusterId self) {
         return parts.add("the other site", new SitePair(new SiteContext(cluster, cluster.store(),
-                SealedSites.open(cluster.directory(), master), keys, tier.ownTargets(), self, (_, _, _) -> false,
-                new AlarmSink() {
-                    @Override
-                    public void raise(String subject, String message) {
-                        tier.engine().alarmBook().raise(subject, message);
-                    }
-
-                    @Override
-                    public void clear(String subject) {
-                        tier.engine().alarmBook().clear(subject);
-                    }
-                }, _ -> {
+                SealedSites.open(cluster.directory(), master), keys,
+                new ReplicatedTargets(beans.getBean(TargetRecords.class), routes().keys(),
+                        beans.getBean(BackReferences.class).backgroundReads(), routes().engine()),
+                self, (_, _, _) -> false,
+                ReplicationFactory.alarms(routes().engine().alarmBook()), _ -> {
                     throw new IOException("there is no other node");
                 }, clock, new SecureRandom())));
     }

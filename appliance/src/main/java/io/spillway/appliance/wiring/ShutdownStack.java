@@ -1,23 +1,32 @@
-package io.spillway.appliance.node;
+package io.spillway.appliance.wiring;
 
-import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.ConcurrentLinkedDeque;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What has been started, to be stopped in the opposite order. */
-final class RunningParts implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(RunningParts.class);
+/**
+ * Stops services in the reverse of their start order. Micronaut's own order of destruction is undefined where beans
+ * refer to each other through providers.
+ */
+final class ShutdownStack implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(ShutdownStack.class);
 
-    private final Deque<Part> started = new ArrayDeque<>();
+    private final Deque<Part> started = new ConcurrentLinkedDeque<>();
 
     private record Part(String name, AutoCloseable stop) {}
 
-    /** Takes charge of a part that runs now. */
+    /** Registers a running service, and returns it. */
     <T extends AutoCloseable> T add(String name, T part) {
         started.push(new Part(name, part));
         return part;
+    }
+
+    /** Returns the names in the order of stopping. */
+    List<String> names() {
+        return started.stream().map(Part::name).toList();
     }
 
     /** Stops all parts: one that fails to stop does not keep the others from stopping. */

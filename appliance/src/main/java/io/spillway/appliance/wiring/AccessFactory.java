@@ -1,0 +1,72 @@
+package io.spillway.appliance.wiring;
+
+import java.io.IOException;
+import java.security.SecureRandom;
+import java.time.Clock;
+import java.util.Optional;
+
+import io.micronaut.context.annotation.Factory;
+import io.spillway.appliance.configuration.Configuration;
+import io.spillway.appliance.credentials.AdminKeys;
+import io.spillway.cluster.ClusterNode;
+import io.spillway.cluster.account.MasterKey;
+import io.spillway.cluster.account.Quotas;
+import io.spillway.cluster.account.SealedAccessKeys;
+import io.spillway.cluster.api.account.AccessKeyRegister;
+import io.spillway.cluster.api.account.AccessKeys.AccessKey;
+import io.spillway.cluster.api.account.CredentialsException;
+import io.spillway.cluster.directory.engine.DirectoryEngine;
+import io.spillway.membership.ClusterMembership;
+import io.spillway.tiering.keys.AccountKeys;
+import jakarta.inject.Singleton;
+
+/** Assembles access keys, admin keys and quotas. */
+@Factory
+final class AccessFactory {
+    private final Configuration configuration;
+    private final Clock clock;
+    private final SecureRandom random;
+    private final DirectoryEngine directory;
+
+    AccessFactory(Configuration configuration, ClusterNode cluster, Clock clock, SecureRandom random) {
+        this.configuration = configuration;
+        this.clock = clock;
+        this.random = random;
+        this.directory = cluster.directory();
+    }
+
+    @Singleton
+    SealedAccessKeys accessKeys(MasterKey master, NodeFactory.RootAccess root) throws CredentialsException {
+        SealedAccessKeys keys = SealedAccessKeys.open(directory, directory::accessKeys, master, clock, root.key().id());
+        admit(root.key(), keys);
+        return keys;
+    }
+
+    @Singleton
+    AdminKeys adminKeys(NodeFactory.RootAccess root, ClusterMembership membership, MasterKey master,
+            AccountKeys accountKeys) throws CredentialsException, IOException {
+        AdminKeys adminKeys = AdminKeys.open(configuration.node().data(), root.adminToken(), random, clock);
+        membership.whenFilesChange(() -> {
+            master.readAgain();
+            accountKeys.readAgain();
+            adminKeys.readAgain();
+        });
+        return adminKeys;
+    }
+
+    @Singleton
+    Quotas quotas() {
+        return new Quotas(directory);
+    }
+
+    /** Registers the root key at every start, since a crash may have come between writing and registering it. */
+    private static void admit(AccessKey root, AccessKeyRegister keys) throws CredentialsException {
+        Optional<AccessKey> known = keys.find(root.id());
+        if (known.isEmpty()) {
+            keys.add(root, Optional.empty());
+        } else if (!known.get().equals(root)) {
+            throw new CredentialsException("the key " + root.id() + " in the file credentials has another secret or "
+                    + "account than the cluster knows; put the file's own text back, or remove the file for a new key");
+        }
+    }
+}

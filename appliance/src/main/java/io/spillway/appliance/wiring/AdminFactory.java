@@ -1,0 +1,87 @@
+package io.spillway.appliance.wiring;
+
+import java.io.IOException;
+import java.security.cert.CertificateException;
+import java.time.Clock;
+import java.time.Duration;
+
+import io.micronaut.context.ApplicationContext;
+import io.micronaut.context.annotation.Factory;
+import io.spillway.appliance.admin.AdminServer;
+import io.spillway.appliance.admin.AdminServer.Facts;
+import io.spillway.appliance.admin.SiteHistory;
+import io.spillway.appliance.configuration.AdminConfiguration;
+import io.spillway.appliance.configuration.Configuration;
+import io.spillway.appliance.node.StartException;
+import io.spillway.cluster.datadirectory.DataDirectory;
+import io.spillway.cluster.datadirectory.NodeIdentity;
+import io.spillway.cluster.datadirectory.RunFile;
+import io.spillway.gateway.s3.S3Gateway;
+import io.spillway.gateway.s3.S3GatewayConfiguration.Tls;
+import io.spillway.membership.ClusterMembership;
+import io.spillway.replication.SitePair;
+import jakarta.inject.Singleton;
+
+/** Opens the admin port, which serves the REST API, the dashboard and the metrics. */
+@Factory
+final class AdminFactory {
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
+
+    private final Configuration configuration;
+    private final ShutdownStack shutdown;
+
+    AdminFactory(Configuration configuration, ShutdownStack shutdown) {
+        this.configuration = configuration;
+        this.shutdown = shutdown;
+    }
+
+    @Singleton
+    AdminConfiguration settings() {
+        return configuration.admin();
+    }
+
+    @Singleton
+    Facts facts(Launch launch, NodeIdentity identity, S3Gateway gateway, DataDirectory directory) {
+        return new Facts(launch.release(), identity.node(), configuration.s3().uri(gateway.address().getPort()),
+                directory.path(), configuration);
+    }
+
+    @Singleton
+    SiteHistory siteHistory(SitePair pair, Clock clock) {
+        var history = new SiteHistory(configuration.node().data(), clock);
+        shutdown.add("lag history", history.watch(pair));
+        return history;
+    }
+
+    @Singleton
+    AdminServer.ConnectionRules connectionRules() throws StartException {
+        try {
+            return shutdown.add("admin certificate",
+                    AdminServer.ConnectionRules.of(configuration.admin(), REQUEST_TIMEOUT));
+        } catch (CertificateException e) {
+            throw new StartException("admin.tls: " + e.getMessage(), e);
+        }
+    }
+
+    @Singleton
+    AdminServer server(ApplicationContext context, ClusterMembership membership) throws StartException {
+        AdminConfiguration admin = configuration.admin();
+        try {
+            AdminServer server = shutdown.add("admin port", AdminServer.start(context, admin));
+            membership.administeredBy(server.administration());
+            Listeners.warnOfPlainHttp("admin", admin.address(), admin.tls().isPresent());
+            return server;
+        } catch (RuntimeException e) {
+            throw Listeners.explain("admin.address", admin.address(), e);
+        }
+    }
+
+    @Singleton
+    RunFile runFile(Facts facts, AdminServer server) throws IOException {
+        RunFile file = new RunFile(facts.s3(), server.address(), ProcessHandle.current().pid(),
+                configuration.admin().tls().map(Tls::certificate));
+        file.write(facts.dataDirectory());
+        shutdown.add("run file", () -> RunFile.remove(facts.dataDirectory()));
+        return file;
+    }
+}

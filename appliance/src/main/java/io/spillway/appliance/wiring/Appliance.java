@@ -1,0 +1,143 @@
+package io.spillway.appliance.wiring;
+
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Clock;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+import io.micronaut.context.ApplicationContext;
+import io.micronaut.context.exceptions.BeanContextException;
+import io.spillway.appliance.admin.AdminServer;
+import io.spillway.appliance.admin.SiteHistory;
+import io.spillway.appliance.configuration.AdminConfiguration;
+import io.spillway.appliance.configuration.Configuration;
+import io.spillway.appliance.credentials.AdminKeys;
+import io.spillway.appliance.doctor.Doctor;
+import io.spillway.appliance.log.Logs;
+import io.spillway.appliance.node.StartException;
+import io.spillway.appliance.transfer.TransferRequests;
+import io.spillway.cluster.ClusterNode;
+import io.spillway.cluster.account.SealedAccessKeys;
+import io.spillway.cluster.account.UsageCounter;
+import io.spillway.cluster.api.account.CredentialsException;
+import io.spillway.cluster.datadirectory.DataDirectory;
+import io.spillway.cluster.datadirectory.DataDirectory.DataDirectoryException;
+import io.spillway.cluster.datadirectory.NodeIdentity;
+import io.spillway.cluster.datadirectory.RunFile;
+import io.spillway.gateway.s3.S3Gateway;
+import io.spillway.notifications.Webhooks;
+import io.spillway.tier.engine.TieringEngine;
+import io.spillway.tiering.backup.BackupScheduler;
+import io.spillway.tiering.cost.CostEstimates;
+import io.spillway.tiering.keys.MasterKeyRotation;
+import io.spillway.tiering.policy.PolicyPlans;
+import io.spillway.tiering.policy.PolicyScheduler;
+import io.spillway.tiering.target.MountMonitor;
+
+/** A running node: a Micronaut context with the beans of this package's factories. */
+public final class Appliance implements AutoCloseable {
+    /**
+     * The beans that are created at start, each after its dependencies. The data directory is locked first and the ports open last;
+     * {@link ShutdownStack} stops them in reverse. Beans without state or background work are created on first use.
+     */
+    private static final List<Class<?>> START_ORDER = List.of(DataDirectory.class, Logs.class, NodeIdentity.class,
+            NodeFactory.RootAccess.class,
+            ClusterNode.class, UsageCounter.class, SealedAccessKeys.class, AdminKeys.class, MasterKeyRotation.class,
+            MountMonitor.class,
+            PolicyScheduler.class, PolicyPlans.class, CostEstimates.class, BackupScheduler.class, Webhooks.class,
+            TransferRequests.class,
+            SiteHistory.class, S3Gateway.class, AdminServer.ConnectionRules.class, AdminServer.class);
+
+    private final ShutdownStack shutdown;
+    private final RunFile endpoints;
+    private final Path data;
+    private final Optional<URI> login;
+
+    private Appliance(ApplicationContext context) {
+        START_ORDER.forEach(context::getBean);
+        context.getBean(BackReferences.class).resolve();
+        // Data moves only once nothing can fail the start.
+        context.getBean(TieringEngine.class).start();
+        context.getBean(PolicyScheduler.class).start();
+        context.getBean(BackupScheduler.class).start();
+        context.getBean(TransferRequests.class).jobs().start();
+        this.shutdown = context.getBean(ShutdownStack.class);
+        this.data = context.getBean(DataDirectory.class).path();
+        this.login = Doctor.isRemote(context.getBean(AdminConfiguration.class).address())
+                ? Optional.empty()
+                : Optional.of(context.getBean(AdminServer.class)
+                        .loginLink(context.getBean(NodeFactory.RootAccess.class).adminToken()));
+        this.endpoints = context.getBean(RunFile.class);
+    }
+
+    /**
+     * Starts all services or none: on failure, those already running are stopped.
+     *
+     * @param invitation the token with which a new node joins a cluster
+     */
+    public static Appliance start(Configuration configuration, String release, Map<String, String> environment,
+            Clock clock, Optional<String> invitation)
+            throws StartException, DataDirectoryException, CredentialsException {
+        ShutdownStack shutdown = new ShutdownStack();
+        boolean started = false;
+        try {
+            ApplicationContext context = shutdown.add("context", AdminServer.context(configuration.admin())
+                    .singletons(configuration, new Launch(release, environment, invitation), clock, new SecureRandom(),
+                            shutdown)
+                    .build());
+            Appliance appliance = new Appliance(context.start());
+            started = true;
+            return appliance;
+        } catch (BeanContextException wrapped) {
+            switch (thrownByFactory(wrapped)) {
+                case StartException e -> throw e;
+                case DataDirectoryException e -> throw e;
+                case CredentialsException e -> throw e;
+                case IOException e -> throw new StartException(
+                        "the data directory " + configuration.node().data() + " cannot be used: " + e, e);
+                case RuntimeException e -> throw e;
+                default -> throw wrapped;
+            }
+        } finally {
+            if (!started) {
+                shutdown.close();
+            }
+        }
+    }
+
+    private static Throwable thrownByFactory(Throwable failure) {
+        Throwable cause = failure.getCause();
+        return failure instanceof BeanContextException && cause != null ? thrownByFactory(cause) : failure;
+    }
+
+    public URI s3() {
+        return endpoints.s3();
+    }
+
+    public URI admin() {
+        return endpoints.admin();
+    }
+
+    /** Returns a one-time login link to the dashboard, if the admin port listens on loopback only. */
+    public Optional<URI> login() {
+        return login;
+    }
+
+    public Path data() {
+        return data;
+    }
+
+    List<String> stopOrder() {
+        return shutdown.names();
+    }
+
+    /** Stops all services. Running S3 requests get the gateway's grace period. */
+    @Override
+    public void close() {
+        shutdown.close();
+    }
+}

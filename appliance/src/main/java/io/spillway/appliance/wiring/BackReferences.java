@@ -1,0 +1,58 @@
+package io.spillway.appliance.wiring;
+
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+import io.micronaut.context.BeanProvider;
+import io.micronaut.core.util.SupplierUtil;
+import io.spillway.replication.SitePair;
+import io.spillway.tier.engine.TieringEngine;
+import io.spillway.tier.read.CloudRemoteChunks;
+import io.spillway.tier.read.ReadableTargets.ReadableTarget;
+import io.spillway.tiering.target.OpenTargets;
+import jakarta.inject.Singleton;
+
+/**
+ * The dependencies that point from a lower layer to one that is built on it: the store reads tiered objects from targets and asks
+ * for the site's role, and the tiering engine asks for the standby's copies. None is followed before the services start.
+ */
+@Singleton
+final class BackReferences {
+    private final Supplier<OpenTargets> targets;
+    private final Supplier<TieringEngine> engine;
+    private final Supplier<SitePair> sitePair;
+
+    BackReferences(BeanProvider<OpenTargets> targets, BeanProvider<TieringEngine> engine,
+            BeanProvider<SitePair> sitePair) {
+        // Memoised to keep bean lookups off the data path.
+        this.targets = SupplierUtil.memoized(targets::get);
+        this.engine = SupplierUtil.memoized(engine::get);
+        this.sitePair = SupplierUtil.memoized(sitePair::get);
+    }
+
+    /** Looks all beans up now, because S3 requests still drain after the context has stopped. */
+    void resolve() {
+        List.of(targets, engine, sitePair).forEach(bean -> Objects.requireNonNull(bean.get()));
+    }
+
+    SitePair sitePair() {
+        return sitePair.get();
+    }
+
+    /** Reads tiered objects without a rate limit. */
+    CloudRemoteChunks clientReads() {
+        return new CloudRemoteChunks(name -> targets.get().readable(name).map(target -> monitored(name, target)));
+    }
+
+    /** Reads tiered objects within the targets' rate limits. */
+    CloudRemoteChunks backgroundReads() {
+        return new CloudRemoteChunks(name -> targets.get().readableAtPace(name).map(target -> monitored(name, target)));
+    }
+
+    private ReadableTarget monitored(String name, ReadableTarget target) {
+        return new ReadableTarget(target.identity(), engine.get().watched(name, target.reader()), target.keys(),
+                Optional.of(engine.get().restores()));
+    }
+}

@@ -1,0 +1,108 @@
+package io.spillway.appliance.wiring;
+
+import java.io.IOException;
+import java.security.SecureRandom;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.Optional;
+
+import io.micronaut.context.annotation.Factory;
+import io.spillway.appliance.configuration.Configuration;
+import io.spillway.appliance.configuration.StoreConfiguration;
+import io.spillway.appliance.node.NodeFolders;
+import io.spillway.appliance.node.StartException;
+import io.spillway.cluster.ClusterConfiguration;
+import io.spillway.cluster.ClusterConfiguration.Storage;
+import io.spillway.cluster.ClusterNode;
+import io.spillway.cluster.account.UsageCounter;
+import io.spillway.cluster.api.object.Authoriser;
+import io.spillway.cluster.api.view.ClusterView;
+import io.spillway.cluster.chunk.ChunkException;
+import io.spillway.cluster.chunk.VolumeOwner;
+import io.spillway.cluster.datadirectory.NodeIdentity;
+import io.spillway.cluster.directory.engine.GroupMember;
+import io.spillway.cluster.link.NodeAddress;
+import io.spillway.cluster.store.AccountAuthoriser;
+import io.spillway.cluster.view.NodeView;
+import io.spillway.membership.ClusterMembership;
+import io.spillway.replication.failover.SiteAuthoriser;
+import jakarta.inject.Singleton;
+
+/** Assembles the object store and its cluster membership. */
+@Factory
+final class ClusterFactory {
+    private static final Authoriser AUTHORISER = new AccountAuthoriser();
+    /** How far the shown usage of accounts may lag. */
+    private static final Duration USAGE_EVERY = Duration.ofSeconds(1);
+
+    private final Configuration configuration;
+    private final NodeIdentity identity;
+    private final Clock clock;
+    private final SecureRandom random;
+    private final ShutdownStack shutdown;
+
+    ClusterFactory(Configuration configuration, NodeIdentity identity, Clock clock, SecureRandom random,
+            ShutdownStack shutdown) {
+        this.configuration = configuration;
+        this.identity = identity;
+        this.clock = clock;
+        this.random = random;
+        this.shutdown = shutdown;
+    }
+
+    static Optional<NodeAddress> address(Configuration configuration) {
+        return configuration.node().cluster().map(address -> new NodeAddress(address.host(), address.port()));
+    }
+
+    @Singleton
+    ClusterMembership membership() throws IOException {
+        return shutdown.add("cluster port",
+                new ClusterMembership(configuration.node().data(), identity, address(configuration), random, clock));
+    }
+
+    @Singleton
+    ClusterNode cluster(ClusterMembership membership, BackReferences above) throws StartException, IOException {
+        membership.copyDirectory(configuration.node().data().resolve(NodeFolders.DIRECTORY));
+        Authoriser authoriser = new SiteAuthoriser(AUTHORISER, () -> above.sitePair().siteForWrite());
+        try {
+            ClusterNode cluster = shutdown.add("object store", ClusterNode.open(settings(membership.member()),
+                    new ClusterNode.Surroundings(authoriser, above.clientReads(), clock, random)));
+            membership.enter(cluster);
+            return cluster;
+        } catch (ChunkException.VolumeRefused | IOException e) {
+            throw new StartException(String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    @Singleton
+    UsageCounter usageCounter(ClusterNode cluster) {
+        UsageCounter counter = shutdown.add("usage counter", new UsageCounter(cluster.directory(), USAGE_EVERY));
+        counter.start();
+        return counter;
+    }
+
+    @Singleton
+    ClusterView view(ClusterNode cluster) {
+        return new NodeView(owner(), configuration.store().storagePolicies(), cluster.conscience(), cluster.directory(),
+                cluster.repair(), AUTHORISER);
+    }
+
+    private VolumeOwner owner() {
+        return new VolumeOwner(identity.cluster(), identity.node());
+    }
+
+    private ClusterConfiguration settings(Optional<GroupMember> member) {
+        StoreConfiguration store = configuration.store();
+        Storage defaults = Storage.DEFAULT;
+        Storage storage = new Storage(store.storagePolicies(), Math.toIntExact(store.metachunkSize().bytes()),
+                Math.toIntExact(store.inlineMax().bytes()),
+                configuration.tier().garbageGrace(), store.idleUploads(), defaults.orphanAge(), defaults.reserve(),
+                store.keptChanges(), store.longestRetention());
+        return new ClusterConfiguration(configuration.node().data().resolve(NodeFolders.DIRECTORY),
+                configuration.node().volumes(), owner(), storage, configuration.node().services(),
+                switch (configuration.node().profile()) {
+                    case SMALL -> ClusterConfiguration.Profile.SMALL;
+                    case NORMAL -> ClusterConfiguration.Profile.NORMAL;
+                }, store.accountLimits(), member);
+    }
+}

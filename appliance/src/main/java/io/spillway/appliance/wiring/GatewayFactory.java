@@ -1,0 +1,108 @@
+package io.spillway.appliance.wiring;
+
+import java.io.IOException;
+import java.security.cert.CertificateException;
+import java.time.Clock;
+import java.time.Instant;
+import java.util.Optional;
+
+import io.micronaut.context.annotation.Factory;
+import io.spillway.appliance.configuration.Configuration;
+import io.spillway.appliance.configuration.HostPort;
+import io.spillway.appliance.configuration.S3Configuration;
+import io.spillway.appliance.log.RequestLog;
+import io.spillway.appliance.metrics.Metrics;
+import io.spillway.appliance.node.StartException;
+import io.spillway.cluster.ClusterNode;
+import io.spillway.cluster.account.SealedAccessKeys;
+import io.spillway.cluster.api.account.AccessKeys;
+import io.spillway.cluster.api.object.ObjectStore;
+import io.spillway.gateway.s3.S3Gateway;
+import io.spillway.gateway.s3.S3GatewayConfiguration;
+import io.spillway.gateway.s3.http.GatewayLimits;
+import io.spillway.gateway.s3.http.RequestObserver;
+import io.spillway.gateway.s3.http.SiteDoor;
+import io.spillway.gateway.s3.storageclass.StorageClasses;
+import io.spillway.replication.SitePair;
+import io.spillway.tier.engine.TieringEngine;
+import io.spillway.tiering.policy.PolicyRegistry;
+import io.spillway.tiering.recall.Recalls;
+import jakarta.inject.Singleton;
+
+/** Opens the S3 port. */
+@Factory
+final class GatewayFactory {
+    /** A request holds up to 1.25 MiB outside the heap: on the small profile all 40 together 50 MiB. */
+    private static final GatewayLimits SMALL_LIMITS = GatewayLimits.DEFAULT.withConcurrency(256, 32);
+
+    private final Configuration configuration;
+    private final Clock clock;
+    private final ShutdownStack shutdown;
+
+    GatewayFactory(Configuration configuration, Clock clock, ShutdownStack shutdown) {
+        this.configuration = configuration;
+        this.clock = clock;
+        this.shutdown = shutdown;
+    }
+
+    @Singleton
+    S3Gateway gateway(ClusterNode cluster, SealedAccessKeys keys, PolicyRegistry policies, TieringEngine engine,
+            Recalls recalls, SitePair pair, Metrics metrics) throws StartException {
+        RequestLog requestLog = new RequestLog();
+        ClientLatency latency = new ClientLatency(engine.clients());
+        var classes = new TargetClasses(policies, engine, recalls, cluster.directory().levels());
+        S3Gateway gateway = shutdown.add("S3 port",
+                startGateway(cluster.store(), keys, classes, door(pair), request -> {
+                    metrics.ended(request);
+                    requestLog.ended(request);
+                    latency.ended(request);
+                }));
+        // The peer's long polls would keep the gateway from draining, so they end first.
+        shutdown.add("calls of the peer site", pair);
+        Listeners.warnOfPlainHttp("s3", configuration.s3().address(), configuration.s3().tls().isPresent());
+        return gateway;
+    }
+
+    private S3Gateway startGateway(ObjectStore store, AccessKeys keys,
+            StorageClasses classes, SiteDoor site,
+            RequestObserver observer) throws StartException {
+        S3Configuration s3 = configuration.s3();
+        HostPort address = s3.address();
+        try {
+            return S3Gateway.start(new S3GatewayConfiguration(address.host(), address.port(), s3.domain(), s3.region(),
+                    s3.tls(), s3.presignedV2(),
+                    switch (configuration.node().profile()) {
+                        case SMALL -> SMALL_LIMITS;
+                        case NORMAL -> GatewayLimits.DEFAULT;
+                    }), store, keys, classes, site, observer, clock);
+        } catch (CertificateException e) {
+            throw new StartException("s3.tls: " + e.getMessage(), e);
+        } catch (IOException e) {
+            throw Listeners.explain("s3.address", address, e);
+        }
+    }
+
+    private static SiteDoor door(SitePair pair) {
+        return new SiteDoor() {
+            @Override
+            public Optional<Visit> admit(String path, String authorization) {
+                return pair.admit(path, authorization).map(visit -> new Visit() {
+                    @Override
+                    public boolean isNew() {
+                        return visit.isNew();
+                    }
+
+                    @Override
+                    public byte[] answer(byte[] call) throws IOException {
+                        return visit.answer(call);
+                    }
+                });
+            }
+
+            @Override
+            public Optional<Instant> asOf() {
+                return pair.asOf();
+            }
+        };
+    }
+}

@@ -1,0 +1,147 @@
+package io.spillway.appliance.wiring;
+
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.security.SecureRandom;
+import java.time.Clock;
+
+import io.micronaut.context.annotation.Factory;
+import io.spillway.appliance.configuration.Configuration;
+import io.spillway.appliance.node.NodeFolders;
+import io.spillway.appliance.node.StartException;
+import io.spillway.appliance.transfer.MasterSeal;
+import io.spillway.cluster.ClusterNode;
+import io.spillway.cluster.account.MasterKey;
+import io.spillway.cluster.account.SealedAccessKeys;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.registry.TargetRecords;
+import io.spillway.cluster.directory.Directory;
+import io.spillway.cluster.directory.engine.DirectoryEngine;
+import io.spillway.cluster.registry.SealedSites;
+import io.spillway.cluster.registry.SealedTargets;
+import io.spillway.cluster.registry.SealedWebhooks;
+import io.spillway.membership.ClusterMembership;
+import io.spillway.tiering.keys.AccountKeys;
+import io.spillway.tiering.keys.MasterKeyRotation;
+import io.spillway.tiering.target.OpenTargets;
+import io.spillway.tiering.target.admin.KeyRotation;
+import io.spillway.transfer.job.JobStore;
+import jakarta.inject.Singleton;
+
+/** Assembles the master key and the stores whose secrets it seals. */
+@Factory
+final class KeyFactory {
+    private final Configuration configuration;
+    private final Clock clock;
+    private final SecureRandom random;
+    private final DirectoryEngine directory;
+
+    KeyFactory(Configuration configuration, ClusterNode cluster, Clock clock, SecureRandom random) {
+        this.configuration = configuration;
+        this.clock = clock;
+        this.random = random;
+        this.directory = cluster.directory();
+    }
+
+    @Singleton
+    MasterKey masterKey(ClusterMembership nodes) throws StartException {
+        try {
+            MasterKey master = MasterKey.load(configuration.node().data().resolve(NodeFolders.MASTER_KEY),
+                    !directory.holdsSecrets(), random);
+            if (!opens(master, directory)) {
+                nodes.takeMasterKey();
+                master.readAgain();
+            }
+            return master;
+        } catch (IOException e) {
+            throw new StartException(String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    @Singleton
+    AccountKeys accountKeys(MasterKey master, ClusterMembership membership) throws IOException {
+        return AccountKeys.open(configuration.node().data(), master, membership::spread, random, clock);
+    }
+
+    @Singleton
+    SealedTargets targetRecords(MasterKey master) {
+        return SealedTargets.open(directory, directory::targets, master);
+    }
+
+    @Singleton
+    SealedWebhooks webhookRecords(MasterKey master) {
+        return SealedWebhooks.open(directory, master);
+    }
+
+    @Singleton
+    SealedSites siteRecords(MasterKey master) {
+        return SealedSites.open(directory, master);
+    }
+
+    @Singleton
+    JobStore transferRecords(MasterKey master) {
+        return new JobStore(directory.texts(), new MasterSeal(master));
+    }
+
+    @Singleton
+    MasterKeyRotation masterKeyRotation(MasterKey master, SealedAccessKeys keys, SealedTargets targets,
+            SealedWebhooks webhooks, SealedSites sites, JobStore transfers, AccountKeys accounts,
+            ClusterMembership membership) throws IOException {
+        var rotation = new MasterKeyRotation(master, keys, targets, webhooks, sites, () -> sealAgain(transfers),
+                accounts, renewedWith(membership));
+        rotation.resume();
+        return rotation;
+    }
+
+    @Singleton
+    KeyRotation keyRotation(AccountKeys keys, OpenTargets targets, TargetRecords records, MasterKeyRotation master) {
+        return new KeyRotation(keys, targets, records, master, directory::lockedObject);
+    }
+
+    private static boolean opens(MasterKey master, DirectoryEngine directory) {
+        try {
+            SealedAccessKeys.requireOpen(directory.accessKeys(), master);
+            return true;
+        } catch (IllegalStateException _) {
+            return false;
+        }
+    }
+
+    private static void sealAgain(JobStore transfers) throws IOException {
+        try {
+            transfers.sealAgain();
+        } catch (ObjectStoreException e) {
+            throw new IOException("the credentials of imports cannot be sealed again: " + e.getMessage(), e);
+        }
+    }
+
+    private static MasterKeyRotation.Others renewedWith(ClusterMembership nodes) {
+        return new MasterKeyRotation.Others() {
+            @Override
+            public boolean areThere() {
+                return nodes.isTogether();
+            }
+
+            @Override
+            public long term() {
+                return nodes.term();
+            }
+
+            @Override
+            public void unite() throws IOException {
+                nodes.unite();
+            }
+
+            @Override
+            public void awaitWrites() throws IOException {
+                try {
+                    // A node that led until a moment ago tries that long to write what it has sealed.
+                    Thread.sleep(Directory.PATIENCE.plusSeconds(1));
+                } catch (InterruptedException e) {
+                    Thread.currentThread().interrupt();
+                    throw new InterruptedIOException("the appliance stops");
+                }
+            }
+        };
+    }
+}

@@ -1,0 +1,66 @@
+package io.spillway.appliance.wiring;
+
+import java.nio.file.Path;
+import java.time.Clock;
+import java.util.Map;
+import java.util.TreeMap;
+
+import io.micronaut.context.annotation.Factory;
+import io.spillway.appliance.configuration.Configuration;
+import io.spillway.appliance.log.Logs;
+import io.spillway.appliance.metrics.Metrics;
+import io.spillway.appliance.metrics.StateMetrics;
+import io.spillway.appliance.node.NodeFolders;
+import io.spillway.appliance.transfer.TransferRequests;
+import io.spillway.cluster.ClusterNode;
+import io.spillway.cluster.api.view.ClusterView;
+import io.spillway.cluster.directory.engine.DirectoryEngine;
+import io.spillway.cluster.upkeep.Repair;
+import io.spillway.cluster.upkeep.Verification;
+import io.spillway.notifications.Webhooks;
+import io.spillway.replication.SitePair;
+import io.spillway.tier.engine.TieringEngine;
+import io.spillway.tiering.backup.BackupScheduler;
+import io.spillway.tiering.policy.PolicyRegistry;
+import io.spillway.tiering.status.MeteredTransitions;
+import io.spillway.tiering.status.TierStatistics;
+import io.spillway.tiering.target.admin.TargetAdministration;
+import jakarta.inject.Singleton;
+
+/** Assembles the Prometheus metrics. */
+@Factory
+final class MetricsFactory {
+    private final Configuration configuration;
+    private final ClusterNode cluster;
+    private final Clock clock;
+    private final ShutdownStack shutdown;
+    private final DirectoryEngine directory;
+
+    MetricsFactory(Configuration configuration, ClusterNode cluster, Clock clock, ShutdownStack shutdown) {
+        this.configuration = configuration;
+        this.cluster = cluster;
+        this.clock = clock;
+        this.shutdown = shutdown;
+        this.directory = cluster.directory();
+    }
+
+    @Singleton
+    Metrics metrics(ClusterView view, TargetAdministration targets, PolicyRegistry policies, TieringEngine engine,
+            MeteredTransitions moves, TierStatistics statistics, BackupScheduler backups, Webhooks webhooks,
+            TransferRequests transfers, Logs logs, SitePair pair) {
+        return shutdown.add("metrics",
+                new Metrics(new StateMetrics.Sources(view, directory.garbage(), targets, policies, engine, moves,
+                        statistics, backups, webhooks, transfers.jobs(),
+                        () -> Map.of(Repair.NAME, cluster.repair().progress(), Verification.NAME,
+                                cluster.verification().progress()),
+                        certificates(), configuration.node().data().resolve(NodeFolders.DIRECTORY), logs::dropped,
+                        pair::lag, directory.levels(), clock)));
+    }
+
+    private Map<String, Path> certificates() {
+        Map<String, Path> files = new TreeMap<>();
+        configuration.s3().tls().ifPresent(tls -> files.put("s3", tls.certificate()));
+        configuration.admin().tls().ifPresent(tls -> files.put("admin", tls.certificate()));
+        return files;
+    }
+}

@@ -1,0 +1,95 @@
+package io.spillway.appliance.wiring;
+
+import java.time.Clock;
+import java.util.Set;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Collectors;
+
+import io.micronaut.context.annotation.Factory;
+import io.spillway.appliance.configuration.Configuration;
+import io.spillway.cluster.ClusterNode;
+import io.spillway.cluster.api.name.StoragePolicyName;
+import io.spillway.cluster.api.registry.PolicyRecords;
+import io.spillway.cluster.api.registry.TargetRecords;
+import io.spillway.cluster.directory.SealedSite;
+import io.spillway.cluster.directory.engine.DirectoryEngine;
+import io.spillway.cluster.registry.StoredPolicies;
+import io.spillway.tier.alarm.AlarmBook;
+import io.spillway.tier.engine.TieringEngine;
+import io.spillway.tiering.cost.CostEstimates;
+import io.spillway.tiering.cost.price.PriceCatalog;
+import io.spillway.tiering.cost.price.PriceContract;
+import io.spillway.tiering.policy.PolicyPlans;
+import io.spillway.tiering.policy.PolicyRegistry;
+import io.spillway.tiering.policy.PolicyScheduler;
+import io.spillway.tiering.status.LocalCapacity;
+import io.spillway.tiering.status.TierStatistics;
+import io.spillway.tiering.target.OpenTargets;
+import io.spillway.tiering.target.TargetProviders;
+import jakarta.inject.Singleton;
+
+/** Assembles policies, their runs and plans, and cost estimates. */
+@Factory
+final class PolicyFactory {
+    /** Plans and estimates read every object, so only one runs at a time. */
+    private final ReentrantLock scanLock = new ReentrantLock(true);
+    private final Configuration configuration;
+    private final Clock clock;
+    private final ShutdownStack shutdown;
+    private final DirectoryEngine directory;
+
+    PolicyFactory(Configuration configuration, ClusterNode cluster, Clock clock, ShutdownStack shutdown) {
+        this.configuration = configuration;
+        this.clock = clock;
+        this.shutdown = shutdown;
+        this.directory = cluster.directory();
+    }
+
+    @Singleton
+    PriceContract contract() {
+        return PriceContract.read(configuration.tier().contract());
+    }
+
+    @Singleton
+    PriceCatalog prices(TargetRecords targets, TargetProviders providers, PriceContract contract) {
+        return new PriceCatalog(targets, providers, contract.text(), configuration.tier().disks());
+    }
+
+    @Singleton
+    PolicyRecords records() {
+        return StoredPolicies.open(directory);
+    }
+
+    @Singleton
+    PolicyRegistry registry(PolicyRecords records, TargetRecords targets, PriceCatalog prices) {
+        Set<String> storagePolicies = configuration.store().storagePolicies().policies().keySet().stream()
+                .map(StoragePolicyName::value).collect(Collectors.toSet());
+        return new PolicyRegistry(records, targets, prices, configuration.s3().storageClasses(), storagePolicies,
+                directory, directory.candidates(), () -> directory.site().map(SealedSite::name), clock);
+    }
+
+    @Singleton
+    PolicyScheduler scheduler(TieringEngine engine, PolicyRegistry policies, PolicyRecords records,
+            PriceContract contract, AlarmBook alarms) {
+        contract.alarm().ifPresent(alarm -> alarms.raise("prices", alarm));
+        policies.frozen().forEach((policy, why) -> alarms.raise("policy " + policy, why));
+        policies.lookAtEmptied(alarms);
+        var scheduler = shutdown.add("policy scheduler",
+                new PolicyScheduler(engine, policies, records, clock, directory::leads));
+        scheduler.tellOfLastRuns();
+        return scheduler;
+    }
+
+    @Singleton
+    PolicyPlans plans(TieringEngine engine, PolicyRegistry policies, PolicyRecords records, PriceCatalog prices) {
+        return shutdown.add("policy plans", new PolicyPlans(engine, policies, records, directory.candidates(),
+                directory.transitions(), prices, clock, scanLock));
+    }
+
+    @Singleton
+    CostEstimates estimates(PolicyRegistry policies, PriceCatalog prices, OpenTargets targets,
+            TierStatistics statistics, LocalCapacity capacity) {
+        return shutdown.add("cost estimates", new CostEstimates(policies, prices, targets, statistics,
+                directory.candidates(), () -> capacity.usable().free(), clock, scanLock));
+    }
+}

@@ -1,0 +1,93 @@
+package io.spillway.appliance.wiring;
+
+import java.security.SecureRandom;
+import java.time.Clock;
+
+import io.micronaut.context.annotation.Factory;
+import io.spillway.cluster.ClusterNode;
+import io.spillway.cluster.account.SealedAccessKeys;
+import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.registry.TargetRecords;
+import io.spillway.cluster.api.transition.SiteCopies;
+import io.spillway.cluster.datadirectory.NodeIdentity;
+import io.spillway.cluster.registry.SealedSites;
+import io.spillway.membership.ClusterMembership;
+import io.spillway.replication.SitePair;
+import io.spillway.replication.site.AlarmSink;
+import io.spillway.replication.site.BucketSelector;
+import io.spillway.replication.site.LocalTargets;
+import io.spillway.replication.site.SiteContext;
+import io.spillway.tier.alarm.AlarmBook;
+import io.spillway.tier.engine.TieringEngine;
+import io.spillway.tiering.keys.AccountKeys;
+import io.spillway.tiering.policy.PolicyRegistry;
+import jakarta.inject.Singleton;
+
+/** Assembles replication to a second site. */
+@Factory
+final class ReplicationFactory {
+    private final NodeIdentity identity;
+    private final ClusterNode cluster;
+    private final Clock clock;
+    private final SecureRandom random;
+    private final ShutdownStack shutdown;
+
+    ReplicationFactory(NodeIdentity identity, ClusterNode cluster, Clock clock, SecureRandom random,
+            ShutdownStack shutdown) {
+        this.identity = identity;
+        this.cluster = cluster;
+        this.clock = clock;
+        this.random = random;
+        this.shutdown = shutdown;
+    }
+
+    @Singleton
+    SiteCopies standbyCopies(BackReferences above) {
+        return (site, container, versions, read) -> above.sitePair().copies().look(site, container, versions, read);
+    }
+
+    @Singleton
+    LocalTargets targets(TargetRecords records, AccountKeys keys, TieringEngine engine, BackReferences above) {
+        return new ReplicatedTargets(records, keys, above.backgroundReads(), engine);
+    }
+
+    @Singleton
+    SitePair sitePair(SealedSites sites, SealedAccessKeys keys, LocalTargets targets, PolicyRegistry policies,
+            AlarmBook alarms, ClusterMembership membership, BackReferences above) {
+        var pair = shutdown.add("site replication",
+                new SitePair(new SiteContext(cluster, cluster.reader(above.clientReads()), sites, keys, targets,
+                        identity.cluster(), chosenBy(policies), alarms(alarms), membership::askForSite, clock,
+                        random)));
+        membership.sitesAnsweredBy(pair::answerForOther);
+        return pair;
+    }
+
+    private static BucketSelector chosenBy(PolicyRegistry policies) {
+        return new BucketSelector() {
+            @Override
+            public boolean isChosen(String site, AccountName account, ContainerName bucket) {
+                return policies.isReplicated(account.value(), bucket.value(), site);
+            }
+
+            @Override
+            public boolean isStrict(String site, AccountName account, ContainerName bucket) {
+                return policies.isStrict(account.value(), bucket.value(), site);
+            }
+        };
+    }
+
+    static AlarmSink alarms(AlarmBook book) {
+        return new AlarmSink() {
+            @Override
+            public void raise(String subject, String message) {
+                book.raise(subject, message);
+            }
+
+            @Override
+            public void clear(String subject) {
+                book.clear(subject);
+            }
+        };
+    }
+}

@@ -1,0 +1,76 @@
+package io.spillway.appliance.wiring;
+
+import java.time.Clock;
+
+import io.micronaut.context.annotation.Factory;
+import io.spillway.appliance.configuration.Configuration;
+import io.spillway.cluster.ClusterNode;
+import io.spillway.cluster.api.registry.TargetRecords;
+import io.spillway.cluster.datadirectory.NodeIdentity;
+import io.spillway.cluster.directory.engine.DirectoryEngine;
+import io.spillway.tier.engine.TieringEngine;
+import io.spillway.tiering.keys.AccountKeys;
+import io.spillway.tiering.policy.PolicyRegistry;
+import io.spillway.tiering.target.MountMonitor;
+import io.spillway.tiering.target.OpenTargets;
+import io.spillway.tiering.target.TargetBudget;
+import io.spillway.tiering.target.TargetProviders;
+import io.spillway.tiering.target.admin.Evacuations;
+import io.spillway.tiering.target.admin.TargetAdministration;
+import io.spillway.tiering.target.admin.TargetReferences;
+import jakarta.inject.Singleton;
+
+/** Assembles the targets and their administration. */
+@Factory
+final class TargetFactory {
+    private final Configuration configuration;
+    private final NodeIdentity identity;
+    private final ClusterNode cluster;
+    private final Clock clock;
+    private final ShutdownStack shutdown;
+    private final DirectoryEngine directory;
+
+    TargetFactory(Configuration configuration, NodeIdentity identity, ClusterNode cluster, Clock clock,
+            ShutdownStack shutdown) {
+        this.configuration = configuration;
+        this.identity = identity;
+        this.cluster = cluster;
+        this.clock = clock;
+        this.shutdown = shutdown;
+        this.directory = cluster.directory();
+    }
+
+    @Singleton
+    TargetProviders providers() {
+        return new TargetProviders(configuration.node().data(), configuration.node().volumes());
+    }
+
+    @Singleton
+    MountMonitor mountMonitor(TargetRecords records, TargetProviders providers) {
+        var monitor = shutdown.add("mount monitor",
+                new MountMonitor(records, providers, directory, cluster.conscience(), identity.node()));
+        monitor.start();
+        return monitor;
+    }
+
+    @Singleton
+    OpenTargets targets(TargetRecords records, TargetProviders providers, AccountKeys keys) {
+        var budget = shutdown.add("target budgets", new TargetBudget(directory.texts(), identity.node(), clock));
+        return shutdown.add("targets", new OpenTargets(records, providers, identity.cluster(), keys, budget, clock,
+                () -> directory.site().map(site -> site.id().value())));
+    }
+
+    @Singleton
+    TargetAdministration administration(TargetRecords records, TargetProviders providers, OpenTargets targets,
+            PolicyRegistry policies, AccountKeys keys) {
+        var references = new TargetReferences(policies, directory.candidates(), directory.remoteObjects(),
+                directory.transitions(), directory.garbage());
+        return new TargetAdministration(records, providers, targets, references, identity.cluster(), keys,
+                directory::accounts, directory.levels());
+    }
+
+    @Singleton
+    Evacuations evacuations(TargetAdministration administration, PolicyRegistry policies, TieringEngine engine) {
+        return new Evacuations(administration, policies, directory.candidates(), directory.remoteObjects(), engine);
+    }
+}

@@ -1,0 +1,116 @@
+package io.spillway.appliance.wiring;
+
+import java.io.IOException;
+import java.security.SecureRandom;
+import java.time.Clock;
+
+import io.micronaut.context.annotation.Factory;
+import io.spillway.appliance.configuration.Configuration;
+import io.spillway.cluster.ClusterNode;
+import io.spillway.cluster.api.registry.TargetRecords;
+import io.spillway.cluster.api.transition.SiteCopies;
+import io.spillway.cluster.datadirectory.NodeIdentity;
+import io.spillway.cluster.directory.engine.DirectoryEngine;
+import io.spillway.tier.alarm.AlarmBook;
+import io.spillway.tier.engine.TieringEngine;
+import io.spillway.tier.engine.TieringPorts;
+import io.spillway.tier.engine.TieringTools;
+import io.spillway.tier.fault.Failpoints;
+import io.spillway.tier.run.LocalPool;
+import io.spillway.tiering.backup.BackupSchedule;
+import io.spillway.tiering.backup.BackupScheduler;
+import io.spillway.tiering.cost.price.PriceCatalog;
+import io.spillway.tiering.keys.AccountKeys;
+import io.spillway.tiering.policy.PolicyRegistry;
+import io.spillway.tiering.recall.Recalls;
+import io.spillway.tiering.status.LocalCapacity;
+import io.spillway.tiering.status.LostObjectList;
+import io.spillway.tiering.status.MeteredTransitions;
+import io.spillway.tiering.status.ObjectHistory;
+import io.spillway.tiering.status.TierStatistics;
+import io.spillway.tiering.target.OpenTargets;
+import jakarta.inject.Singleton;
+
+/** Assembles the tiering engine, backups, recalls and statistics. */
+@Factory
+final class TieringFactory {
+    /** Copies of container files on their way to a target; what a crash leaves there is overwritten. */
+    private static final String SCRATCH = "scratch";
+    private static final String MOVED_TODAY = "moved-today";
+
+    private final Configuration configuration;
+    private final NodeIdentity identity;
+    private final ClusterNode cluster;
+    private final Clock clock;
+    private final SecureRandom random;
+    private final ShutdownStack shutdown;
+    private final DirectoryEngine directory;
+
+    TieringFactory(Configuration configuration, NodeIdentity identity, ClusterNode cluster, Clock clock,
+            SecureRandom random, ShutdownStack shutdown) {
+        this.configuration = configuration;
+        this.identity = identity;
+        this.cluster = cluster;
+        this.clock = clock;
+        this.random = random;
+        this.shutdown = shutdown;
+        this.directory = cluster.directory();
+    }
+
+    @Singleton
+    LocalCapacity capacity() {
+        return new LocalCapacity(cluster.conscience(), configuration.store().storagePolicies());
+    }
+
+    @Singleton
+    MeteredTransitions transitions() {
+        return shutdown.add("move counters", new MeteredTransitions(directory.transitions(),
+                configuration.node().data().resolve(MOVED_TODAY), clock));
+    }
+
+    @Singleton
+    TieringEngine engine(OpenTargets targets, PolicyRegistry policies, MeteredTransitions transitions,
+            LocalCapacity capacity, SiteCopies copies, BackReferences above) throws IOException {
+        var ports = new TieringPorts(
+                new TieringPorts.Directory(transitions, directory.candidates(), directory.metachunks(),
+                        directory.garbage(), directory.expiry(), directory.remoteObjects(), directory.backups(),
+                        directory.namespaceBackups(), directory.texts(), directory::time, directory.levels()),
+                new TieringPorts.Store(cluster.reader(above.backgroundReads()), cluster.localChunks(),
+                        new LocalPool(capacity::raw, ClusterNode.COLLECT_EVERY), cluster::isInUse),
+                targets, policies, copies,
+                new TieringPorts.Node(identity.cluster(), new LeaderTerm(directory, identity.node()),
+                        configuration.node().data().resolve(SCRATCH)));
+        var engine = shutdown.add("tiering engine", new TieringEngine(ports, configuration.tier().engine(),
+                new TieringTools(clock, random, Failpoints.NONE)));
+        targets.checkKeys(engine.alarmBook());
+        return engine;
+    }
+
+    @Singleton
+    AlarmBook alarms(TieringEngine engine) {
+        return engine.alarmBook();
+    }
+
+    @Singleton
+    BackupScheduler backups(TieringEngine engine, TargetRecords targets) {
+        return shutdown.add("backup scheduler", new BackupScheduler(engine, targets,
+                new BackupSchedule(directory.texts(), configuration.tier().backupInterval(), clock), clock));
+    }
+
+    @Singleton
+    Recalls recalls(TieringEngine engine, PriceCatalog prices, TargetRecords targets) {
+        return new Recalls(engine, directory, directory.candidates(), directory.transitions(), prices, targets, clock);
+    }
+
+    @Singleton
+    TierStatistics statistics(AccountKeys keys) {
+        return new TierStatistics(directory, keys, new TierStatistics.Lost(
+                configuration.node().data().resolve(LostObjectList.NAME), directory, cluster.localChunks()), clock);
+    }
+
+    @Singleton
+    ObjectHistory history(PolicyRegistry policies, TieringEngine engine) {
+        return new ObjectHistory(directory, directory.candidates(), directory.transitions(), directory.remoteObjects(),
+                policies, engine, clock);
+    }
+}

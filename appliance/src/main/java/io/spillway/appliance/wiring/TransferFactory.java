@@ -1,0 +1,77 @@
+package io.spillway.appliance.wiring;
+
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Clock;
+import java.util.List;
+import java.util.function.Supplier;
+
+import io.micronaut.context.annotation.Factory;
+import io.spillway.appliance.configuration.Configuration;
+import io.spillway.appliance.configuration.TransferConfiguration;
+import io.spillway.appliance.transfer.EngineTiering;
+import io.spillway.appliance.transfer.TransferRequests;
+import io.spillway.cluster.ClusterNode;
+import io.spillway.cluster.api.registry.TargetRecords;
+import io.spillway.cluster.upkeep.LostVersions;
+import io.spillway.policy.fact.PoolUse;
+import io.spillway.tier.alarm.AlarmBook;
+import io.spillway.tier.engine.TieringEngine;
+import io.spillway.tiering.policy.PolicyRegistry;
+import io.spillway.tiering.policy.PolicyScheduler;
+import io.spillway.tiering.status.LocalCapacity;
+import io.spillway.tiering.target.TargetProviders;
+import io.spillway.transfer.bucket.Tiering;
+import io.spillway.transfer.folder.AllowedFolders;
+import io.spillway.transfer.job.JobStore;
+import io.spillway.transfer.job.TransferJobs;
+import io.spillway.transfer.job.Transfers;
+import jakarta.inject.Singleton;
+
+/** Assembles imports and exports. */
+@Factory
+final class TransferFactory {
+    private final Configuration configuration;
+    private final ClusterNode cluster;
+    private final Clock clock;
+    private final SecureRandom random;
+    private final ShutdownStack shutdown;
+
+    TransferFactory(Configuration configuration, ClusterNode cluster, Clock clock, SecureRandom random,
+            ShutdownStack shutdown) {
+        this.configuration = configuration;
+        this.cluster = cluster;
+        this.clock = clock;
+        this.random = random;
+        this.shutdown = shutdown;
+    }
+
+    @Singleton
+    Tiering tiering(PolicyRegistry policies, PolicyScheduler scheduler, TieringEngine engine, LocalCapacity capacity) {
+        return new EngineTiering(policies, scheduler, engine, cluster.directory(),
+                new LostVersions(cluster.directory(), cluster.conscience()), () -> {
+                    PoolUse usable = capacity.usable();
+                    return new Tiering.Capacity(usable.total(), usable.free());
+                }, clock);
+    }
+
+    @Singleton
+    TransferRequests transfers(Tiering tiering, JobStore store, TargetProviders providers, TargetRecords targets,
+            AlarmBook alarms) {
+        Supplier<List<Path>> own = () -> providers.ownFolders(targets);
+        var transfers = new Transfers(cluster.store(), cluster.imports(), tiering,
+                new AllowedFolders(TransferConfiguration.IMPORT_FOLDERS, configuration.transfer().importFolders(), own),
+                new AllowedFolders(TransferConfiguration.EXPORT_FOLDERS, configuration.transfer().exportFolders(), own),
+                // Two jobs together take at most half of the store's write buffers.
+                switch (configuration.node().profile()) {
+                    case SMALL -> 16;
+                    case NORMAL -> 32;
+                }, clock);
+        TransferJobs jobs = shutdown.add("imports and exports", new TransferJobs(store, transfers,
+                cluster.directory()::leads,
+                (subject, message) -> message.ifPresentOrElse(text -> alarms.raise(subject, text),
+                        () -> alarms.clear(subject)),
+                random));
+        return new TransferRequests(jobs, transfers, cluster.directory(), store.seal());
+    }
+}

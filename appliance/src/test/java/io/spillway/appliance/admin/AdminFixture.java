@@ -1,0 +1,47 @@
+package io.spillway.appliance.admin;
+
+import java.security.cert.CertificateException;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.List;
+
+import io.micronaut.context.ApplicationContext;
+import io.micronaut.context.env.PropertySource;
+import io.spillway.appliance.configuration.AdminConfiguration;
+import io.spillway.appliance.credentials.AccessKeyGenerator;
+import io.spillway.appliance.credentials.AdminKeys;
+import io.spillway.appliance.metrics.Metrics;
+import io.spillway.appliance.wiring.PartialContext;
+import io.spillway.appliance.wiring.TierOnDisk;
+import io.spillway.cluster.account.Quotas;
+import io.spillway.cluster.api.account.AccessKeyRegister;
+import io.spillway.cluster.api.view.ClusterView;
+
+/** Starts the admin API over services that a test chooses, without cluster membership or a second site. */
+public final class AdminFixture {
+    private AdminFixture() {}
+
+    public record Ports(ClusterView view, AccessKeyRegister keys, AccessKeyGenerator generator, Quotas quotas,
+            Clock clock, TierOnDisk.Tier tier, Metrics metrics) {}
+
+    public static AdminServer start(AdminConfiguration configuration, AdminKeys keys, AdminServer.Facts facts,
+            Ports ports) throws CertificateException {
+        return start(configuration, keys, facts, ports, Duration.ofSeconds(30));
+    }
+
+    static AdminServer start(AdminConfiguration configuration, AdminKeys keys, AdminServer.Facts facts, Ports ports,
+            Duration timeout) throws CertificateException {
+        ApplicationContext context = new PartialContext(AdminServer.context(configuration), List.of());
+        context.getEnvironment()
+                .addPropertySource(PropertySource.of("test", AdminServer.properties(configuration.address())));
+        TierOnDisk.Tier tier = ports.tier();
+        List.of(new SiteHistory(facts.dataDirectory(), ports.clock()), ports.view(), ports.keys(), ports.generator(),
+                ports.quotas(), ports.clock(), facts, configuration, keys,
+                AdminServer.ConnectionRules.of(configuration, timeout), ports.metrics(),
+                tier.targets(), tier.evacuations(), tier.policies(), tier.records(), tier.plans(), tier.runs(),
+                tier.backups(), tier.recalls(), tier.history(), tier.engine(), tier.moves(), tier.census(),
+                tier.bills(), tier.keys(), tier.encryption(), tier.webhooks(), tier.transfers())
+                .forEach(context::registerSingleton);
+        return AdminServer.start(context.start(), configuration);
+    }
+}
