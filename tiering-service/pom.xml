@@ -22,6 +22,7 @@
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>com.github.ben-manes.caffeine</groupId><artifactId>caffeine</artifactId></dependency>
+    <dependency><groupId>io.spillway</groupId><artifactId>cloud-directory</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>cloud-s3</artifactId><scope>test</scope></dependency>
   </dependencies>
 </project>
