@@ -9,6 +9,7 @@ import io.micronaut.context.DefaultApplicationContext;
 import io.micronaut.inject.BeanDefinitionReference;
 
 /** A context with only some of the appliance's factories. A test registers the other beans itself. */
+@SuppressWarnings("overrides") // the superclass implements varargs methods with arrays
 public final class PartialContext extends DefaultApplicationContext {
     private final List<Class<?>> factories;
 
