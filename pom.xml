@@ -370,6 +370,19 @@
           </execution>
         </executions>
       </plugin>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <inherited>false</inherited>
+        <executions>
+          <execution>
+            <id>lint-scripts</id>
+            <phase>verify</phase>
+            <goals><goal>exec</goal></goals>
+            <configuration><executable>${project.basedir}/.ci/lint</executable></configuration>
+          </execution>
+        </executions>
+      </plugin>
     </plugins>
   </build>
 

@@ -72,11 +72,36 @@ public final class AdminClient implements AutoCloseable {
         return new AdminClient(address, other, more, http);
     }
 
-    /** What the route answers, as JSON. */
-    public String get(String route, Map<String, String> query) throws UnreachableException, RefusedException {
-        String parameters = query.entrySet().stream().map(entry -> entry.getKey() + "=" + encode(entry.getValue()))
-                .collect(Collectors.joining("&"));
-        return send(request(route + (parameters.isEmpty() ? "" : "?" + parameters)).GET());
+    /** Sends a request and parses its response. */
+    public <T> T call(Call<T> call) throws UnreachableException, RefusedException {
+        return read(json(call), call.response());
+    }
+
+    /** Sends a request and discards its response. */
+    public void execute(Call<?> call) throws UnreachableException, RefusedException {
+        String _ = json(call);
+    }
+
+    /** Sends a request and returns its response unparsed, with the fields that only a later release knows. */
+    public String json(Call<?> call) throws UnreachableException, RefusedException {
+        return switch (call.method()) {
+            case GET -> get(call.path(), call.fields());
+            case POST -> post(call.path(), call.fields());
+            case DELETE -> delete(call.path() + query(call.fields()));
+        };
+    }
+
+    /** Sends an untyped GET. Like {@link #post} and {@link #delete}, it is public for tests of the wire format. */
+    public String get(String route, Map<String, ?> query) throws UnreachableException, RefusedException {
+        return send(request(route + query(query)).GET());
+    }
+
+    private static String query(Map<String, ?> fields) {
+        return fields.isEmpty()
+                ? ""
+                : fields.entrySet().stream()
+                        .map(field -> field.getKey() + "=" + encode(String.valueOf(field.getValue())))
+                        .collect(Collectors.joining("&", "?", ""));
     }
 
     public String post(String route, Object body) throws UnreachableException, RefusedException {

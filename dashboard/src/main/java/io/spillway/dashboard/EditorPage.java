@@ -3,6 +3,7 @@ package io.spillway.dashboard;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -28,14 +29,16 @@ import io.micronaut.http.annotation.Produces;
 import io.micronaut.http.annotation.QueryValue;
 import io.micronaut.scheduling.TaskExecutors;
 import io.micronaut.scheduling.annotation.ExecuteOn;
-import io.spillway.admin.AdminClient;
 import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.admin.AdminClient.UnreachableException;
 import io.spillway.admin.BillAnswer;
+import io.spillway.admin.Call;
 import io.spillway.admin.CheckAnswer;
 import io.spillway.admin.PlanAnswer;
 import io.spillway.admin.PolicyAnswer;
 import io.spillway.admin.TargetAnswer;
+import io.spillway.admin.call.PolicyCalls;
+import io.spillway.admin.call.TargetCalls;
 import io.spillway.policy.lifecycle.LifecycleConversion;
 
 /** What would this policy touch? The text is checked while somebody types, and planned when the typing rests. */
@@ -44,9 +47,6 @@ import io.spillway.policy.lifecycle.LifecycleConversion;
 @Produces(Visit.HTML)
 @Consumes(MediaType.APPLICATION_FORM_URLENCODED)
 public class EditorPage {
-    private static final String PLANS = "/v1/policy-plans";
-    private static final String BILLS = "/v1/simulations";
-    private static final String POLICIES = "/v1/policies/";
     private static final String EXAMPLE = """
             apiVersion: spillway/v1
             policy: NAME
@@ -62,9 +62,9 @@ public class EditorPage {
     HttpResponse<String> edit(HttpRequest<?> request, @Nullable @QueryValue String policy,
             @Nullable @QueryValue Long version) throws UnreachableException, RefusedException {
         Visit visit = PageAccess.visit(request);
-        List<String> targets = Stream.of(visit.get("/v1/targets", TargetAnswer[].class)).map(TargetAnswer::name)
+        List<String> targets = Stream.of(visit.call(TargetCalls.list())).map(TargetAnswer::name)
                 .toList();
-        List<String> words = Stream.concat(targets.stream(), Stream.of(visit.get(POLICIES + "words", String[].class)))
+        List<String> words = Stream.concat(targets.stream(), Stream.of(visit.call(PolicyCalls.keywords())))
                 .toList();
         Draft draft = policy == null
                 ? new Draft("", 0, 0, EXAMPLE.replace("NAME", free(visit)).replace("TARGET",
@@ -81,7 +81,7 @@ public class EditorPage {
         if (LifecycleConversion.isLifecycle(text(form))) {
             return Visit.show(out -> JtelifecycleGenerated.render(out, null));
         }
-        CheckAnswer check = visit.post("/v1/policies/check", Map.of("text", text(form)), CheckAnswer.class);
+        CheckAnswer check = visit.call(PolicyCalls.check(text(form)));
         return Visit.show(out -> JtecheckGenerated.render(out, null, visit, check));
     }
 
@@ -89,8 +89,7 @@ public class EditorPage {
     @Post("/convert")
     HttpResponse<String> convert(HttpRequest<?> request, @Body Map<String, String> form)
             throws UnreachableException, RefusedException {
-        PolicyAnswer.Written policy = PageAccess.visit(request).post(POLICIES + "from-lifecycle",
-                Map.of("xml", text(form)), PolicyAnswer.Written.class);
+        PolicyAnswer.Written policy = PageAccess.visit(request).call(PolicyCalls.convert(text(form)));
         return Visit.show(out -> JtesheetGenerated.render(out, null, policy.text()));
     }
 
@@ -99,8 +98,8 @@ public class EditorPage {
     HttpResponse<String> bill(HttpRequest<?> request, @Body Map<String, String> form)
             throws UnreachableException, RefusedException {
         Visit visit = PageAccess.visit(request);
-        forget(visit, BILLS, form.getOrDefault("bill", ""));
-        return ofAText(() -> show(visit, visit.post(BILLS, Map.of("text", text(form)), BillAnswer.class)));
+        forget(visit, PolicyCalls::discardSimulation, form.getOrDefault("bill", ""));
+        return ofAText(() -> show(visit, visit.call(PolicyCalls.startSimulation(text(form)))));
     }
 
     private interface Answer {
@@ -123,7 +122,7 @@ public class EditorPage {
     HttpResponse<String> lookAtBill(HttpRequest<?> request, @PathVariable String id)
             throws UnreachableException, RefusedException {
         Visit visit = PageAccess.visit(request);
-        return show(visit, visit.get(BILLS + "/" + AdminClient.encode(id), BillAnswer.class));
+        return show(visit, visit.call(PolicyCalls.simulation(id)));
     }
 
     private static HttpResponse<String> show(Visit visit, BillAnswer bill)
@@ -132,9 +131,10 @@ public class EditorPage {
         return Visit.show(out -> JtebillGenerated.render(out, null, visit, forecast));
     }
 
-    private static void forget(Visit visit, String route, String id) throws UnreachableException, RefusedException {
+    private static void forget(Visit visit, Function<String, Call<Void>> discard, String id)
+            throws UnreachableException, RefusedException {
         if (id.matches("[0-9a-f-]{36}")) {
-            visit.delete(route + "/" + id);
+            visit.execute(discard.apply(id));
         }
     }
 
@@ -143,9 +143,9 @@ public class EditorPage {
     HttpResponse<String> plan(HttpRequest<?> request, @Body Map<String, String> form)
             throws UnreachableException, RefusedException {
         Visit visit = PageAccess.visit(request);
-        forget(visit, PLANS, form.getOrDefault("plan", ""));
+        forget(visit, PolicyCalls::discardPlan, form.getOrDefault("plan", ""));
         return ofAText(() -> {
-            PlanAnswer plan = visit.post(PLANS, Map.of("text", text(form)), PlanAnswer.class);
+            PlanAnswer plan = visit.call(PolicyCalls.startPlan(text(form)));
             return Visit.show(out -> JteplanGenerated.render(out, null, visit, plan, ""));
         });
     }
@@ -154,10 +154,10 @@ public class EditorPage {
     HttpResponse<String> look(HttpRequest<?> request, @PathVariable String id, @Nullable @QueryValue String bill)
             throws UnreachableException, RefusedException {
         Visit visit = PageAccess.visit(request);
-        PlanAnswer plan = visit.get(PLANS + "/" + AdminClient.encode(id), PlanAnswer.class);
+        PlanAnswer plan = visit.call(PolicyCalls.plan(id));
         String price = bill == null || bill.isEmpty()
                 ? ""
-                : price(visit.get(BILLS + "/" + AdminClient.encode(bill), BillAnswer.class));
+                : price(visit.call(PolicyCalls.simulation(bill)));
         return Visit.show(out -> JteplanGenerated.render(out, null, visit, plan, price));
     }
 
@@ -172,14 +172,14 @@ public class EditorPage {
     @Post("/plans/{id}/apply")
     HttpResponse<String> apply(HttpRequest<?> request, @PathVariable String id, @Body Map<String, String> form)
             throws UnreachableException, RefusedException {
-        PlanAnswer plan = PageAccess.visit(request).post(PLANS + "/" + AdminClient.encode(id) + "/apply",
-                form.containsKey("text") ? Map.of("text", text(form)) : Map.of(), PlanAnswer.class);
+        PlanAnswer plan = PageAccess.visit(request)
+                .call(PolicyCalls.applyPlan(id, form.containsKey("text") ? Map.of("text", text(form)) : Map.of()));
         return Visit.go(plan.next() == null ? "/policies" : "/policies/" + plan.policy());
     }
 
     /** A name that no policy has, since a text with that of another one would replace it. */
     private static String free(Visit visit) throws UnreachableException, RefusedException {
-        List<String> taken = Stream.of(visit.get("/v1/policies", PolicyAnswer[].class)).map(PolicyAnswer::policy)
+        List<String> taken = Stream.of(visit.call(PolicyCalls.list())).map(PolicyAnswer::policy)
                 .toList();
         return IntStream.iterate(1, number -> number + 1)
                 .mapToObj(number -> number == 1 ? "archive" : "archive-" + number)
@@ -193,10 +193,10 @@ public class EditorPage {
 
     private static Draft draft(Visit visit, String name, long older, List<String> targets, List<String> words)
             throws UnreachableException, RefusedException {
-        PolicyAnswer policy = visit.get(POLICIES + AdminClient.encode(name), PolicyAnswer.class);
+        PolicyAnswer policy = visit.call(PolicyCalls.show(name));
         Optional<String> text = older == 0 || older == policy.version()
                 ? Optional.empty()
-                : Stream.of(visit.get(POLICIES + AdminClient.encode(name) + "/versions", PolicyAnswer.Version[].class))
+                : Stream.of(visit.call(PolicyCalls.versions(name)))
                         .filter(version -> version.version() == older).map(PolicyAnswer.Version::text).findFirst();
         return new Draft(policy.policy(), policy.version(), text.isPresent() ? older : 0, text.orElse(policy.text()),
                 targets,

@@ -23,7 +23,7 @@ import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.admin.AdminClient.UnreachableException;
 import io.spillway.admin.ExpiredAnswer;
 import io.spillway.admin.ExpiredAnswer.BroughtBack;
-import io.spillway.admin.ExpiredAnswer.LetGo;
+import io.spillway.admin.call.ObjectCalls;
 
 /** What have rules deleted in a bucket, and can it come back? */
 @Controller("/objects")
@@ -36,8 +36,8 @@ public class ExpiredPages {
     HttpResponse<String> expired(HttpRequest<?> request, @PathVariable String bucket,
             @Nullable @QueryValue String from) throws UnreachableException, RefusedException {
         Visit visit = PageAccess.visit(request);
-        Expired expired = new Expired(bucket, visit.get("/v1/expired/" + AdminClient.encode(bucket),
-                from == null ? Map.of() : Map.of("from", from), ExpiredAnswer.class));
+        Expired expired = new Expired(bucket,
+                visit.call(ObjectCalls.expired(bucket, from == null ? Map.of() : Map.of("from", from))));
         return Visit.show(out -> JteexpiredGenerated.render(out, null, visit, expired));
     }
 
@@ -49,8 +49,7 @@ public class ExpiredPages {
         Map<String, String> wanted = new HashMap<>(Visit.given(form, "version"));
         // A key may begin or end with a space.
         wanted.put("key", key);
-        BroughtBack back = PageAccess.visit(request).post("/v1/expired/" + AdminClient.encode(bucket) + "/restore",
-                wanted, BroughtBack.class);
+        BroughtBack back = PageAccess.visit(request).call(ObjectCalls.restoreExpired(bucket, wanted));
         if (!back.taken().isEmpty()) {
             throw new RefusedException("A newer object stands at " + key + ". Rename or delete that one first.", 409);
         }
@@ -64,8 +63,7 @@ public class ExpiredPages {
     @Post("/{bucket}/allow")
     HttpResponse<String> allow(HttpRequest<?> request, @PathVariable String bucket)
             throws UnreachableException, RefusedException {
-        LetGo _ = PageAccess.visit(request).post("/v1/expired/" + AdminClient.encode(bucket) + "/allow", Map.of(),
-                LetGo.class);
+        PageAccess.visit(request).execute(ObjectCalls.allowExpiry(bucket));
         return Visit.again();
     }
 

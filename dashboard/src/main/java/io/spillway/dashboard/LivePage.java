@@ -14,6 +14,8 @@ import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.admin.AdminClient.UnreachableException;
 import io.spillway.admin.PolicyAnswer;
 import io.spillway.admin.StatusAnswer;
+import io.spillway.admin.call.ClusterCalls;
+import io.spillway.admin.call.PolicyCalls;
 import org.reactivestreams.Publisher;
 import reactor.core.publisher.Flux;
 import reactor.core.scheduler.Schedulers;
@@ -34,8 +36,8 @@ public class LivePage {
     /** Alike as long as nothing has changed; how full a disk is changes all the time. */
     private static String state(Visit visit) {
         try {
-            StatusAnswer now = visit.get("/v1/status", StatusAnswer.class);
-            PolicyAnswer[] policies = visit.get("/v1/policies", PolicyAnswer[].class);
+            StatusAnswer now = visit.call(ClusterCalls.status());
+            PolicyAnswer[] policies = visit.call(PolicyCalls.list());
             return Integer.toHexString(
                     Objects.hash(now.accounts(), now.targets(), now.recalling(), now.alarms(),
                             Arrays.hashCode(policies)));

@@ -23,10 +23,10 @@ import io.micronaut.http.annotation.Produces;
 import io.micronaut.http.annotation.QueryValue;
 import io.micronaut.scheduling.TaskExecutors;
 import io.micronaut.scheduling.annotation.ExecuteOn;
-import io.spillway.admin.AdminClient;
 import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.admin.AdminClient.UnreachableException;
 import io.spillway.admin.AdminKeyAnswer;
+import io.spillway.admin.call.AccessCalls;
 import io.spillway.dashboard.PageAccess.BeforeLogin;
 import io.spillway.dashboard.Sessions.Session;
 import org.slf4j.Logger;
@@ -98,8 +98,7 @@ class LoginPages {
             if (!TOKEN.matcher(token).matches()) {
                 throw new RefusedException("it is no token", HttpStatus.UNAUTHORIZED.getCode());
             }
-            AdminKeyAnswer key = AdminClient.read(api.client(token, client).get("/v1/admin-keys/self", Map.of()),
-                    AdminKeyAnswer.class);
+            AdminKeyAnswer key = api.client(token, client).call(AccessCalls.self());
             brake.succeeded(client);
             Session session = sessions.open(token, key.name(), key.role());
             LOG.info("{} logged in to the pages from {}", key.name(), client.getHostAddress());

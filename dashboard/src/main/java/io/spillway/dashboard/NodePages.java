@@ -1,7 +1,6 @@
 package io.spillway.dashboard;
 
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 import gg.jte.generated.precompiled.JtenodesGenerated;
@@ -16,7 +15,6 @@ import io.micronaut.http.annotation.Post;
 import io.micronaut.http.annotation.Produces;
 import io.micronaut.scheduling.TaskExecutors;
 import io.micronaut.scheduling.annotation.ExecuteOn;
-import io.spillway.admin.AdminClient;
 import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.admin.AdminClient.UnreachableException;
 import io.spillway.admin.ClusterAnswer;
@@ -27,6 +25,7 @@ import io.spillway.admin.ServicesAnswer;
 import io.spillway.admin.ServicesAnswer.NodeService;
 import io.spillway.admin.ServicesAnswer.VolumeService;
 import io.spillway.admin.UpgradeAnswer;
+import io.spillway.admin.call.ClusterCalls;
 
 /** Which machine or disk needs somebody? */
 @Controller("/nodes")
@@ -34,14 +33,13 @@ import io.spillway.admin.UpgradeAnswer;
 @Produces(Visit.HTML)
 @Consumes(MediaType.APPLICATION_FORM_URLENCODED)
 public class NodePages {
-    private static final String SERVICES = "/v1/services/";
 
     @Get
     HttpResponse<String> nodes(HttpRequest<?> request) throws UnreachableException, RefusedException {
         Visit visit = PageAccess.visit(request);
-        Nodes nodes = new Nodes(visit.get("/v1/cluster", ClusterAnswer.class),
-                visit.get("/v1/services", ServicesAnswer.class), List.of(visit.get("/v1/jobs", JobAnswer[].class)),
-                visit.get("/v1/upgrade", UpgradeAnswer.class));
+        Nodes nodes = new Nodes(visit.call(ClusterCalls.nodes()),
+                visit.call(ClusterCalls.services()), List.of(visit.call(ClusterCalls.jobs())),
+                visit.call(ClusterCalls.upgradeStatus()));
         return Visit.show(out -> JtenodesGenerated.render(out, null, visit, nodes));
     }
 
@@ -51,10 +49,9 @@ public class NodePages {
             throws UnreachableException, RefusedException {
         Visit visit = PageAccess.visit(request);
         if (mark.equals("unlocked")) {
-            visit.delete(SERVICES + AdminClient.encode(id) + "/mark");
+            visit.execute(ClusterCalls.unmark(id));
         } else {
-            ServicesAnswer _ = visit.post(SERVICES + AdminClient.encode(id) + "/mark", Map.of("mark", mark),
-                    ServicesAnswer.class);
+            visit.execute(ClusterCalls.mark(id, mark));
         }
         return Visit.again();
     }
@@ -62,14 +59,13 @@ public class NodePages {
     @Post("/jobs/{job}/{order}")
     HttpResponse<String> order(HttpRequest<?> request, @PathVariable String job, @PathVariable String order)
             throws UnreachableException, RefusedException {
-        JobAnswer _ = PageAccess.visit(request).post("/v1/jobs/" + AdminClient.encode(job),
-                Map.of("paused", order.equals("pause")), JobAnswer.class);
+        PageAccess.visit(request).execute(ClusterCalls.configureJob(job, order.equals("pause")));
         return Visit.again();
     }
 
     @Post("/upgrade")
     HttpResponse<String> finishUpgrade(HttpRequest<?> request) throws UnreachableException, RefusedException {
-        UpgradeAnswer _ = PageAccess.visit(request).post("/v1/upgrade/finish", Map.of(), UpgradeAnswer.class);
+        PageAccess.visit(request).execute(ClusterCalls.finishUpgrade());
         return Visit.again();
     }
 

@@ -37,8 +37,11 @@ import io.spillway.admin.HistoryAnswer;
 import io.spillway.admin.ListingAnswer;
 import io.spillway.admin.PlacementAnswer;
 import io.spillway.admin.RecallAnswer;
-import io.spillway.admin.StatusAnswer;
 import io.spillway.admin.TargetAnswer;
+import io.spillway.admin.call.ClusterCalls;
+import io.spillway.admin.call.ObjectCalls;
+import io.spillway.admin.call.RecallCalls;
+import io.spillway.admin.call.TargetCalls;
 import io.spillway.dashboard.Places.Band;
 import io.spillway.dashboard.Places.Part;
 
@@ -58,8 +61,7 @@ public class ObjectPages {
                     + (parts.length > 1 ? "?prefix=" + AdminClient.encode(parts[1]) : "")));
         }
         Visit visit = PageAccess.visit(request);
-        BucketsAnswer buckets = visit.get("/v1/buckets", after == null ? Map.of() : Map.of("after", after),
-                BucketsAnswer.class);
+        BucketsAnswer buckets = visit.call(ObjectCalls.buckets(after == null ? Map.of() : Map.of("after", after)));
         return Visit.show(out -> JtebucketsGenerated.render(out, null, visit, buckets));
     }
 
@@ -74,7 +76,7 @@ public class ObjectPages {
             query.put("after", after);
         }
         Listing listing = new Listing(bucket, prefix == null ? "" : prefix,
-                visit.get("/v1/objects", query, ListingAnswer.class), Places.of(visit));
+                visit.call(ObjectCalls.list(query)), Places.of(visit));
         return Visit.show(out -> JtebucketGenerated.render(out, null, visit, listing));
     }
 
@@ -89,21 +91,21 @@ public class ObjectPages {
         }
         PlacementAnswer placement;
         try {
-            placement = visit.get("/v1/placement", query, PlacementAnswer.class);
+            placement = visit.call(ObjectCalls.placement(query));
         } catch (RefusedException e) {
             if (e.status() != HttpStatus.NOT_FOUND.getCode()) {
                 throw e;
             }
-            HistoryAnswer story = visit.get("/v1/history", query, HistoryAnswer.class);
+            HistoryAnswer story = visit.call(ObjectCalls.history(query));
             if (!story.tellsOfDeletion()) {
                 throw e;
             }
-            String s3 = visit.get("/v1/status", StatusAnswer.class).s3();
+            String s3 = visit.call(ClusterCalls.status()).s3();
             return Visit.show(out -> JtegoneGenerated.render(out, null, visit, new Gone(bucket, key, story, s3)));
         }
         // Asked last, so that it knows of the move that brought the bytes where they are.
-        HistoryAnswer history = visit.get("/v1/history", query, HistoryAnswer.class);
-        List<TargetAnswer> all = List.of(visit.get("/v1/targets", TargetAnswer[].class));
+        HistoryAnswer history = visit.call(ObjectCalls.history(query));
+        List<TargetAnswer> all = List.of(visit.call(TargetCalls.list()));
         Explained object = new Explained(placement, history, version == null, Places.of(all),
                 all.stream().filter(target -> !target.state().equals("in service"))
                         .collect(Collectors.toMap(TargetAnswer::name, TargetAnswer::state)));
@@ -113,9 +115,8 @@ public class ObjectPages {
     @Post("/{bucket}/recall")
     HttpResponse<String> recall(HttpRequest<?> request, @PathVariable String bucket, @Body Map<String, String> form)
             throws UnreachableException, RefusedException {
-        RecallAnswer answer = PageAccess.visit(request).post("/v1/recalls",
-                Map.of("bucket", bucket, "key", form.getOrDefault("key", ""), "host", host(request)),
-                RecallAnswer.class);
+        RecallAnswer answer = PageAccess.visit(request)
+                .call(RecallCalls.recallObject(bucket, form.getOrDefault("key", "")));
         if (answer.busy() > 0) {
             throw new RefusedException("Another move of this object is under way. Ask again when it is over.", 409);
         }
@@ -126,9 +127,9 @@ public class ObjectPages {
     @Post("/{bucket}/download")
     HttpResponse<String> download(HttpRequest<?> request, @PathVariable String bucket, @Body Map<String, String> form)
             throws UnreachableException, RefusedException {
-        return Visit.go(PageAccess.visit(request).post("/v1/placement/download",
-                Map.of("bucket", bucket, "key", form.getOrDefault("key", "")), PlacementAnswer.Download.class)
-                .address());
+        return Visit.go(
+                PageAccess.visit(request).call(ObjectCalls.presign(bucket, form.getOrDefault("key", ""), host(request)))
+                        .address());
     }
 
     private static String link(String bucket, String key, String version) {

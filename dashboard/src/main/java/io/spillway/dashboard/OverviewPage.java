@@ -18,10 +18,12 @@ import io.micronaut.scheduling.TaskExecutors;
 import io.micronaut.scheduling.annotation.ExecuteOn;
 import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.admin.AdminClient.UnreachableException;
-import io.spillway.admin.BillAnswer;
 import io.spillway.admin.BucketsAnswer;
 import io.spillway.admin.PolicyAnswer;
 import io.spillway.admin.StatusAnswer;
+import io.spillway.admin.call.ClusterCalls;
+import io.spillway.admin.call.ObjectCalls;
+import io.spillway.admin.call.PolicyCalls;
 import io.spillway.dashboard.Places.Band;
 import io.spillway.dashboard.Places.Part;
 
@@ -33,9 +35,9 @@ public class OverviewPage {
     @Get
     HttpResponse<String> overview(HttpRequest<?> request) throws UnreachableException, RefusedException {
         Visit visit = PageAccess.visit(request);
-        Overview overview = new Overview(visit.get("/v1/status", StatusAnswer.class),
-                List.of(visit.get("/v1/policies", PolicyAnswer[].class)),
-                visit.get("/v1/buckets", BucketsAnswer.class));
+        Overview overview = new Overview(visit.call(ClusterCalls.status()),
+                List.of(visit.call(PolicyCalls.list())),
+                visit.call(ObjectCalls.buckets()));
         Forecast forecast = forecast(visit, overview.places());
         return Visit.show(out -> JteoverviewGenerated.render(out, null, visit, overview, forecast));
     }
@@ -51,7 +53,7 @@ public class OverviewPage {
     /** What is ahead may be impossible to tell, and then the rest of the page says how things stand now. */
     private static Forecast forecast(Visit visit, Places places) throws UnreachableException {
         try {
-            return new Forecast(visit.get("/v1/outlook", BillAnswer.class), places);
+            return new Forecast(visit.call(PolicyCalls.outlook()), places);
         } catch (RefusedException e) {
             return Forecast.refused(String.valueOf(e.getMessage()), places);
         }

@@ -6,6 +6,7 @@ import java.util.List;
 import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.admin.AdminClient.UnreachableException;
 import io.spillway.admin.TargetAnswer;
+import io.spillway.admin.call.TargetCalls;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,7 +25,7 @@ public final class Places {
     }
 
     static Places of(Visit visit) throws UnreachableException, RefusedException {
-        return of(List.of(visit.get("/v1/targets", TargetAnswer[].class)));
+        return of(List.of(visit.call(TargetCalls.list())));
     }
 
     static Places of(List<TargetAnswer> targets) {

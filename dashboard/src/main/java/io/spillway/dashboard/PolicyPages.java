@@ -1,7 +1,6 @@
 package io.spillway.dashboard;
 
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 
 import gg.jte.generated.precompiled.JtepoliciesGenerated;
@@ -18,7 +17,6 @@ import io.micronaut.http.annotation.Post;
 import io.micronaut.http.annotation.Produces;
 import io.micronaut.scheduling.TaskExecutors;
 import io.micronaut.scheduling.annotation.ExecuteOn;
-import io.spillway.admin.AdminClient;
 import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.admin.AdminClient.UnreachableException;
 import io.spillway.admin.LifecycleAnswer;
@@ -26,7 +24,7 @@ import io.spillway.admin.LifecycleAnswer.Paused;
 import io.spillway.admin.PlanAnswer;
 import io.spillway.admin.PolicyAnswer;
 import io.spillway.admin.RunAnswer;
-import io.spillway.admin.RunAnswer.AskedAnswer;
+import io.spillway.admin.call.PolicyCalls;
 
 /** Which rules are in force, when they run, and what came of it. */
 @Controller("/policies")
@@ -34,14 +32,12 @@ import io.spillway.admin.RunAnswer.AskedAnswer;
 @Produces(Visit.HTML)
 @Consumes(MediaType.APPLICATION_FORM_URLENCODED)
 public class PolicyPages {
-    private static final String ROUTE = "/v1/policies/";
-    private static final String LIFECYCLES = ROUTE + "lifecycles";
 
     @Get
     HttpResponse<String> policies(HttpRequest<?> request) throws UnreachableException, RefusedException {
         Visit visit = PageAccess.visit(request);
-        Policies policies = new Policies(List.of(visit.get("/v1/policies", PolicyAnswer[].class)),
-                List.of(visit.get(LIFECYCLES, LifecycleAnswer[].class)));
+        Policies policies = new Policies(List.of(visit.call(PolicyCalls.list())),
+                List.of(visit.call(PolicyCalls.lifecycles())));
         return Visit.show(out -> JtepoliciesGenerated.render(out, null, visit, policies));
     }
 
@@ -49,39 +45,37 @@ public class PolicyPages {
     HttpResponse<String> policy(HttpRequest<?> request, @PathVariable String name)
             throws UnreachableException, RefusedException {
         Visit visit = PageAccess.visit(request);
-        InForce policy = new InForce(visit.get(ROUTE + AdminClient.encode(name), PolicyAnswer.class),
-                List.of(visit.get(ROUTE + AdminClient.encode(name) + "/runs", RunAnswer[].class)),
-                List.of(visit.get(ROUTE + AdminClient.encode(name) + "/versions", PolicyAnswer.Version[].class)));
+        InForce policy = new InForce(visit.call(PolicyCalls.show(name)),
+                List.of(visit.call(PolicyCalls.runs(name))),
+                List.of(visit.call(PolicyCalls.versions(name))));
         return Visit.show(out -> JtepolicyGenerated.render(out, null, visit, policy));
     }
 
     @Post("/{name}/pause")
     HttpResponse<String> pause(HttpRequest<?> request, @PathVariable String name)
             throws UnreachableException, RefusedException {
-        PolicyAnswer _ = PageAccess.visit(request).post(ROUTE + AdminClient.encode(name) + "/pause", Map.of(),
-                PolicyAnswer.class);
+        PageAccess.visit(request).execute(PolicyCalls.pause(name));
         return Visit.again();
     }
 
     @Post("/{name}/resume")
     HttpResponse<String> resume(HttpRequest<?> request, @PathVariable String name)
             throws UnreachableException, RefusedException {
-        PolicyAnswer _ = PageAccess.visit(request).post(ROUTE + AdminClient.encode(name) + "/resume", Map.of(),
-                PolicyAnswer.class);
+        PageAccess.visit(request).execute(PolicyCalls.resume(name));
         return Visit.again();
     }
 
     @Post("/lifecycles/{bucket}/pause")
     HttpResponse<String> pauseLifecycle(HttpRequest<?> request, @PathVariable String bucket)
             throws UnreachableException, RefusedException {
-        Paused _ = PageAccess.visit(request).post(LIFECYCLES + "/pause", Map.of("bucket", bucket), Paused.class);
+        PageAccess.visit(request).execute(PolicyCalls.pauseLifecycles(bucket));
         return Visit.again();
     }
 
     @Post("/lifecycles/{bucket}/resume")
     HttpResponse<String> resumeLifecycle(HttpRequest<?> request, @PathVariable String bucket)
             throws UnreachableException, RefusedException {
-        Paused now = PageAccess.visit(request).post(LIFECYCLES + "/resume", Map.of("bucket", bucket), Paused.class);
+        Paused now = PageAccess.visit(request).call(PolicyCalls.resumeLifecycles(bucket));
         if (!now.still().isEmpty()) {
             throw new RefusedException("its rules are still paused for " + String.join("; and for ", now.still()));
         }
@@ -91,8 +85,7 @@ public class PolicyPages {
     @Post("/{name}/run")
     HttpResponse<String> run(HttpRequest<?> request, @PathVariable String name)
             throws UnreachableException, RefusedException {
-        AskedAnswer _ = PageAccess.visit(request).post(ROUTE + AdminClient.encode(name) + "/runs", Map.of(),
-                AskedAnswer.class);
+        PageAccess.visit(request).execute(PolicyCalls.startRun(name));
         return Visit.go("/work");
     }
 
@@ -101,7 +94,7 @@ public class PolicyPages {
     HttpResponse<String> end(HttpRequest<?> request, @PathVariable String name)
             throws UnreachableException, RefusedException {
         Visit visit = PageAccess.visit(request);
-        PlanAnswer plan = visit.post("/v1/policy-plans", Map.of("remove", name), PlanAnswer.class);
+        PlanAnswer plan = visit.call(PolicyCalls.startRemovalPlan(name));
         return Visit.show(out -> JteplanGenerated.render(out, null, visit, plan, ""));
     }
 

@@ -21,7 +21,6 @@ import io.micronaut.http.annotation.Post;
 import io.micronaut.http.annotation.Produces;
 import io.micronaut.scheduling.TaskExecutors;
 import io.micronaut.scheduling.annotation.ExecuteOn;
-import io.spillway.admin.AdminClient;
 import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.admin.AdminClient.UnreachableException;
 import io.spillway.admin.AdminKeyAnswer;
@@ -30,6 +29,8 @@ import io.spillway.admin.AuditAnswer;
 import io.spillway.admin.ConfigurationAnswer;
 import io.spillway.admin.KeyAnswer;
 import io.spillway.admin.KeyAnswer.NewKeyAnswer;
+import io.spillway.admin.call.AccessCalls;
+import io.spillway.admin.call.ClusterCalls;
 
 /** Who may do what, and where is it set? */
 @Controller("/settings")
@@ -37,13 +38,11 @@ import io.spillway.admin.KeyAnswer.NewKeyAnswer;
 @Produces(Visit.HTML)
 @Consumes(MediaType.APPLICATION_FORM_URLENCODED)
 public class SettingsPages {
-    private static final String ADMIN_KEYS = "/v1/admin-keys";
-    private static final String KEYS = "/v1/keys";
 
     @Get
     HttpResponse<String> keys(HttpRequest<?> request) throws UnreachableException, RefusedException {
         Visit visit = PageAccess.visit(request);
-        Keys keys = new Keys(List.of(visit.get(KEYS, KeyAnswer[].class)));
+        Keys keys = new Keys(List.of(visit.call(AccessCalls.keys())));
         return Visit.show(out -> JtekeysGenerated.render(out, null, visit, keys));
     }
 
@@ -53,52 +52,49 @@ public class SettingsPages {
         Map<String, Object> key = new HashMap<>(Visit.given(form, "account", "bucket", "prefix", "expires"));
         key.put("readOnly", form.containsKey("readOnly"));
         key.put("bypassGovernance", form.containsKey("bypassGovernance"));
-        return show(PageAccess.visit(request).post(KEYS, key, NewKeyAnswer.class));
+        return show(PageAccess.visit(request).call(AccessCalls.createKey(key)));
     }
 
     @Post("/keys/{id}/rotate")
     HttpResponse<String> rotateKey(HttpRequest<?> request, @PathVariable String id)
             throws UnreachableException, RefusedException {
         return show(
-                PageAccess.visit(request).post(KEYS + "/" + AdminClient.encode(id) + "/rotate", Map.of("overlap", "7d"),
-                        NewKeyAnswer.class));
+                PageAccess.visit(request).call(AccessCalls.rotateKey(id, "7d")));
     }
 
     @Post("/keys/{id}/disable")
     HttpResponse<String> disableKey(HttpRequest<?> request, @PathVariable String id)
             throws UnreachableException, RefusedException {
-        KeyAnswer _ = PageAccess.visit(request).post(KEYS + "/" + AdminClient.encode(id) + "/disable", Map.of(),
-                KeyAnswer.class);
+        PageAccess.visit(request).execute(AccessCalls.disableKey(id));
         return Visit.again();
     }
 
     @Post("/keys/{id}/enable")
     HttpResponse<String> enableKey(HttpRequest<?> request, @PathVariable String id)
             throws UnreachableException, RefusedException {
-        KeyAnswer _ = PageAccess.visit(request).post(KEYS + "/" + AdminClient.encode(id) + "/enable", Map.of(),
-                KeyAnswer.class);
+        PageAccess.visit(request).execute(AccessCalls.enableKey(id));
         return Visit.again();
     }
 
     @Post("/keys/{id}/delete")
     HttpResponse<String> deleteKey(HttpRequest<?> request, @PathVariable String id)
             throws UnreachableException, RefusedException {
-        PageAccess.visit(request).delete(KEYS + "/" + AdminClient.encode(id));
+        PageAccess.visit(request).execute(AccessCalls.deleteKey(id));
         return Visit.again();
     }
 
     @Get("/administrators")
     HttpResponse<String> administrators(HttpRequest<?> request) throws UnreachableException, RefusedException {
         Visit visit = PageAccess.visit(request);
-        Administrators keys = new Administrators(List.of(visit.get(ADMIN_KEYS, AdminKeyAnswer[].class)));
+        Administrators keys = new Administrators(List.of(visit.call(AccessCalls.adminKeys())));
         return Visit.show(out -> JteadministratorsGenerated.render(out, null, visit, keys));
     }
 
     @Post("/administrators")
     HttpResponse<String> makeAdministrator(HttpRequest<?> request, @Body Map<String, String> form)
             throws UnreachableException, RefusedException {
-        NewAdminKeyAnswer key = PageAccess.visit(request).post(ADMIN_KEYS, Visit.given(form, "name", "role"),
-                NewAdminKeyAnswer.class);
+        NewAdminKeyAnswer key = PageAccess.visit(request)
+                .call(AccessCalls.createAdminKey(Visit.given(form, "name", "role")));
         return Visit.show(out -> JtesecretGenerated.render(out, null, "Key " + key.name() + ", " + key.role(), "Token",
                 key.token()));
     }
@@ -106,21 +102,21 @@ public class SettingsPages {
     @Post("/administrators/{name}/delete")
     HttpResponse<String> deleteAdministrator(HttpRequest<?> request, @PathVariable String name)
             throws UnreachableException, RefusedException {
-        PageAccess.visit(request).delete(ADMIN_KEYS + "/" + AdminClient.encode(name));
+        PageAccess.visit(request).execute(AccessCalls.deleteAdminKey(name));
         return Visit.again();
     }
 
     @Get("/changes")
     HttpResponse<String> changes(HttpRequest<?> request) throws UnreachableException, RefusedException {
         Visit visit = PageAccess.visit(request);
-        AuditAnswer audit = visit.get("/v1/audit", AuditAnswer.class);
+        AuditAnswer audit = visit.call(ClusterCalls.auditLog());
         return Visit.show(out -> JtechangesGenerated.render(out, null, visit, audit));
     }
 
     @Get("/configuration")
     HttpResponse<String> configuration(HttpRequest<?> request) throws UnreachableException, RefusedException {
         Visit visit = PageAccess.visit(request);
-        ConfigurationAnswer configuration = visit.get("/v1/configuration", ConfigurationAnswer.class);
+        ConfigurationAnswer configuration = visit.call(ClusterCalls.configuration());
         return Visit.show(out -> JteconfigurationGenerated.render(out, null, visit, configuration));
     }
 

@@ -32,6 +32,7 @@ import io.spillway.admin.SiteAnswer.ProofAnswer;
 import io.spillway.admin.SiteAnswer.ProvenAnswer;
 import io.spillway.admin.SiteHistoryAnswer;
 import io.spillway.admin.SiteHistoryAnswer.LagAnswer;
+import io.spillway.admin.call.SiteCalls;
 
 /** If one site burns down, what does the other one have? */
 @Controller("/sites")
@@ -39,27 +40,26 @@ import io.spillway.admin.SiteHistoryAnswer.LagAnswer;
 @Produces(Visit.HTML)
 @Consumes(MediaType.APPLICATION_FORM_URLENCODED)
 public class SitePages {
-    private static final String ROUTE = "/v1/site";
 
     @Get
     HttpResponse<String> sites(HttpRequest<?> request) throws UnreachableException, RefusedException {
         Visit visit = PageAccess.visit(request);
-        Sites sites = new Sites(visit.get(ROUTE, SiteAnswer.class),
-                visit.get(ROUTE + "/history", SiteHistoryAnswer.class), Instant.now());
+        Sites sites = new Sites(visit.call(SiteCalls.status()),
+                visit.call(SiteCalls.history()), Instant.now());
         return Visit.show(out -> JtesitesGenerated.render(out, null, visit, sites));
     }
 
     /** Compares both, which is told when it is done. */
     @Post("/compare")
     HttpResponse<String> compare(HttpRequest<?> request) throws UnreachableException, RefusedException {
-        ProofAnswer _ = PageAccess.visit(request).post(ROUTE + "/proofs", Map.of(), ProofAnswer.class);
+        PageAccess.visit(request).execute(SiteCalls.verify());
         return Visit.again();
     }
 
     /** Has the site that follows prove what it could do. */
     @Post("/drill")
     HttpResponse<String> drill(HttpRequest<?> request) throws UnreachableException, RefusedException {
-        DrillAnswer _ = PageAccess.visit(request).post(ROUTE + "/drills", Map.of(), DrillAnswer.class);
+        PageAccess.visit(request).execute(SiteCalls.drill());
         return Visit.again();
     }
 
@@ -67,7 +67,7 @@ public class SitePages {
     @Post("/promotion")
     HttpResponse<String> promotion(HttpRequest<?> request) throws UnreachableException, RefusedException {
         Visit visit = PageAccess.visit(request);
-        Promotion promotion = new Promotion(visit.get(ROUTE, SiteAnswer.class), Instant.now());
+        Promotion promotion = new Promotion(visit.call(SiteCalls.status()), Instant.now());
         return Visit.show(out -> JtepromotionGenerated.render(out, null, visit, promotion));
     }
 
@@ -75,9 +75,7 @@ public class SitePages {
     @Post("/promote")
     HttpResponse<String> promote(HttpRequest<?> request, @Body Map<String, String> form)
             throws UnreachableException, RefusedException {
-        SiteAnswer _ = PageAccess.visit(request).post(ROUTE + "/promotions",
-                Map.of("lost", "yes".equals(form.get("lost"))),
-                SiteAnswer.class);
+        PageAccess.visit(request).execute(SiteCalls.promote("yes".equals(form.get("lost"))));
         return Visit.again();
     }
 

@@ -22,12 +22,12 @@ import io.micronaut.scheduling.TaskExecutors;
 import io.micronaut.scheduling.annotation.ExecuteOn;
 import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.admin.AdminClient.UnreachableException;
-import io.spillway.admin.BackupAnswer;
 import io.spillway.admin.ProbeAnswer;
 import io.spillway.admin.RetentionGapAnswer;
 import io.spillway.admin.StatusAnswer;
 import io.spillway.admin.TargetAnswer;
-import io.spillway.admin.TargetAuditAnswer;
+import io.spillway.admin.call.ClusterCalls;
+import io.spillway.admin.call.TargetCalls;
 
 /** Can I rely on this place? */
 @Controller("/targets")
@@ -41,9 +41,9 @@ public class TargetPages {
     @Get
     HttpResponse<String> targets(HttpRequest<?> request) throws UnreachableException, RefusedException {
         Visit visit = PageAccess.visit(request);
-        StatusAnswer status = visit.get("/v1/status", StatusAnswer.class);
+        StatusAnswer status = visit.call(ClusterCalls.status());
         List<Row> rows = new ArrayList<>();
-        for (TargetAnswer target : visit.get("/v1/targets", TargetAnswer[].class)) {
+        for (TargetAnswer target : visit.call(TargetCalls.list())) {
             status.targets().stream().filter(holds -> holds.target().equals(target.name()))
                     .forEach(holds -> rows.add(new Row(target, holds)));
         }
@@ -65,10 +65,10 @@ public class TargetPages {
 
     private static HttpResponse<String> probe(Visit visit, Map<String, Object> asked)
             throws UnreachableException, RefusedException, InterruptedException {
-        ProbeAnswer probe = visit.post("/v1/target-probes", asked, ProbeAnswer.class);
+        ProbeAnswer probe = visit.call(TargetCalls.startProbe(asked));
         while (!probe.over()) {
             TimeUnit.MILLISECONDS.sleep(PROBE_POLL_MILLIS);
-            probe = visit.get("/v1/target-probes/" + probe.id(), ProbeAnswer.class);
+            probe = visit.call(TargetCalls.probe(probe.id()));
         }
         ProbeAnswer ended = probe;
         return Visit.show(out -> JteprobeGenerated.render(out, null, ended));
@@ -78,14 +78,14 @@ public class TargetPages {
     @Get("/retention-gaps")
     HttpResponse<String> retentionGaps(HttpRequest<?> request) throws UnreachableException, RefusedException {
         List<RetentionGapAnswer> gaps = List
-                .of(PageAccess.visit(request).get("/v1/targets/retention-gaps", RetentionGapAnswer[].class));
+                .of(PageAccess.visit(request).call(TargetCalls.retentionGaps()));
         return Visit.show(out -> JteretentionGapsGenerated.render(out, null, gaps));
     }
 
     @Post("/{name}/backup")
     HttpResponse<String> backUp(HttpRequest<?> request, @PathVariable String name)
             throws UnreachableException, RefusedException {
-        BackupAnswer _ = PageAccess.visit(request).post("/v1/backups", Map.of("target", name), BackupAnswer.class);
+        PageAccess.visit(request).execute(TargetCalls.startBackup(name));
         return Visit
                 .show(out -> JtenoteGenerated.render(out, null, "The backup has begun.", "/work", "See how it goes"));
     }
@@ -93,8 +93,7 @@ public class TargetPages {
     @Post("/{name}/audit")
     HttpResponse<String> audit(HttpRequest<?> request, @PathVariable String name)
             throws UnreachableException, RefusedException {
-        TargetAuditAnswer _ = PageAccess.visit(request).post("/v1/target-audits", Map.of("target", name),
-                TargetAuditAnswer.class);
+        PageAccess.visit(request).execute(TargetCalls.startAudit(name));
         return Visit.show(out -> JtenoteGenerated.render(out, null,
                 "The audit has begun. What it finds wrong becomes an alarm.", "/", "See the alarms"));
     }

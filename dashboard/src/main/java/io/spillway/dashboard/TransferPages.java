@@ -19,12 +19,12 @@ import io.micronaut.http.annotation.Post;
 import io.micronaut.http.annotation.Produces;
 import io.micronaut.scheduling.TaskExecutors;
 import io.micronaut.scheduling.annotation.ExecuteOn;
-import io.spillway.admin.AdminClient;
 import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.admin.AdminClient.UnreachableException;
 import io.spillway.admin.TransferAnswer;
 import io.spillway.admin.TransferAnswer.FindingAnswer;
 import io.spillway.admin.TransferAnswer.FindingCount;
+import io.spillway.admin.call.TransferCalls;
 import io.spillway.cluster.api.text.DataSize;
 
 /** Imports and exports: the list, the forms that plan one, and the plan, progress and report of each. */
@@ -40,7 +40,7 @@ public class TransferPages {
     @Get
     HttpResponse<String> list(HttpRequest<?> request) throws UnreachableException, RefusedException {
         Visit visit = PageAccess.visit(request);
-        List<TransferAnswer> jobs = List.of(visit.get("/v1/transfers", TransferAnswer[].class));
+        List<TransferAnswer> jobs = List.of(visit.call(TransferCalls.list()));
         return Visit.show(out -> JtetransfersGenerated.render(out, null, visit, jobs));
     }
 
@@ -48,10 +48,10 @@ public class TransferPages {
     HttpResponse<String> show(HttpRequest<?> request, @PathVariable String id)
             throws UnreachableException, RefusedException {
         Visit visit = PageAccess.visit(request);
-        TransferAnswer job = visit.get(route(id), TransferAnswer.class);
+        TransferAnswer job = visit.call(TransferCalls.show(id));
         boolean named = visit.may("operator") && !Shown.isBusy(job) && !job.findings().isEmpty();
         Shown shown = new Shown(job,
-                named ? List.of(visit.get(route(id) + "/findings", FindingAnswer[].class)) : List.of());
+                named ? List.of(visit.call(TransferCalls.findings(id))) : List.of());
         return Visit.show(out -> JtetransferGenerated.render(out, null, visit, shown));
     }
 
@@ -60,41 +60,40 @@ public class TransferPages {
             throws UnreachableException, RefusedException {
         Map<String, Object> wanted = wanted(form, "source", "bucket", "prefix", "endpoint", "region", "sourceCa");
         wanted.put("credentials", Visit.given(form, "aws_access_key_id", "aws_secret_access_key"));
-        return go(PageAccess.visit(request).post("/v1/imports", wanted, TransferAnswer.class));
+        return go(PageAccess.visit(request).call(TransferCalls.planImport(wanted)));
     }
 
     @Post("/export")
     HttpResponse<String> planExport(HttpRequest<?> request, @Body Map<String, String> form)
             throws UnreachableException, RefusedException {
-        return go(PageAccess.visit(request).post("/v1/exports", wanted(form, "bucket", "prefix", "folder"),
-                TransferAnswer.class));
+        return go(PageAccess.visit(request).call(TransferCalls.planExport(wanted(form, "bucket", "prefix", "folder"))));
     }
 
     @Post("/{id}/resume")
     HttpResponse<String> resume(HttpRequest<?> request, @PathVariable String id)
             throws UnreachableException, RefusedException {
-        PageAccess.visit(request).post(route(id) + "/resume");
+        PageAccess.visit(request).execute(TransferCalls.resume(id));
         return Visit.again();
     }
 
     @Post("/{id}/pause")
     HttpResponse<String> pause(HttpRequest<?> request, @PathVariable String id)
             throws UnreachableException, RefusedException {
-        PageAccess.visit(request).post(route(id) + "/pause");
+        PageAccess.visit(request).execute(TransferCalls.pause(id));
         return Visit.again();
     }
 
     @Post("/{id}/cancel")
     HttpResponse<String> cancel(HttpRequest<?> request, @PathVariable String id)
             throws UnreachableException, RefusedException {
-        PageAccess.visit(request).post(route(id) + "/cancel");
+        PageAccess.visit(request).execute(TransferCalls.cancel(id));
         return Visit.go("/transfers");
     }
 
     @Post("/{id}/rate")
     HttpResponse<String> rate(HttpRequest<?> request, @PathVariable String id, @Body Map<String, String> form)
             throws UnreachableException, RefusedException {
-        return go(PageAccess.visit(request).post(route(id) + "/rate", wanted(form), TransferAnswer.class));
+        return go(PageAccess.visit(request).call(TransferCalls.setRate(id, wanted(form))));
     }
 
     private static Map<String, Object> wanted(Map<String, String> form, String... names) throws RefusedException {
@@ -112,10 +111,6 @@ public class TransferPages {
 
     private static HttpResponse<String> go(TransferAnswer job) {
         return Visit.go("/transfers/" + job.transfer());
-    }
-
-    private static String route(String id) {
-        return "/v1/transfers/" + AdminClient.encode(id);
     }
 
     /** A transfer, with the names of its findings if the visitor may see them. */

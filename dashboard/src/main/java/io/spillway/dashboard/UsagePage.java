@@ -23,12 +23,12 @@ import io.micronaut.http.annotation.QueryValue;
 import io.micronaut.scheduling.TaskExecutors;
 import io.micronaut.scheduling.annotation.ExecuteOn;
 import io.spillway.admin.AccountAnswer;
-import io.spillway.admin.AdminClient;
 import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.admin.AdminClient.UnreachableException;
-import io.spillway.admin.BucketAnswer;
 import io.spillway.admin.BucketsAnswer;
 import io.spillway.admin.UsageAnswer;
+import io.spillway.admin.call.AccountCalls;
+import io.spillway.admin.call.ObjectCalls;
 import io.spillway.cluster.api.text.DataSize;
 import io.spillway.dashboard.Places.Part;
 
@@ -42,18 +42,16 @@ public class UsagePage {
     HttpResponse<String> usage(HttpRequest<?> request, @Nullable @QueryValue String after)
             throws UnreachableException, RefusedException {
         Visit visit = PageAccess.visit(request);
-        List<UsageAnswer> held = List.of(visit.get("/v1/usage", UsageAnswer[].class));
-        BucketsAnswer page = visit.get("/v1/buckets", after == null ? Map.of() : Map.of("after", after),
-                BucketsAnswer.class);
-        Usage usage = Usage.of(held, List.of(visit.get("/v1/accounts", AccountAnswer[].class)), page,
+        List<UsageAnswer> held = List.of(visit.call(AccountCalls.usage()));
+        BucketsAnswer page = visit.call(ObjectCalls.buckets(after == null ? Map.of() : Map.of("after", after)));
+        Usage usage = Usage.of(held, List.of(visit.call(AccountCalls.list())), page,
                 Places.of(visit));
         return Visit.show(out -> JteusageGenerated.render(out, null, visit, usage));
     }
 
     @Post("/recount")
     HttpResponse<String> recount(HttpRequest<?> request) throws UnreachableException, RefusedException {
-        List<UsageAnswer> wrong = List.of(PageAccess.visit(request).post("/v1/usage/recounts", Map.of(),
-                UsageAnswer[].class));
+        List<UsageAnswer> wrong = List.of(PageAccess.visit(request).call(AccountCalls.recount()));
         return Visit.show(out -> JterecountGenerated.render(out, null, wrong));
     }
 
@@ -61,18 +59,16 @@ public class UsagePage {
     @Post("/account")
     HttpResponse<String> limitAccount(HttpRequest<?> request, @Body Map<String, String> form)
             throws UnreachableException, RefusedException {
-        AccountAnswer _ = PageAccess.visit(request).post(
-                "/v1/accounts/" + AdminClient.encode(form.getOrDefault("account", "")) + "/quota",
-                limits(form, "buckets", "objects", "bytes", "uploads"), AccountAnswer.class);
+        PageAccess.visit(request).execute(AccountCalls.setQuota(form.getOrDefault("account", ""),
+                limits(form, "buckets", "objects", "bytes", "uploads")));
         return Visit.again();
     }
 
     @Post("/bucket")
     HttpResponse<String> limitBucket(HttpRequest<?> request, @Body Map<String, String> form)
             throws UnreachableException, RefusedException {
-        BucketAnswer _ = PageAccess.visit(request).post(
-                "/v1/buckets/" + AdminClient.encode(form.getOrDefault("bucket", "")) + "/quota",
-                limits(form, "objects", "bytes"), BucketAnswer.class);
+        PageAccess.visit(request).execute(
+                AccountCalls.setBucketQuota(form.getOrDefault("bucket", ""), limits(form, "objects", "bytes")));
         return Visit.again();
     }
 

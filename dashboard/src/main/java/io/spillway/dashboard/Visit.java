@@ -14,6 +14,7 @@ import io.micronaut.http.MutableHttpResponse;
 import io.spillway.admin.AdminClient;
 import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.admin.AdminClient.UnreachableException;
+import io.spillway.admin.Call;
 import io.spillway.dashboard.Sessions.Session;
 
 /** One request of somebody who is logged in: who it is, and the API as this person may use it. */
@@ -60,25 +61,12 @@ public final class Visit {
         return session;
     }
 
-    <T> T get(String route, Class<T> type) throws UnreachableException, RefusedException {
-        return get(route, Map.of(), type);
+    <T> T call(Call<T> call) throws UnreachableException, RefusedException {
+        return client().call(call);
     }
 
-    <T> T get(String route, Map<String, String> query, Class<T> type) throws UnreachableException, RefusedException {
-        return AdminClient.read(client().get(route, query), type);
-    }
-
-    <T> T post(String route, Object body, Class<T> type) throws UnreachableException, RefusedException {
-        return AdminClient.read(client().post(route, body), type);
-    }
-
-    void delete(String route) throws UnreachableException, RefusedException {
-        client().delete(route);
-    }
-
-    /** Asks for a deed that is answered by nothing more than that it is done. */
-    void post(String route) throws UnreachableException, RefusedException {
-        String _ = client().post(route, Map.of());
+    void execute(Call<?> call) throws UnreachableException, RefusedException {
+        client().execute(call);
     }
 
     private AdminClient client() throws UnreachableException {

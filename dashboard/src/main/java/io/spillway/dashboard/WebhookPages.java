@@ -20,11 +20,11 @@ import io.micronaut.http.annotation.Post;
 import io.micronaut.http.annotation.Produces;
 import io.micronaut.scheduling.TaskExecutors;
 import io.micronaut.scheduling.annotation.ExecuteOn;
-import io.spillway.admin.AdminClient;
 import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.admin.AdminClient.UnreachableException;
 import io.spillway.admin.WebhookAnswer;
 import io.spillway.admin.WebhookAnswer.FailureAnswer;
+import io.spillway.admin.call.WebhookCalls;
 import io.spillway.policy.DurationText;
 
 /** Who is told of events in buckets, and does it arrive? */
@@ -33,14 +33,13 @@ import io.spillway.policy.DurationText;
 @Produces(Visit.HTML)
 @Consumes(MediaType.APPLICATION_FORM_URLENCODED)
 public class WebhookPages {
-    private static final String ROUTE = "/v1/webhooks";
 
     @Get
     HttpResponse<String> webhooks(HttpRequest<?> request) throws UnreachableException, RefusedException {
         Visit visit = PageAccess.visit(request);
         List<Row> rows = new ArrayList<>();
-        for (WebhookAnswer webhook : visit.get(ROUTE, WebhookAnswer[].class)) {
-            rows.add(new Row(webhook, List.of(visit.get(route(webhook.name()) + "/failures", FailureAnswer[].class))));
+        for (WebhookAnswer webhook : visit.call(WebhookCalls.list())) {
+            rows.add(new Row(webhook, List.of(visit.call(WebhookCalls.failures(webhook.name())))));
         }
         return Visit.show(out -> JtewebhooksGenerated.render(out, null, visit, new Webhooks(rows)));
     }
@@ -50,14 +49,14 @@ public class WebhookPages {
             throws UnreachableException, RefusedException {
         Map<String, Object> webhook = new HashMap<>(Visit.given(form, "name", "url", "account", "token"));
         webhook.put("inside", form.containsKey("inside"));
-        WebhookAnswer _ = PageAccess.visit(request).post(ROUTE, webhook, WebhookAnswer.class);
+        PageAccess.visit(request).execute(WebhookCalls.add(webhook));
         return Visit.again();
     }
 
     @Post("/{name}/test")
     HttpResponse<String> test(HttpRequest<?> request, @PathVariable String name)
             throws UnreachableException, RefusedException {
-        PageAccess.visit(request).post(route(name) + "/tests");
+        PageAccess.visit(request).execute(WebhookCalls.test(name));
         return Visit.show(out -> JtenoteGenerated.render(out, null,
                 "It took a test event, and alarms about it have ended.", "/settings/webhooks", "See how it does"));
     }
@@ -65,12 +64,8 @@ public class WebhookPages {
     @Post("/{name}/remove")
     HttpResponse<String> remove(HttpRequest<?> request, @PathVariable String name)
             throws UnreachableException, RefusedException {
-        PageAccess.visit(request).delete(route(name));
+        PageAccess.visit(request).execute(WebhookCalls.remove(name));
         return Visit.again();
-    }
-
-    private static String route(String name) {
-        return ROUTE + "/" + AdminClient.encode(name);
     }
 
     public record Webhooks(List<Row> rows) {}

@@ -13,13 +13,15 @@ import io.micronaut.http.annotation.Get;
 import io.micronaut.http.annotation.Produces;
 import io.micronaut.scheduling.TaskExecutors;
 import io.micronaut.scheduling.annotation.ExecuteOn;
-import io.spillway.admin.AdminClient;
 import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.admin.AdminClient.UnreachableException;
 import io.spillway.admin.BackupAnswer;
 import io.spillway.admin.PolicyAnswer;
 import io.spillway.admin.RunAnswer;
 import io.spillway.admin.StatusAnswer;
+import io.spillway.admin.call.ClusterCalls;
+import io.spillway.admin.call.PolicyCalls;
+import io.spillway.admin.call.TargetCalls;
 
 /** What is it doing, and when is it done? */
 @Controller("/work")
@@ -29,21 +31,20 @@ public class WorkPage {
     @Get
     HttpResponse<String> work(HttpRequest<?> request) throws UnreachableException, RefusedException {
         Visit visit = PageAccess.visit(request);
-        StatusAnswer status = visit.get("/v1/status", StatusAnswer.class);
-        List<PolicyAnswer> policies = List.of(visit.get("/v1/policies", PolicyAnswer[].class));
+        StatusAnswer status = visit.call(ClusterCalls.status());
+        List<PolicyAnswer> policies = List.of(visit.call(PolicyCalls.list()));
         boolean moving = status.recalling()
                 + status.targets().stream().mapToLong(StatusAnswer.Target::waiting).sum() > 0;
         List<Moves> moves = new ArrayList<>();
         for (PolicyAnswer policy : policies) {
             RunAnswer last = policy.last();
             if (last != null && (moving || last.isOpen())) {
-                RunAnswer run = visit.get("/v1/policies/" + AdminClient.encode(policy.policy()) + "/runs/" + last.run(),
-                        RunAnswer.class);
+                RunAnswer run = visit.call(PolicyCalls.run(policy.policy(), last.run()));
                 run.rules().stream().map(rule -> new Moves(policy.policy(), rule)).filter(Moves::isOpen)
                         .forEach(moves::add);
             }
         }
-        Work work = new Work(status, policies, moves, List.of(visit.get("/v1/backups", BackupAnswer[].class)));
+        Work work = new Work(status, policies, moves, List.of(visit.call(TargetCalls.backups())));
         return Visit.show(out -> JteworkGenerated.render(out, null, visit, work));
     }
 

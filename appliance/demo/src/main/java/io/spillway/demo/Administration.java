@@ -19,11 +19,13 @@ import io.spillway.admin.ClusterAnswer;
 import io.spillway.admin.LeftBehindAnswer;
 import io.spillway.admin.PlanAnswer;
 import io.spillway.admin.RunAnswer;
-import io.spillway.admin.RunAnswer.AskedAnswer;
 import io.spillway.admin.SiteAnswer;
-import io.spillway.admin.SiteAnswer.InvitationAnswer;
 import io.spillway.admin.SiteAnswer.ProofAnswer;
 import io.spillway.admin.TargetAnswer;
+import io.spillway.admin.call.ClusterCalls;
+import io.spillway.admin.call.PolicyCalls;
+import io.spillway.admin.call.SiteCalls;
+import io.spillway.admin.call.TargetCalls;
 import io.spillway.appliance.credentials.AdminToken;
 import io.spillway.cluster.api.account.CredentialsException;
 import io.spillway.cluster.datadirectory.DataDirectory.DataDirectoryException;
@@ -36,9 +38,6 @@ final class Administration implements AutoCloseable {
     private static final int SETTLE_SECONDS = 1;
     /** Hundreds of megabytes at the pace of a slow disk. */
     private static final Duration LONGEST_RUN = Duration.ofMinutes(30);
-    private static final String PLANS = "/v1/policy-plans";
-    private static final String CLUSTER = "/v1/cluster";
-    private static final String SITE = "/v1/site";
 
     private final AdminClient client;
 
@@ -57,24 +56,24 @@ final class Administration implements AutoCloseable {
     }
 
     TargetAnswer addTarget(String name, DemoCloud cloud) throws UnreachableException, RefusedException {
-        return AdminClient.read(client.post("/v1/targets", cloud.request(name)), TargetAnswer.class);
+        return client.call(TargetCalls.add(cloud.request(name)));
     }
 
     /** How many calls a second the appliance may make of a target. */
     void pace(String target, String calls) throws UnreachableException, RefusedException {
-        String _ = client.post("/v1/targets/paces", Map.of("name", target, "calls", calls));
+        client.execute(TargetCalls.setRateLimit(target, calls));
     }
 
     CheckAnswer check(String policy) throws UnreachableException, RefusedException {
-        return AdminClient.read(client.post("/v1/policies/check", Map.of("text", policy)), CheckAnswer.class);
+        return client.call(PolicyCalls.check(policy));
     }
 
     /** What the policy would change; the plan is complete. */
     PlanAnswer plan(String policy) throws UnreachableException, RefusedException, DemoException, InterruptedException {
-        PlanAnswer plan = AdminClient.read(client.post(PLANS, Map.of("text", policy)), PlanAnswer.class);
+        PlanAnswer plan = client.call(PolicyCalls.startPlan(policy));
         while (plan.state().equals("running")) {
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
-            plan = AdminClient.read(client.get(PLANS + "/" + plan.plan(), Map.of()), PlanAnswer.class);
+            plan = client.call(PolicyCalls.plan(plan.plan()));
         }
         if (plan.problem() != null) {
             throw new DemoException("the plan ended early: " + plan.problem());
@@ -84,21 +83,16 @@ final class Administration implements AutoCloseable {
 
     /** Puts in force what was planned. */
     void apply(PlanAnswer plan) throws UnreachableException, RefusedException {
-        String _ = client.post(PLANS + "/" + plan.plan() + "/apply", Map.of());
+        client.execute(PolicyCalls.applyPlan(plan.plan()));
     }
 
     /** Begins a run and does not wait for it. */
     RunAnswer begin(String policy, Instant at) throws UnreachableException, RefusedException {
-        return AdminClient.read(client.post("/v1/policies/" + policy + "/runs", Map.of("at", at.toString())),
-                AskedAnswer.class).run();
+        return client.call(PolicyCalls.startRun(policy, at.toString())).run();
     }
 
     RunAnswer look(RunAnswer run) throws UnreachableException, RefusedException {
-        return AdminClient.read(client.get(route(run), Map.of()), RunAnswer.class);
-    }
-
-    private static String route(RunAnswer run) {
-        return "/v1/policies/" + run.policy() + "/runs/" + run.run();
+        return client.call(PolicyCalls.run(run.policy(), run.run()));
     }
 
     /** Runs a policy and waits until no move is open and no release due. */
@@ -111,8 +105,7 @@ final class Administration implements AutoCloseable {
                 throw new DemoException("the run did not come to its end within " + LONGEST_RUN.toMinutes()
                         + " minutes; look at: spillway status and spillway target list");
             }
-            run = AdminClient.read(client.post(route(run) + "/settle", Map.of("seconds", SETTLE_SECONDS)),
-                    RunAnswer.class);
+            run = client.call(PolicyCalls.settle(run.policy(), run.run(), SETTLE_SECONDS));
             seen.accept(run);
         }
         if (!run.problems().isEmpty()) {
@@ -123,39 +116,38 @@ final class Administration implements AutoCloseable {
 
     /** Answers a token by which a node can join. */
     String inviteNode(Map<String, String> wish) throws UnreachableException, RefusedException {
-        return AdminClient.read(client.post(CLUSTER + "/invitations", wish), ClusterAnswer.InvitationAnswer.class)
+        return client.call(ClusterCalls.invite(wish))
                 .token();
     }
 
     ClusterAnswer cluster() throws UnreachableException, RefusedException {
-        return AdminClient.read(client.get(CLUSTER, Map.of()), ClusterAnswer.class);
+        return client.call(ClusterCalls.nodes());
     }
 
     /** Has the appliance wait for another one that it is to follow; answers the invitation. */
     String inviteSite() throws UnreachableException, RefusedException {
-        return AdminClient.read(client.post(SITE + "/invitations", Map.of()), InvitationAnswer.class).token();
+        return client.call(SiteCalls.invite()).token();
     }
 
     /** Has a site that waits for it follow this one, with all its buckets. */
     void addSite(String name, URI endpoint, String invitation, String self)
             throws UnreachableException, RefusedException {
-        String _ = client.post(SITE, Map.of("name", name, "endpoint", endpoint.toString(), "token", invitation, "self",
-                self));
-        String _ = client.post(SITE + "/buckets", Map.of("patterns", List.of("*")));
+        client.execute(SiteCalls.add(name, endpoint.toString(), invitation, self));
+        client.execute(SiteCalls.replicate(List.of("*")));
     }
 
     SiteAnswer site() throws UnreachableException, RefusedException {
-        return AdminClient.read(client.get(SITE, Map.of()), SiteAnswer.class);
+        return client.call(SiteCalls.status());
     }
 
     /** Has this site take the writes without asking the other one. */
     void promoteWithoutTheOther() throws UnreachableException, RefusedException {
-        String _ = client.post(SITE + "/promotions", Map.of("lost", true));
+        client.execute(SiteCalls.promote(true));
     }
 
     /** Compares both sites, and has what differs sent again. */
     ProofAnswer compareSites() throws UnreachableException, RefusedException {
-        return AdminClient.read(client.post(SITE + "/proofs", Map.of()), ProofAnswer.class);
+        return client.call(SiteCalls.verify());
     }
 
     /** The keys of what this site alone had in a bucket when the other one was chosen. */
@@ -164,7 +156,7 @@ final class Administration implements AutoCloseable {
         Map<String, String> from = Map.of("bucket", bucket);
         LeftBehindAnswer page;
         do {
-            page = AdminClient.read(client.get(SITE + "/left-behind", from), LeftBehindAnswer.class);
+            page = client.call(SiteCalls.leftBehind(from));
             page.objects().stream().map(LeftBehindAnswer.Left::key).forEach(keys::add);
             from = Map.of("bucket", bucket, "from", String.valueOf(page.next()));
         } while (page.next() != null);

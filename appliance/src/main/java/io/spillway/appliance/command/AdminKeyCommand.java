@@ -1,13 +1,10 @@
 package io.spillway.appliance.command;
 
 import java.io.PrintWriter;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
-import java.util.Map;
 
 import io.spillway.admin.AdminClient;
 import io.spillway.admin.AdminKeyAnswer;
-import io.spillway.admin.AdminKeyAnswer.NewAdminKeyAnswer;
+import io.spillway.admin.call.AccessCalls;
 import io.spillway.appliance.text.TextTable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -25,7 +22,6 @@ import picocli.CommandLine.Parameters;
                 "  spillway admin-key create alice --role operator", "  spillway admin-key list",
                 "  spillway admin-key delete alice"})
 final class AdminKeyCommand {
-    private static final String ROUTE = "/v1/admin-keys";
 
     private final PrintWriter out;
 
@@ -41,8 +37,7 @@ final class AdminKeyCommand {
             @Option(names = "--role", required = true, paramLabel = "ROLE", description = "viewer, author or operator") String role,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         try (AdminClient client = appliance.connect()) {
-            answer.print(out, client.post(ROUTE, Map.of("name", name, "role", role)), NewAdminKeyAnswer.class,
-                    key -> key.token() + "\n");
+            answer.print(out, client, AccessCalls.createAdminKey(name, role), key -> key.token() + "\n");
         }
         return ExitCode.DONE;
     }
@@ -52,7 +47,7 @@ final class AdminKeyCommand {
             "  spillway admin-key list"})
     int list(@Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         try (AdminClient client = appliance.connect()) {
-            answer.print(out, client.get(ROUTE, Map.of()), AdminKeyAnswer[].class, AdminKeyCommand::text);
+            answer.print(out, client, AccessCalls.adminKeys(), AdminKeyCommand::text);
         }
         return ExitCode.DONE;
     }
@@ -62,7 +57,7 @@ final class AdminKeyCommand {
     int delete(@Parameters(paramLabel = "NAME", description = "As admin-key list shows it.") String name,
             @Mixin ApplianceOptions appliance) throws Exception {
         try (AdminClient client = appliance.connect()) {
-            String _ = client.delete(ROUTE + "/" + URLEncoder.encode(name, StandardCharsets.UTF_8));
+            client.execute(AccessCalls.deleteAdminKey(name));
         }
         out.println("deleted " + name);
         out.flush();

@@ -6,6 +6,8 @@ import java.util.function.Supplier;
 
 import io.spillway.admin.AdminClient;
 import io.spillway.admin.AdminClient.RefusedException;
+import io.spillway.admin.AdminClient.UnreachableException;
+import io.spillway.admin.Call;
 import io.spillway.appliance.text.Paragraph;
 import picocli.CommandLine.Option;
 
@@ -36,5 +38,11 @@ final class AnswerOptions {
     <T> void print(PrintWriter out, String answer, Class<T> type, Function<T, String> text) throws RefusedException {
         out.print(json ? answer + "\n" : Paragraph.fitted(text.apply(AdminClient.read(answer, type))));
         out.flush();
+    }
+
+    /** Sends a request, and prints its response as JSON or as text. */
+    <T> void print(PrintWriter out, AdminClient client, Call<T> call, Function<T, String> text)
+            throws UnreachableException, RefusedException {
+        print(out, client.json(call), call.response(), text);
     }
 }

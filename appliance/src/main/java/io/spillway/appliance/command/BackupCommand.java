@@ -2,12 +2,12 @@ package io.spillway.appliance.command;
 
 import java.io.PrintWriter;
 import java.time.Duration;
-import java.util.Map;
 import java.util.concurrent.Callable;
 
 import io.spillway.admin.AdminClient;
 import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.admin.BackupAnswer;
+import io.spillway.admin.call.TargetCalls;
 import io.spillway.cluster.api.text.DataSize;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -46,11 +46,10 @@ final class BackupCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         try (AdminClient client = appliance.connect()) {
-            BackupAnswer begun = AdminClient.read(client.post("/v1/backups", Map.of("target", target)),
-                    BackupAnswer.class);
+            BackupAnswer begun = client.call(TargetCalls.startBackup(target));
             BackupAnswer result = Waiting.until(now -> !now.state().equals("running"),
                     System.nanoTime() + LONGEST.toNanos(), begun,
-                    () -> AdminClient.read(client.get("/v1/backups/" + begun.backup(), Map.of()), BackupAnswer.class),
+                    () -> client.call(TargetCalls.backup(begun.backup())),
                     now -> "%,d buckets are sent, %,d had not changed, %s so far".formatted(now.sent(), now.unchanged(),
                             new DataSize(now.bytes())),
                     spec.commandLine().getErr());

@@ -21,6 +21,7 @@ import java.util.stream.Stream;
 import io.spillway.admin.AdminClient;
 import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.admin.BillAnswer;
+import io.spillway.admin.call.PolicyCalls;
 import io.spillway.appliance.admin.BillAnswers;
 import io.spillway.appliance.command.PolicyCommand.PolicyFile;
 import io.spillway.appliance.command.PolicyPlanCommand.InstantConverter;
@@ -107,11 +108,10 @@ final class BillOptions {
             question.put("prices", PricesCommand.text(prices.get()));
         }
         try (AdminClient client = appliance.connect()) {
-            BillAnswer begun = AdminClient.read(client.post("/v1/simulations", question), BillAnswer.class);
+            BillAnswer begun = client.call(PolicyCalls.startSimulation(question));
             BillAnswer bill = Waiting.until(now -> !now.state().equals("running"), System.nanoTime() + LONGEST
                     .toNanos(), begun,
-                    () -> AdminClient.read(client.get("/v1/simulations/" + begun.simulation(), Map
-                            .of()), BillAnswer.class),
+                    () -> client.call(PolicyCalls.simulation(begun.simulation())),
                     now -> "looked at %,d objects".formatted(now.looked()), err);
             if (!bill.state().equals("done")) {
                 throw new RefusedException(bill.problem() == null

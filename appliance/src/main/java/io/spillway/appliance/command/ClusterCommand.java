@@ -6,9 +6,9 @@ import java.util.Map;
 
 import io.spillway.admin.AdminClient;
 import io.spillway.admin.ClusterAnswer;
-import io.spillway.admin.ClusterAnswer.InvitationAnswer;
 import io.spillway.admin.ClusterAnswer.NodeAnswer;
 import io.spillway.admin.ClusterAnswer.RepairAnswer;
+import io.spillway.admin.call.ClusterCalls;
 import io.spillway.appliance.text.TextTable;
 import io.spillway.cluster.api.text.DataSize;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +23,6 @@ import picocli.CommandLine.Parameters;
                 "%nExamples:", "  spillway cluster invite", "  spillway serve --join TOKEN",
                 "  spillway cluster status"})
 final class ClusterCommand {
-    private static final String ROUTE = "/v1/cluster";
 
     private final PrintWriter out;
 
@@ -62,7 +61,7 @@ final class ClusterCommand {
             wish.put("replaces", replaces);
         }
         try (AdminClient client = appliance.connect()) {
-            answer.print(out, client.post(ROUTE + "/invitations", wish), InvitationAnswer.class,
+            answer.print(out, client, ClusterCalls.invite(wish),
                     invitation -> "On the other machine, within an hour:%n%n  spillway serve --join %s%n"
                             .formatted(invitation.token()));
         }
@@ -73,7 +72,7 @@ final class ClusterCommand {
             "%nExample:", "  spillway cluster status"})
     int status(@Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         try (AdminClient client = appliance.connect()) {
-            answer.print(out, client.get(ROUTE, Map.of()), ClusterAnswer.class, ClusterCommand::text);
+            answer.print(out, client, ClusterCalls.nodes(), ClusterCommand::text);
         }
         return ExitCode.DONE;
     }
@@ -134,7 +133,7 @@ final class ClusterCommand {
             @Mixin Confirmation confirmation, @Mixin ApplianceOptions appliance) throws Exception {
         try (AdminClient client = appliance.connect()) {
             confirmation.require("Node " + node + " goes, and objects that only it holds can no longer be read.");
-            String _ = client.delete(ROUTE + "/nodes/" + AdminClient.encode(node));
+            client.execute(ClusterCalls.removeNode(node));
         }
         out.println("node " + node + " is removed");
         return ExitCode.DONE;

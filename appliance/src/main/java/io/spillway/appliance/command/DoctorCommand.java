@@ -5,7 +5,6 @@ import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
@@ -14,8 +13,9 @@ import io.micronaut.serde.annotation.Serdeable;
 import io.spillway.admin.AdminClient;
 import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.admin.AdminClient.UnreachableException;
-import io.spillway.admin.RetentionGapAnswer;
 import io.spillway.admin.StatusAnswer;
+import io.spillway.admin.call.ClusterCalls;
+import io.spillway.admin.call.TargetCalls;
 import io.spillway.appliance.command.ServeCommand.ConfigurationOptions;
 import io.spillway.appliance.configuration.Configuration;
 import io.spillway.appliance.credentials.AdminToken;
@@ -77,7 +77,7 @@ final class DoctorCommand implements Callable<Integer> {
     private static List<Finding> alarms(Configuration configuration, RunFile running) throws CredentialsException {
         Secret token = AdminToken.read(configuration.node().data());
         try (AdminClient client = AdminClient.at(running.admin(), token, running.certificate())) {
-            StatusAnswer status = AdminClient.read(client.get("/v1/status", Map.of()), StatusAnswer.class);
+            StatusAnswer status = client.call(ClusterCalls.status());
             List<Finding> findings = new ArrayList<>(retentionGaps(client));
             if (status.alarms().isEmpty()) {
                 findings.add(new Finding(Grade.OK, "the appliance runs and has no alarms", ""));
@@ -95,8 +95,7 @@ final class DoctorCommand implements Callable<Integer> {
     private static List<Finding> retentionGaps(AdminClient client) throws UnreachableException {
         try {
             return Stream
-                    .of(AdminClient.read(client.get("/v1/targets/retention-gaps", Map.of()),
-                            RetentionGapAnswer[].class))
+                    .of(client.call(TargetCalls.retentionGaps()))
                     .map(gap -> new Finding(Grade.WARNING, gap.what(), gap.remedy())).toList();
         } catch (RefusedException e) {
             return List.of(new Finding(Grade.WARNING, "the object lock of targets was not checked: " + e.getMessage(),

@@ -18,7 +18,7 @@ import io.spillway.admin.ExpiredAnswer.BroughtBack;
 import io.spillway.admin.ExpiredAnswer.Dropped;
 import io.spillway.admin.ExpiredAnswer.Expired;
 import io.spillway.admin.ExpiredAnswer.Held;
-import io.spillway.admin.ExpiredAnswer.LetGo;
+import io.spillway.admin.call.ObjectCalls;
 import io.spillway.appliance.text.Paragraph;
 import io.spillway.appliance.text.TextTable;
 import io.spillway.cluster.api.text.DataSize;
@@ -65,10 +65,6 @@ final class ExpiredCommand {
                 + " expired drop BUCKET --all");
     }
 
-    private static String path(String bucket) {
-        return "/v1/expired/" + AdminClient.encode(bucket);
-    }
-
     @Command(description = {"Names what can be brought back, and until when.",
             "It also says whether the brake holds a policy in this bucket. Without a bucket it says in which ones deleted"
                     + " objects take room."}, footer = {"%nExamples:", "  spillway expired list",
@@ -78,14 +74,14 @@ final class ExpiredCommand {
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         if (bucket == null) {
             try (AdminClient client = appliance.connect()) {
-                answer.print(out, client.get("/v1/expired", Map.of()), Aside[].class, ExpiredCommand::text);
+                answer.print(out, client, ObjectCalls.expiredBuckets(), ExpiredCommand::text);
             }
             return ExitCode.DONE;
         }
         Set<Held> held = new LinkedHashSet<>();
         try (AdminClient client = appliance.connect()) {
             OBJECTS.print(out, answer, prefix == null ? Map.of() : Map.of("prefix", prefix), from -> {
-                ExpiredAnswer page = AdminClient.read(client.get(path(bucket), from), ExpiredAnswer.class);
+                ExpiredAnswer page = client.call(ObjectCalls.expired(bucket, from));
                 held.addAll(page.held());
                 return new ObjectList.Page<>(page.objects(), page.next());
             });
@@ -119,7 +115,7 @@ final class ExpiredCommand {
         try (AdminClient client = appliance.connect()) {
             BroughtBack page;
             do {
-                page = AdminClient.read(client.post(path(bucket) + "/restore", wanted), BroughtBack.class);
+                page = client.call(ObjectCalls.restoreExpired(bucket, wanted));
                 objects += page.objects();
                 bytes += page.bytes();
                 taken.addAll(page.taken());
@@ -175,7 +171,7 @@ final class ExpiredCommand {
         try (AdminClient client = appliance.connect()) {
             Dropped page;
             do {
-                page = AdminClient.read(client.post(path(bucket) + "/drop", wanted), Dropped.class);
+                page = client.call(ObjectCalls.dropExpired(bucket, wanted));
                 objects += page.objects();
                 bytes += page.bytes();
                 marked += page.marked();
@@ -215,12 +211,11 @@ final class ExpiredCommand {
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         Map<String, String> time = duration == null ? Map.of() : Map.of("time", duration);
         try (AdminClient client = appliance.connect()) {
-            answer.print(out, client.post(path(bucket) + "/allow", time), LetGo.class,
-                    letGo -> letGo.held().isEmpty()
-                            ? "the brake holds nothing in bucket %s%n".formatted(bucket)
-                            : "let go until %s; it expires when the policy runs next, or now with: spillway policy run %s%n"
-                                    .formatted(TIME.format(letGo.until()),
-                                            letGo.held().getFirst().policy().split(":")[0]));
+            answer.print(out, client, ObjectCalls.allowExpiry(bucket, time), letGo -> letGo.held().isEmpty()
+                    ? "the brake holds nothing in bucket %s%n".formatted(bucket)
+                    : "let go until %s; it expires when the policy runs next, or now with: spillway policy run %s%n"
+                            .formatted(TIME.format(letGo.until()),
+                                    letGo.held().getFirst().policy().split(":")[0]));
         }
         return ExitCode.DONE;
     }

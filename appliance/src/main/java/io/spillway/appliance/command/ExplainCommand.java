@@ -20,7 +20,8 @@ import io.spillway.admin.AdminClient.UnreachableException;
 import io.spillway.admin.ExpiredAnswer;
 import io.spillway.admin.HistoryAnswer;
 import io.spillway.admin.PlacementAnswer;
-import io.spillway.admin.StatusAnswer;
+import io.spillway.admin.call.ClusterCalls;
+import io.spillway.admin.call.ObjectCalls;
 import io.spillway.appliance.text.Paragraph;
 import io.spillway.appliance.text.TextTable;
 import io.spillway.cluster.api.registry.TargetRecords;
@@ -65,7 +66,7 @@ final class ExplainCommand implements Callable<Integer> {
         Map<String, String> query = new HashMap<>(Map.of("bucket", object.bucket(), "key", object.key()));
         version.ifPresent(id -> query.put("version", id));
         try (AdminClient client = appliance.connect()) {
-            String why = client.get("/v1/history", query);
+            String why = client.json(ObjectCalls.history(query));
             HistoryAnswer history = AdminClient.read(why, HistoryAnswer.class);
             Optional<String> where = placement(client, query, history);
             String text = (where.isPresent()
@@ -80,7 +81,7 @@ final class ExplainCommand implements Callable<Integer> {
     private static Optional<String> placement(AdminClient client, Map<String, String> query, HistoryAnswer history)
             throws UnreachableException, RefusedException {
         try {
-            return Optional.of(client.get("/v1/placement", query));
+            return Optional.of(client.json(ObjectCalls.placement(query)));
         } catch (RefusedException e) {
             if (e.status() == NOT_FOUND && history.tellsOfDeletion()) {
                 return Optional.empty();
@@ -103,7 +104,7 @@ final class ExplainCommand implements Callable<Integer> {
                     ? line("can come back", "no: only the delete marker is left of it")
                     : line("can come back", "as long as version " + deleted.behind() + " is kept, with:")
                             + command(List.of(List.of("aws", "--endpoint-url",
-                                    AdminClient.read(client.get("/v1/status", Map.of()), StatusAnswer.class).s3(),
+                                    client.call(ClusterCalls.status()).s3(),
                                     "s3api", "delete-object"),
                                     List.of("--bucket", object.bucket(), "--key", object.key()),
                                     List.of("--version-id", deleted.marker()))));

@@ -51,6 +51,6 @@ final class ExportCommand implements Callable<Integer> {
                 throw new RefusedException("the folder " + destination + " cannot be created: " + e);
             }
         }
-        return transfer.run("/v1/exports", request, out, spec.commandLine().getErr());
+        return transfer.run(TransferCalls::planExport, request, out, spec.commandLine().getErr());
     }
 }

@@ -86,7 +86,7 @@ final class ImportCommand implements Callable<Integer> {
         if (!source.startsWith("s3://") && transfer.isLocal()) {
             nameFolder(request);
         }
-        return transfer.run("/v1/imports", request, out, spec.commandLine().getErr());
+        return transfer.run(TransferCalls::planImport, request, out, spec.commandLine().getErr());
     }
 
     private void nameFolder(Map<String, Object> request) throws RefusedException {

@@ -10,6 +10,7 @@ import java.util.concurrent.Callable;
 import io.spillway.admin.AdminClient;
 import io.spillway.admin.JobAnswer;
 import io.spillway.admin.JobAnswer.NodeRun;
+import io.spillway.admin.call.ClusterCalls;
 import io.spillway.appliance.text.TextTable;
 import io.spillway.cluster.api.text.DataSize;
 import picocli.CommandLine.Command;
@@ -21,7 +22,6 @@ import picocli.CommandLine.Parameters;
         "\"verify\" reads each file once a month, and replaces what is damaged."}, synopsisSubcommandLabel = "[pause | resume | pace]", footer = {
                 "%nExamples:", "  spillway jobs", "  spillway jobs pause repair", "  spillway jobs pace repair 20MiB"})
 final class JobsCommand implements Callable<Integer> {
-    private static final String ROUTE = "/v1/jobs";
     /** Enough to tell nodes apart. */
     private static final int ID = 8;
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm")
@@ -40,7 +40,7 @@ final class JobsCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         try (AdminClient client = appliance.connect()) {
-            answer.print(out, client.get(ROUTE, Map.of()), JobAnswer[].class, jobs -> text(List.of(jobs)));
+            answer.print(out, client, ClusterCalls.jobs(), jobs -> text(List.of(jobs)));
         }
         return ExitCode.DONE;
     }
@@ -89,7 +89,7 @@ final class JobsCommand implements Callable<Integer> {
     private int order(String job, Map<String, Object> order, ApplianceOptions appliance, String done)
             throws Exception {
         try (AdminClient client = appliance.connect()) {
-            String _ = client.post(ROUTE + "/" + AdminClient.encode(job), order);
+            client.execute(ClusterCalls.configureJob(job, order));
         }
         out.println(done);
         return ExitCode.DONE;

@@ -5,8 +5,10 @@ import java.util.HashMap;
 import java.util.Map;
 
 import io.spillway.admin.AdminClient;
+import io.spillway.admin.Call;
 import io.spillway.admin.KeyAnswer;
 import io.spillway.admin.KeyAnswer.NewKeyAnswer;
+import io.spillway.admin.call.AccessCalls;
 import io.spillway.appliance.text.TextTable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -42,7 +44,7 @@ final class KeyCommand {
             request.put("expires", expires);
         }
         try (AdminClient client = appliance.connect()) {
-            answer.print(out, client.post("/v1/keys", request), NewKeyAnswer.class, KeyCommand::text);
+            answer.print(out, client, AccessCalls.createKey(request), KeyCommand::text);
         }
         return ExitCode.DONE;
     }
@@ -51,7 +53,7 @@ final class KeyCommand {
             "%nExamples:", "  spillway key list", "  spillway key list --json"})
     int list(@Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         try (AdminClient client = appliance.connect()) {
-            answer.print(out, client.get("/v1/keys", Map.of()), KeyAnswer[].class, KeyCommand::text);
+            answer.print(out, client, AccessCalls.keys(), KeyCommand::text);
         }
         return ExitCode.DONE;
     }
@@ -60,20 +62,20 @@ final class KeyCommand {
             "  spillway key disable SPWYABCDEFGHIJKLMNOP"})
     int disable(@Parameters(paramLabel = "KEY", description = "The key's id.") String id,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
-        return change(id, "/disable", Map.of(), appliance, answer);
+        return change(AccessCalls.disableKey(id), appliance, answer);
     }
 
     @Command(name = "enable", description = "Lets a key work again that was disabled or replaced. An expired one stays off.", footer = {
             "%nExample:", "  spillway key enable SPWYABCDEFGHIJKLMNOP"})
     int enable(@Parameters(paramLabel = "KEY", description = "The key's id.") String id,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
-        return change(id, "/enable", Map.of(), appliance, answer);
+        return change(AccessCalls.enableKey(id), appliance, answer);
     }
 
-    private int change(String id, String route, Object body, ApplianceOptions appliance, AnswerOptions answer)
+    private int change(Call<KeyAnswer> call, ApplianceOptions appliance, AnswerOptions answer)
             throws Exception {
         try (AdminClient client = appliance.connect()) {
-            answer.print(out, client.post("/v1/keys/" + AdminClient.encode(id) + route, body), KeyAnswer.class,
+            answer.print(out, client, call,
                     key -> "key " + key.accessKeyId() + " of account " + key.account() + ": " + state(key) + "\n");
         }
         return ExitCode.DONE;
@@ -88,8 +90,7 @@ final class KeyCommand {
             @Option(names = "--overlap", paramLabel = "DURATION", defaultValue = "7d", description = "How long the old key still works (default: ${DEFAULT-VALUE}).") String overlap,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         try (AdminClient client = appliance.connect()) {
-            answer.print(out, client.post("/v1/keys/" + AdminClient.encode(id) + "/rotate", Map.of("overlap", overlap)),
-                    NewKeyAnswer.class, KeyCommand::text);
+            answer.print(out, client, AccessCalls.rotateKey(id, overlap), KeyCommand::text);
         }
         return ExitCode.DONE;
     }
@@ -99,7 +100,7 @@ final class KeyCommand {
     int delete(@Parameters(paramLabel = "KEY", description = "The key's id.") String id,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         try (AdminClient client = appliance.connect()) {
-            answer.print(out, client.delete("/v1/keys/" + AdminClient.encode(id)), KeyAnswer.class,
+            answer.print(out, client, AccessCalls.deleteKey(id),
                     key -> "key " + key.accessKeyId() + " of account " + key.account() + " is deleted\n");
         }
         return ExitCode.DONE;

@@ -7,13 +7,16 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 
 import io.spillway.admin.AdminClient;
 import io.spillway.admin.AdminClient.RefusedException;
+import io.spillway.admin.Call;
 import io.spillway.admin.LeftBehindAnswer;
 import io.spillway.admin.LeftBehindAnswer.Decided;
 import io.spillway.admin.LeftBehindAnswer.Kept;
 import io.spillway.admin.LeftBehindAnswer.Left;
+import io.spillway.admin.call.SiteCalls;
 import io.spillway.cluster.api.text.DataSize;
 import io.spillway.cluster.api.text.PrintableWriter;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +31,6 @@ import picocli.CommandLine.Parameters;
                 "%nExamples:", "  spillway site left-behind list", "  spillway site left-behind take photos --all",
                 "  spillway site left-behind drop photos a.jpg"})
 final class LeftBehindCommand {
-    private static final String ROUTE = "/v1/site/left-behind";
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm")
             .withZone(ZoneId.systemDefault());
 
@@ -53,7 +55,7 @@ final class LeftBehindCommand {
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         try (AdminClient client = appliance.connect()) {
             Map<String, String> query = given("bucket", bucket, "prefix", prefix);
-            LeftBehindAnswer first = AdminClient.read(client.get(ROUTE, query), LeftBehindAnswer.class);
+            LeftBehindAnswer first = client.call(SiteCalls.leftBehind(query));
             String none = first.unheard().isEmpty()
                     ? "nothing was left behind"
                     : "it is not known yet what was left behind: since one site was lost, the two have not compared bucket "
@@ -61,7 +63,7 @@ final class LeftBehindCommand {
             new ObjectList<>(LeftBehindCommand::text, Left::bytes, none, "left behind").print(out, answer, query,
                     from -> {
                         LeftBehindAnswer page = from.containsKey("from")
-                                ? AdminClient.read(client.get(ROUTE, from), LeftBehindAnswer.class)
+                                ? client.call(SiteCalls.leftBehind(from))
                                 : first;
                         return new ObjectList.Page<>(page.objects(), page.next());
                     });
@@ -121,7 +123,7 @@ final class LeftBehindCommand {
             throw new RefusedException("--as needs a KEY");
         }
         query.putAll(given("as", as));
-        return decide("/take", query, "taken", appliance, answer);
+        return decide(SiteCalls::takeLeftBehind, query, "taken", appliance, answer);
     }
 
     @Command(description = "Removes them for good.", footer = {"%nExample:",
@@ -130,10 +132,11 @@ final class LeftBehindCommand {
             @Mixin AnswerOptions answer) throws Exception {
         Map<String, String> query = chosen.query();
         confirmation.require("No site has another copy of these objects. They cannot be brought back.");
-        return decide("/drop", query, "dropped", appliance, answer);
+        return decide(SiteCalls::dropLeftBehind, query, "dropped", appliance, answer);
     }
 
-    private int decide(String route, Map<String, String> query, String done, ApplianceOptions appliance,
+    private int decide(Function<Map<String, ?>, Call<Decided>> decision, Map<String, String> query, String done,
+            ApplianceOptions appliance,
             AnswerOptions answer) throws Exception {
         long objects = 0;
         long bytes = 0;
@@ -142,7 +145,7 @@ final class LeftBehindCommand {
         try (AdminClient client = appliance.connect()) {
             Decided page;
             do {
-                page = AdminClient.read(client.post(ROUTE + route, wanted), Decided.class);
+                page = client.call(decision.apply(wanted));
                 objects += page.objects();
                 bytes += page.bytes();
                 kept.addAll(page.kept());

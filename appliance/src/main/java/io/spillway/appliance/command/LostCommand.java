@@ -9,6 +9,7 @@ import java.util.concurrent.Callable;
 import io.spillway.admin.AdminClient;
 import io.spillway.admin.LostAnswer;
 import io.spillway.admin.LostAnswer.Lost;
+import io.spillway.admin.call.ObjectCalls;
 import io.spillway.cluster.api.text.DataSize;
 import io.spillway.cluster.api.text.PrintableWriter;
 import picocli.CommandLine.Command;
@@ -42,7 +43,7 @@ final class LostCommand implements Callable<Integer> {
     public Integer call() throws Exception {
         try (AdminClient client = appliance.connect()) {
             long lost = OBJECTS.print(out, answer, Map.of(), from -> {
-                LostAnswer page = AdminClient.read(client.get("/v1/lost-objects", from), LostAnswer.class);
+                LostAnswer page = client.call(ObjectCalls.lost(from));
                 return new ObjectList.Page<>(page.objects(), page.next());
             });
             return lost == 0 ? ExitCode.DONE : ExitCode.PARTLY;

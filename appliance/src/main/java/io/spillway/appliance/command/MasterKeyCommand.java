@@ -1,10 +1,10 @@
 package io.spillway.appliance.command;
 
 import java.io.PrintWriter;
-import java.util.Map;
 
 import io.spillway.admin.AdminClient;
 import io.spillway.admin.RecoveryAnswer.MasterKeyAnswer;
+import io.spillway.admin.call.AccessCalls;
 import io.spillway.appliance.text.Paragraph;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -26,7 +26,7 @@ final class MasterKeyCommand {
                     "%nExamples:", "  spillway master-key renew"})
     int renew(@Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         try (AdminClient client = appliance.connect()) {
-            String answered = client.post("/v1/master-key/renewals", Map.of());
+            String answered = client.json(AccessCalls.rotateMasterKey());
             MasterKeyAnswer renewed = AdminClient.read(answered, MasterKeyAnswer.class);
             answer.print(out, answered, () -> "the master key is renewed\n"
                     + Paragraph.of(

@@ -7,12 +7,12 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoUnit;
 import java.util.Locale;
-import java.util.Map;
 import java.util.concurrent.Callable;
 
 import io.spillway.admin.AdminClient;
 import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.admin.BillAnswer;
+import io.spillway.admin.call.PolicyCalls;
 import io.spillway.appliance.text.Paragraph;
 import io.spillway.appliance.text.TextTable;
 import io.spillway.cluster.api.text.DataSize;
@@ -49,8 +49,7 @@ final class OutlookCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         try (AdminClient client = appliance.connect()) {
-            Waiting.Question<BillAnswer> question = () -> AdminClient.read(client.get("/v1/outlook", Map.of()),
-                    BillAnswer.class);
+            Waiting.Question<BillAnswer> question = () -> client.call(PolicyCalls.outlook());
             BillAnswer bill = Waiting.until(now -> !now.state().equals("running"),
                     System.nanoTime() + LONGEST.toNanos(),
                     question.ask(), question, now -> "looked at %,d objects".formatted(now.looked()),

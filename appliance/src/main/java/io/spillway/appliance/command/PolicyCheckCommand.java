@@ -3,7 +3,6 @@ package io.spillway.appliance.command;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -12,6 +11,7 @@ import java.util.stream.Stream;
 
 import io.spillway.admin.AdminClient;
 import io.spillway.admin.CheckAnswer;
+import io.spillway.admin.call.PolicyCalls;
 import io.spillway.appliance.command.PolicyCommand.PolicyFile;
 import io.spillway.policy.Policy;
 import io.spillway.policy.Rule;
@@ -62,7 +62,7 @@ final class PolicyCheckCommand implements Callable<Integer> {
 
     private String there(PolicyFile policy) throws Exception {
         try (AdminClient client = appliance.connect()) {
-            return client.post("/v1/policies/check", Map.of("text", policy.text()));
+            return client.json(PolicyCalls.check(policy.text()));
         }
     }
 

@@ -8,16 +8,19 @@ import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.spillway.admin.AdminClient;
 import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.admin.AdminClient.UnreachableException;
+import io.spillway.admin.Call;
 import io.spillway.admin.LifecycleAnswer;
 import io.spillway.admin.PlanAnswer;
 import io.spillway.admin.PolicyAnswer;
 import io.spillway.admin.RunAnswer;
+import io.spillway.admin.call.PolicyCalls;
 import io.spillway.appliance.text.Paragraph;
 import io.spillway.appliance.text.TextTable;
 import org.jspecify.annotations.Nullable;
@@ -59,8 +62,7 @@ final class PolicyCommand {
         PolicyFile policy = PolicyFile.read(file);
         try (AdminClient client = appliance.connect()) {
             PlanAnswer plan = change(client, Map.of("text", policy.text()), confirmation, answer);
-            PolicyAnswer applied = AdminClient.read(client.get("/v1/policies/" + plan.policy(), Map.of()),
-                    PolicyAnswer.class);
+            PolicyAnswer applied = client.call(PolicyCalls.show(plan.policy()));
             answer.print(out, AdminClient.write(applied),
                     () -> "policy %s, version %d, is in force; %s%nrun it now with: spillway policy run %s%n".formatted(
                             applied.policy(), applied.version(), next(applied), applied.policy()));
@@ -87,7 +89,7 @@ final class PolicyCommand {
         confirmation.require(plan.next() == null
                 ? "Policy " + plan.policy() + " ends."
                 : "Policy " + plan.policy() + ", version " + plan.next() + ", comes in force.");
-        String _ = client.post("/v1/policy-plans/" + plan.plan() + "/apply", Map.of());
+        client.execute(PolicyCalls.applyPlan(plan.plan()));
         return plan;
     }
 
@@ -95,7 +97,7 @@ final class PolicyCommand {
             "%nExamples:", "  spillway policy list"})
     int list(@Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         try (AdminClient client = appliance.connect()) {
-            answer.print(out, client.get("/v1/policies", Map.of()), PolicyAnswer[].class, PolicyCommand::text);
+            answer.print(out, client, PolicyCalls.list(), PolicyCommand::text);
             return ExitCode.DONE;
         }
     }
@@ -106,8 +108,7 @@ final class PolicyCommand {
                     "  spillway policy history s3-lifecycle", "  spillway policy pause s3-lifecycle:logs"})
     int lifecycles(@Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         try (AdminClient client = appliance.connect()) {
-            answer.print(out, client.get("/v1/policies/lifecycles", Map.of()), LifecycleAnswer[].class,
-                    PolicyCommand::text);
+            answer.print(out, client, PolicyCalls.lifecycles(), PolicyCommand::text);
             return ExitCode.DONE;
         }
     }
@@ -163,16 +164,15 @@ final class PolicyCommand {
                     + " they are shown by: spillway policy lifecycles");
         }
         try (AdminClient client = appliance.connect()) {
-            answer.print(out, client.get(route(name), Map.of()), PolicyAnswer.class,
-                    policy -> """
-                            policy    %s, version %d, since %s
-                            state     %s; %s
-                            runs      %s
-                            moves     %s
-                            last run  %s
+            answer.print(out, client, PolicyCalls.show(validName(name)), policy -> """
+                    policy    %s, version %d, since %s
+                    state     %s; %s
+                    runs      %s
+                    moves     %s
+                    last run  %s
 
-                            %s""".formatted(policy.policy(), policy.version(), time(policy.since()), policy.state(),
-                            next(policy), policy.runs(), policy.window(), last(policy.last()), policy.text()));
+                    %s""".formatted(policy.policy(), policy.version(), time(policy.since()), policy.state(),
+                    next(policy), policy.runs(), policy.window(), last(policy.last()), policy.text()));
             return ExitCode.DONE;
         }
     }
@@ -186,7 +186,7 @@ final class PolicyCommand {
     int pause(@Parameters(paramLabel = "NAME", description = PAUSED) String name,
             @Option(names = "--account", paramLabel = "ACCOUNT", description = OF_ACCOUNT) @Nullable String account,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
-        return turn(name, account, "pause", appliance, answer);
+        return turn(name, account, PolicyCalls::pause, PolicyCalls::pauseLifecycles, appliance, answer);
     }
 
     @Command(description = "Lets a paused policy run again, from its next time on.", footer = {"%nExamples:",
@@ -194,10 +194,11 @@ final class PolicyCommand {
     int resume(@Parameters(paramLabel = "NAME", description = PAUSED) String name,
             @Option(names = "--account", paramLabel = "ACCOUNT", description = OF_ACCOUNT) @Nullable String account,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
-        return turn(name, account, "resume", appliance, answer);
+        return turn(name, account, PolicyCalls::resume, PolicyCalls::resumeLifecycles, appliance, answer);
     }
 
-    private int turn(String name, @Nullable String account, String how, ApplianceOptions appliance,
+    private int turn(String name, @Nullable String account, Function<String, Call<PolicyAnswer>> ofPolicy,
+            Function<Map<String, ?>, Call<LifecycleAnswer.Paused>> ofLifecycles, ApplianceOptions appliance,
             AnswerOptions answer) throws Exception {
         String bucket = name.startsWith(LIFECYCLES + ":") ? name.substring(LIFECYCLES.length() + 1) : null;
         if (account != null && !name.equals(LIFECYCLES)) {
@@ -208,12 +209,12 @@ final class PolicyCommand {
                 Map<String, String> whose = new HashMap<>();
                 whose.put("account", account);
                 whose.put("bucket", bucket);
-                String answered = client.post("/v1/policies/lifecycles/" + how, whose);
+                String answered = client.json(ofLifecycles.apply(whose));
                 LifecycleAnswer.Paused now = AdminClient.read(answered, LifecycleAnswer.Paused.class);
                 answer.print(out, answered, () -> text(now));
                 return now.still().isEmpty() ? ExitCode.DONE : ExitCode.PARTLY;
             }
-            answer.print(out, client.post(route(name) + "/" + how, Map.of()), PolicyAnswer.class,
+            answer.print(out, client, ofPolicy.apply(validName(name)),
                     policy -> "policy " + policy.policy() + " is " + policy.state() + "; " + next(policy) + "\n");
             return ExitCode.DONE;
         }
@@ -238,7 +239,7 @@ final class PolicyCommand {
     int history(@Parameters(paramLabel = "NAME", description = NAME) String name, @Mixin ApplianceOptions appliance,
             @Mixin AnswerOptions answer) throws Exception {
         try (AdminClient client = appliance.connect()) {
-            answer.print(out, client.get(route(name) + "/runs", Map.of()), RunAnswer[].class, PolicyCommand::history);
+            answer.print(out, client, PolicyCalls.runs(validName(name)), PolicyCommand::history);
             return ExitCode.DONE;
         }
     }
@@ -261,7 +262,7 @@ final class PolicyCommand {
         return table + (problems.isEmpty() ? "" : "\n" + problems);
     }
 
-    static String route(String policy) throws RefusedException {
+    static String validName(String policy) throws RefusedException {
         if (policy.startsWith(LIFECYCLES + ":")) {
             throw new RefusedException("the lifecycle rules of bucket " + policy.substring(LIFECYCLES.length() + 1)
                     + " run with those of all other buckets, by: spillway policy run " + LIFECYCLES
@@ -271,7 +272,7 @@ final class PolicyCommand {
         if (!policy.matches("[a-z0-9][a-z0-9-]{0,62}")) {
             throw new RefusedException("\"" + policy + "\" is no policy's name; spillway policy list shows them");
         }
-        return "/v1/policies/" + policy;
+        return policy;
     }
 
     /** The file that a policy stands in. */

@@ -3,11 +3,11 @@ package io.spillway.appliance.command;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Callable;
 
 import io.spillway.admin.AdminClient;
 import io.spillway.admin.PolicyAnswer;
+import io.spillway.admin.call.PolicyCalls;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -44,8 +44,7 @@ final class PolicyConvertCommand implements Callable<Integer> {
     public Integer call() throws Exception {
         String xml = BillOptions.read(file, "lifecycle configuration");
         try (AdminClient client = appliance.connect()) {
-            String answered = client.post("/v1/policies/from-lifecycle",
-                    Map.of("xml", xml, "policy", name, "buckets", buckets));
+            String answered = client.json(PolicyCalls.convert(xml, name, buckets));
             String policy = AdminClient.read(answered, PolicyAnswer.Written.class).text();
             // Not fitted to the terminal: a broken comment is no YAML, and a broken prefix is another one.
             out.print(answer.json() ? answered + "\n" : policy);

@@ -19,6 +19,7 @@ import io.spillway.admin.AdminClient.UnreachableException;
 import io.spillway.admin.PlanAnswer;
 import io.spillway.admin.PlanAnswer.ObjectEffect;
 import io.spillway.admin.PlanAnswer.ObjectsAnswer;
+import io.spillway.admin.call.PolicyCalls;
 import io.spillway.appliance.command.PolicyCommand.PolicyFile;
 import io.spillway.appliance.text.Paragraph;
 import io.spillway.appliance.text.TextTable;
@@ -90,10 +91,10 @@ final class PolicyPlanCommand implements Callable<Integer> {
     /** Has a change planned and waits for the end of it. */
     static PlanAnswer complete(AdminClient client, Map<String, Object> change, PrintWriter err)
             throws UnreachableException, RefusedException, InterruptedException {
-        PlanAnswer begun = AdminClient.read(client.post("/v1/policy-plans", change), PlanAnswer.class);
+        PlanAnswer begun = client.call(PolicyCalls.startPlan(change));
         PlanAnswer plan = Waiting.until(now -> !now.state().equals("running"), System.nanoTime() + LONGEST.toNanos(),
                 begun,
-                () -> AdminClient.read(client.get("/v1/policy-plans/" + begun.plan(), Map.of()), PlanAnswer.class),
+                () -> client.call(PolicyCalls.plan(begun.plan())),
                 now -> "looked at %,d objects".formatted(now.looked()), err);
         if (plan.state().equals("running")) {
             throw new RefusedException("the plan did not end within " + LONGEST.toHours() + " hours; is a disk slow?");
@@ -108,7 +109,7 @@ final class PolicyPlanCommand implements Callable<Integer> {
         Map<String, String> from = new HashMap<>();
         ObjectsAnswer page;
         do {
-            String answered = client.get("/v1/policy-plans/" + plan.plan() + "/objects", from);
+            String answered = client.json(PolicyCalls.plannedObjects(plan.plan(), from));
             page = AdminClient.read(answered, ObjectsAnswer.class);
             List<ObjectEffect> found = page.objects();
             if (!found.isEmpty()) {

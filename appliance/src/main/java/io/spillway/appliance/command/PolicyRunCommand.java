@@ -17,6 +17,7 @@ import io.spillway.admin.AdminClient.UnreachableException;
 import io.spillway.admin.OneOffRunAnswer;
 import io.spillway.admin.RunAnswer;
 import io.spillway.admin.RunAnswer.AskedAnswer;
+import io.spillway.admin.call.PolicyCalls;
 import io.spillway.appliance.command.PolicyPlanCommand.InstantConverter;
 import io.spillway.appliance.text.Paragraph;
 import io.spillway.appliance.text.TextTable;
@@ -92,14 +93,13 @@ final class PolicyRunCommand implements Callable<Integer> {
         Map<String, Object> request = new HashMap<>(
                 Map.of("text", PolicyCommand.PolicyFile.read(Path.of(name)).text(), "dryRun", dryRun));
         at.ifPresent(instant -> request.put("at", instant.toString()));
-        Heard begun = Heard.of(client.post("/v1/policies/runs", request));
-        String route = "/v1/policies/runs/" + begun.run().run();
+        Heard begun = Heard.of(client.json(PolicyCalls.startOneOffRun(request)));
         Heard over = Waiting.until(now -> !now.run().state().equals("running"), end, begun,
-                () -> Heard.of(client.get(route, Map.of())),
+                () -> Heard.of(client.json(PolicyCalls.oneOffRun(begun.run().run()))),
                 now -> "looked at " + Plural.count(now.run().objects(), "object"), err);
         return waiting.wanted() && !dryRun && over.run().state().equals("done")
                 ? Waiting.until(now -> Boolean.TRUE.equals(now.run().settled()), end, over,
-                        () -> Heard.of(client.post(route + "/settle", Map.of("seconds", PATIENCE_SECONDS))),
+                        () -> Heard.of(client.json(PolicyCalls.settleOneOffRun(begun.run().run(), PATIENCE_SECONDS))),
                         now -> "%,d moves are open".formatted(count(now.run().numbered(), OPEN)), err).json()
                 : over.json();
     }
@@ -114,16 +114,13 @@ final class PolicyRunCommand implements Callable<Integer> {
     private RunAnswer run(AdminClient client) throws UnreachableException, RefusedException, InterruptedException {
         PrintWriter err = spec.commandLine().getErr();
         long end = waiting.end();
-        String runs = PolicyCommand.route(name) + "/runs";
-        AskedAnswer asked = AdminClient.read(client.post(runs,
-                at.<Map<String, Object>>map(instant -> Map.of("at", instant.toString())).orElse(Map.of())),
-                AskedAnswer.class);
+        AskedAnswer asked = client.call(PolicyCalls.startRun(PolicyCommand.validName(name),
+                at.<Map<String, Object>>map(instant -> Map.of("at", instant.toString())).orElse(Map.of())));
         if (asked.note() != null) {
             err.println(asked.note());
         }
-        String route = runs + "/" + asked.run().run();
         RunAnswer run = Waiting.until(now -> !now.isOpen(), end, asked.run(),
-                () -> AdminClient.read(client.get(route, Map.of()), RunAnswer.class),
+                () -> client.call(PolicyCalls.run(PolicyCommand.validName(name), asked.run().run())),
                 now -> now.state().equals("waiting")
                         ? "waits for other runs to end"
                         : "looked at %s in %s".formatted(Plural.count(now.looked(), "object"),
@@ -131,8 +128,8 @@ final class PolicyRunCommand implements Callable<Integer> {
                 err);
         return waiting.wanted() && run.state().equals("done")
                 ? Waiting.until(now -> Boolean.TRUE.equals(now.settled()), end, run,
-                        () -> AdminClient.read(client.post(route + "/settle", Map.of("seconds", PATIENCE_SECONDS)),
-                                RunAnswer.class),
+                        () -> client.call(
+                                PolicyCalls.settle(PolicyCommand.validName(name), asked.run().run(), PATIENCE_SECONDS)),
                         now -> "%,d moves are open%s".formatted(count(now, OPEN), waitsFor(now)), err)
                 : run;
     }

@@ -5,11 +5,11 @@ import java.util.HashMap;
 import java.util.Map;
 
 import io.spillway.admin.AccountAnswer;
-import io.spillway.admin.AccountAnswer.RemovedAccountAnswer;
 import io.spillway.admin.AccountAnswer.Share;
 import io.spillway.admin.AdminClient;
 import io.spillway.admin.BucketAnswer;
 import io.spillway.admin.RecoveryAnswer.ShredAnswer;
+import io.spillway.admin.call.AccountCalls;
 import io.spillway.appliance.text.Paragraph;
 import io.spillway.appliance.text.TextTable;
 import io.spillway.cluster.api.text.DataSize;
@@ -42,7 +42,7 @@ final class QuotaCommands {
                         "  spillway account list", "  spillway account list --json"})
         int list(@Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
             try (AdminClient client = appliance.connect()) {
-                answer.print(out, client.get("/v1/accounts", Map.of()), AccountAnswer[].class, AccountCommand::text);
+                answer.print(out, client, AccountCalls.list(), AccountCommand::text);
             }
             return ExitCode.DONE;
         }
@@ -69,8 +69,7 @@ final class QuotaCommands {
                         "say which limit: --buckets, --objects, --bytes or --uploads");
             }
             try (AdminClient client = appliance.connect()) {
-                answer.print(out, client.post("/v1/accounts/" + AdminClient.encode(account) + "/quota", limits),
-                        AccountAnswer.class, changed -> text(changed));
+                answer.print(out, client, AccountCalls.setQuota(account, limits), changed -> text(changed));
             }
             return ExitCode.DONE;
         }
@@ -83,8 +82,8 @@ final class QuotaCommands {
             try (AdminClient client = appliance.connect()) {
                 confirmation.require("Account " + account
                         + " goes, and its access keys stop working. An account with buckets stays as it is.");
-                answer.print(out, client.delete("/v1/accounts/" + AdminClient.encode(account)),
-                        RemovedAccountAnswer.class, removed -> "account %s is removed, and its access keys: %d%n"
+                answer.print(out, client, AccountCalls.remove(account),
+                        removed -> "account %s is removed, and its access keys: %d%n"
                                 .formatted(removed.account(), removed.keys()));
             }
             return ExitCode.DONE;
@@ -103,7 +102,7 @@ final class QuotaCommands {
                 confirmation.requireWord("Every object of account " + account
                         + " that is in an encrypted target only is lost for ever. Nothing brings it back: no backup, no"
                         + " recovery key, nobody.", account);
-                String answered = client.post("/v1/accounts/" + AdminClient.encode(account) + "/shreds", Map.of());
+                String answered = client.json(AccountCalls.shred(account));
                 ShredAnswer shredded = AdminClient.read(answered, ShredAnswer.class);
                 answer.print(out, answered, () -> text(shredded));
                 return shredded.left().isEmpty() ? ExitCode.DONE : ExitCode.PARTLY;
@@ -152,10 +151,12 @@ final class QuotaCommands {
                 @Option(names = "--objects", paramLabel = "N", description = "Objects.") @Nullable String objects,
                 @Option(names = "--bytes", paramLabel = "SIZE", description = "Bytes, such as 500GiB.") @Nullable String bytes,
                 @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
-            String route = "/v1/buckets/" + AdminClient.encode(bucket) + "/quota";
             Map<String, String> limits = limits(spec, objects, bytes);
             try (AdminClient client = appliance.connect()) {
-                answer.print(out, limits.isEmpty() ? client.get(route, Map.of()) : client.post(route, limits),
+                answer.print(out,
+                        limits.isEmpty()
+                                ? client.json(AccountCalls.bucketQuota(bucket))
+                                : client.json(AccountCalls.setBucketQuota(bucket, limits)),
                         BucketAnswer.class, BucketCommand::text);
             }
             return ExitCode.DONE;

@@ -16,6 +16,7 @@ import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.admin.AdminClient.UnreachableException;
 import io.spillway.admin.RecallAnswer;
 import io.spillway.admin.RecallJobAnswer;
+import io.spillway.admin.call.RecallCalls;
 import io.spillway.appliance.command.ExplainCommand.ObjectPath;
 import io.spillway.appliance.command.PolicyPlanCommand.InstantConverter;
 import io.spillway.appliance.text.Paragraph;
@@ -152,8 +153,7 @@ final class RecallCommand implements Callable<Integer> {
 
     private int one(AdminClient client, Map<String, Object> request)
             throws UnreachableException, RefusedException, InterruptedException {
-        Waiting.Question<RecallAnswer> question = () -> AdminClient.read(client.post("/v1/recalls", request),
-                RecallAnswer.class);
+        Waiting.Question<RecallAnswer> question = () -> client.call(RecallCalls.recallObject(request));
         RecallAnswer asked = ask(question);
         RecallAnswer result = waiting.wanted()
                 ? Waiting.until(now -> now.planned() + now.busy() == 0, waiting.end(), asked, question,
@@ -205,17 +205,14 @@ final class RecallCommand implements Callable<Integer> {
 
     private int job(AdminClient client, Map<String, Object> request) throws Exception {
         PrintWriter err = spec.commandLine().getErr();
-        RecallJobAnswer begun = AdminClient.read(client.post("/v1/recall-jobs", request),
-                RecallJobAnswer.class);
-        String route = "/v1/recall-jobs/" + begun.recall();
-        Waiting.Question<RecallJobAnswer> question = () -> AdminClient.read(client.get(route, Map.of()),
-                RecallJobAnswer.class);
+        RecallJobAnswer begun = client.call(RecallCalls.plan(request));
+        Waiting.Question<RecallJobAnswer> question = () -> client.call(RecallCalls.show(begun.recall()));
         RecallJobAnswer counted = Waiting.until(now -> !now.state().equals("counting"),
                 System.nanoTime() + COUNTING.toNanos(), begun, question,
                 now -> "%,d objects so far".formatted(now.objects()), err);
         if (plan || counted.isOver()) {
             if (plan) {
-                client.post(route + "/cancel", Map.of());
+                client.execute(RecallCalls.cancel(begun.recall()));
             }
             answer.print(out, json(counted), () -> plan(counted));
             return ExitCode.DONE;
@@ -226,10 +223,10 @@ final class RecallCommand implements Callable<Integer> {
                 confirmation.require("This is paid for.");
             }
         } catch (RefusedException e) {
-            client.post(route + "/cancel", Map.of());
+            client.execute(RecallCalls.cancel(begun.recall()));
             throw e;
         }
-        RecallJobAnswer running = AdminClient.read(client.post(route + "/resume", Map.of()), RecallJobAnswer.class);
+        RecallJobAnswer running = client.call(RecallCalls.resume(begun.recall()));
         RecallJobAnswer last = waiting.wanted()
                 ? Waiting.until(RecallJobAnswer::isOver, waiting.end(), running, question,
                         now -> "%,d of %,d objects are not here yet".formatted(now.left(), now.objects()), err)

@@ -2,10 +2,11 @@ package io.spillway.appliance.command;
 
 import java.io.PrintWriter;
 import java.util.List;
-import java.util.Map;
 
 import io.spillway.admin.AdminClient;
+import io.spillway.admin.Call;
 import io.spillway.admin.RecallJobAnswer;
+import io.spillway.admin.call.RecallCalls;
 import io.spillway.appliance.text.Paragraph;
 import io.spillway.appliance.text.TextTable;
 import io.spillway.cluster.api.text.DataSize;
@@ -28,8 +29,7 @@ final class RecallsCommand {
             "  spillway recalls list", "  spillway recalls list --json"})
     int list(@Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         try (AdminClient client = appliance.connect()) {
-            answer.print(out, client.get("/v1/recall-jobs", Map.of()), RecallJobAnswer[].class,
-                    recalls -> text(List.of(recalls)));
+            answer.print(out, client, RecallCalls.list(), recalls -> text(List.of(recalls)));
         }
         return ExitCode.DONE;
     }
@@ -38,14 +38,14 @@ final class RecallsCommand {
             "%nExamples:", "  spillway recalls pause 01a29a3997b489705affba78c1d0782d"})
     int pause(@Parameters(paramLabel = "RECALL", description = RECALL) String recall,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
-        return change(recall, "pause", appliance, answer);
+        return change(RecallCalls.pause(recall), appliance, answer);
     }
 
     @Command(description = "Lets a recall go on after a pause, or begin after it was counted.", footer = {
             "%nExamples:", "  spillway recalls resume 01a29a3997b489705affba78c1d0782d"})
     int resume(@Parameters(paramLabel = "RECALL", description = RECALL) String recall,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
-        return change(recall, "resume", appliance, answer);
+        return change(RecallCalls.resume(recall), appliance, answer);
     }
 
     @Command(description = {"Gives up what is not here yet. What is here stays.",
@@ -53,14 +53,13 @@ final class RecallsCommand {
                     "  spillway recalls cancel 01a29a3997b489705affba78c1d0782d"})
     int cancel(@Parameters(paramLabel = "RECALL", description = RECALL) String recall,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
-        return change(recall, "cancel", appliance, answer);
+        return change(RecallCalls.cancel(recall), appliance, answer);
     }
 
-    private int change(String recall, String what, ApplianceOptions appliance, AnswerOptions answer)
+    private int change(Call<RecallJobAnswer> call, ApplianceOptions appliance, AnswerOptions answer)
             throws Exception {
         try (AdminClient client = appliance.connect()) {
-            answer.print(out, client.post("/v1/recall-jobs/" + AdminClient.encode(recall) + "/" + what, Map.of()),
-                    RecallJobAnswer.class, changed -> text(List.of(changed)));
+            answer.print(out, client, call, changed -> text(List.of(changed)));
         }
         return ExitCode.DONE;
     }

@@ -6,12 +6,12 @@ import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Map;
 import java.util.Optional;
 
 import io.spillway.admin.AdminClient;
 import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.admin.RecoveryAnswer;
+import io.spillway.admin.call.AccessCalls;
 import io.spillway.appliance.text.Paragraph;
 import io.spillway.tiering.keys.RecoveryKey;
 import picocli.CommandLine.Command;
@@ -40,8 +40,8 @@ final class RecoveryCommand {
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         RecoveryKey key = file.isPresent() ? read(file.get()) : ask();
         try (AdminClient client = appliance.connect()) {
-            answer.print(out, client.post("/v1/recovery/checks", Map.of("publicHalf", key.publicHalf().hex())),
-                    RecoveryAnswer.class, confirmed -> "this is the recovery key of this node\n"
+            answer.print(out, client, AccessCalls.checkRecoveryKey(key.publicHalf().hex()),
+                    confirmed -> "this is the recovery key of this node\n"
                             + confirmed.left().stream().map(Paragraph::of).reduce("", String::concat));
         }
         return ExitCode.DONE;
@@ -57,7 +57,7 @@ final class RecoveryCommand {
             confirmation.require(
                     "The recovery key that you have now will open nothing any more, once you have confirmed the"
                             + " new one.");
-            String answered = client.post("/v1/recovery/renewals", Map.of());
+            String answered = client.json(AccessCalls.rotateRecoveryKey());
             RecoveryAnswer renewed = AdminClient.read(answered, RecoveryAnswer.class);
             answer.print(out, answered, () -> shown(String.valueOf(renewed.recoveryKey()))
                     + renewed.left().stream().map(Paragraph::of).reduce("", String::concat));

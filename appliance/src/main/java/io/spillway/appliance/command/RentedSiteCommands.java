@@ -14,7 +14,8 @@ import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.admin.AdminClient.UnreachableException;
 import io.spillway.admin.SiteAnswer;
 import io.spillway.admin.SiteAnswer.BucketAnswer;
-import io.spillway.admin.StatusAnswer;
+import io.spillway.admin.call.ClusterCalls;
+import io.spillway.admin.call.SiteCalls;
 import io.spillway.appliance.text.Progress;
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cloud.api.machine.RentedMachines.Machine;
@@ -33,7 +34,6 @@ import picocli.CommandLine.Spec;
  * that the appliance needs no right to rent machines.
  */
 final class RentedSiteCommands {
-    private static final String ROUTE = "/v1/site";
     /** How long a launch waits for the initial replication. */
     private static final Duration TIMEOUT = Duration.ofMinutes(15);
     private static final long POLL_SECONDS = 2;
@@ -71,7 +71,7 @@ final class RentedSiteCommands {
             try (AdminClient client = appliance.connect();
                     Progress progress = new Progress(spec.commandLine().getErr());
                     SiteInstance instance = new SiteInstance(name, provider, region,
-                            AdminClient.read(client.get("/v1/status", Map.of()), StatusAnswer.class).cluster(),
+                            client.call(ClusterCalls.status()).cluster(),
                             progress::say)) {
                 work.with(client, instance, progress);
                 return ExitCode.DONE;
@@ -83,7 +83,7 @@ final class RentedSiteCommands {
     }
 
     private static SiteAnswer site(AdminClient appliance) throws UnreachableException, RefusedException {
-        return AdminClient.read(appliance.get(ROUTE, Map.of()), SiteAnswer.class);
+        return appliance.call(SiteCalls.status());
     }
 
     @Command(name = "launch", description = {
@@ -144,8 +144,7 @@ final class RentedSiteCommands {
             if (now.name() == null) {
                 instance.pair((endpoint, token) -> {
                     try {
-                        String _ = appliance.post(ROUTE,
-                                Map.of("name", rented.name, "endpoint", endpoint, "token", token, "self", "primary"));
+                        appliance.execute(SiteCalls.add(rented.name, endpoint, token, "primary"));
                         return Optional.empty();
                     } catch (RefusedException e) {
                         return Optional.of(String.valueOf(e.getMessage()));
@@ -162,7 +161,7 @@ final class RentedSiteCommands {
                 if (!ending.isEmpty()) {
                     confirmation.require(ending);
                 }
-                String _ = appliance.post(ROUTE + "/buckets", Map.of("patterns", patterns));
+                appliance.execute(SiteCalls.replicate(patterns));
             }
             long end = System.nanoTime() + TIMEOUT.toNanos();
             SiteAnswer now = site(appliance);
@@ -245,7 +244,7 @@ final class RentedSiteCommands {
                                     + rented.name);
                 }
                 String endpoint = instance.start(from);
-                String _ = appliance.post(ROUTE + "/endpoint", Map.of("endpoint", endpoint));
+                appliance.execute(SiteCalls.setEndpoint(endpoint));
                 progress.close();
                 out.println("site " + rented.name + " runs, at " + endpoint
                         + "; see how far it is with: spillway site status");
@@ -286,7 +285,7 @@ final class RentedSiteCommands {
                         + SiteCommand.reliedOn(now));
                 if (paired) {
                     // First: if the rest breaks, this command finds the machine again, and nothing calls it meanwhile.
-                    String _ = appliance.delete(ROUTE);
+                    appliance.execute(SiteCalls.remove());
                 }
                 progress.say("removing the machine");
                 instance.terminate();

@@ -8,6 +8,7 @@ import io.spillway.admin.AdminClient;
 import io.spillway.admin.ServicesAnswer;
 import io.spillway.admin.ServicesAnswer.NodeService;
 import io.spillway.admin.ServicesAnswer.VolumeService;
+import io.spillway.admin.call.ClusterCalls;
 import io.spillway.appliance.text.Paragraph;
 import io.spillway.appliance.text.TextTable;
 import picocli.CommandLine.Command;
@@ -20,7 +21,6 @@ import picocli.CommandLine.Parameters;
         "100 is best. What has 0 gets no new bytes, or is not read while there is another copy."}, synopsisSubcommandLabel = "[lock | drain | decommission | lost | unlock]", footer = {
                 "%nExamples:", "  spillway services", "  spillway services drain 0b1c7f0e-8f0e-4a57-9b58-3a3f1d1f6b11"})
 final class ServicesCommand implements Callable<Integer> {
-    private static final String ROUTE = "/v1/services";
 
     @Mixin
     private final ApplianceOptions appliance = new ApplianceOptions();
@@ -35,7 +35,7 @@ final class ServicesCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         try (AdminClient client = appliance.connect()) {
-            answer.print(out, client.get(ROUTE, Map.of()), ServicesAnswer.class, ServicesCommand::text);
+            answer.print(out, client, ClusterCalls.services(), ServicesCommand::text);
         }
         return ExitCode.DONE;
     }
@@ -107,7 +107,7 @@ final class ServicesCommand implements Callable<Integer> {
             @Parameters(paramLabel = "ID", description = "Of the node or volume, as \"services\" lists it.") String id,
             @Mixin ApplianceOptions appliance) throws Exception {
         try (AdminClient client = appliance.connect()) {
-            String _ = client.delete(ROUTE + "/" + AdminClient.encode(id) + "/mark");
+            client.execute(ClusterCalls.unmark(id));
         }
         out.println(id + " is used as before");
         return ExitCode.DONE;
@@ -115,7 +115,7 @@ final class ServicesCommand implements Callable<Integer> {
 
     private int mark(String id, Map<String, Object> mark, ApplianceOptions appliance, String done) throws Exception {
         try (AdminClient client = appliance.connect()) {
-            String _ = client.post(ROUTE + "/" + AdminClient.encode(id) + "/mark", mark);
+            client.execute(ClusterCalls.mark(id, mark));
         }
         out.println(Paragraph.of(done).strip());
         return ExitCode.DONE;

@@ -17,10 +17,9 @@ import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.admin.SiteAnswer;
 import io.spillway.admin.SiteAnswer.BucketAnswer;
 import io.spillway.admin.SiteAnswer.DrillAnswer;
-import io.spillway.admin.SiteAnswer.EndingAnswer;
-import io.spillway.admin.SiteAnswer.InvitationAnswer;
 import io.spillway.admin.SiteAnswer.ProofAnswer;
-import io.spillway.admin.StatusAnswer;
+import io.spillway.admin.call.ClusterCalls;
+import io.spillway.admin.call.SiteCalls;
 import io.spillway.appliance.text.TextTable;
 import io.spillway.cluster.api.name.Shell;
 import org.jspecify.annotations.Nullable;
@@ -37,7 +36,6 @@ import picocli.CommandLine.Parameters;
 final class SiteCommand {
     /** Names in a line. */
     private static final int SHOWN = 10;
-    private static final String ROUTE = "/v1/site";
 
     private final PrintWriter out;
 
@@ -53,10 +51,9 @@ final class SiteCommand {
             @Option(names = "--invitation", paramLabel = "TOKEN", description = "Use this token, which the other site knows already; at least 20 characters.") @Nullable String token,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         try (AdminClient client = appliance.connect()) {
-            URI here = address(AdminClient.read(client.get("/v1/status", Map.of()), StatusAnswer.class).s3());
+            URI here = address(client.call(ClusterCalls.status()).s3());
             boolean local = InetAddress.getByName(here.getHost()).isLoopbackAddress();
-            answer.print(out, client.post(ROUTE + "/invitations", token == null ? Map.of() : Map.of("token", token)),
-                    InvitationAnswer.class,
+            answer.print(out, client, SiteCalls.invite(token == null ? Map.of() : Map.of("token", token)),
                     invitation -> "at the other site, type this. \"second\" is what this site will be called there. "
                             + (local
                                     ? "No other machine reaches this address: set s3.address first, unless both sites are on"
@@ -88,10 +85,8 @@ final class SiteCommand {
             @Option(names = "--as", paramLabel = "NAME", defaultValue = "primary", description = "What this site is called there: primary, if not given.") String self,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         try (AdminClient client = appliance.connect()) {
-            answer.print(out,
-                    client.post(ROUTE, Map.of("name", name, "endpoint", endpoint, "token", token, "self", self)),
-                    SiteAnswer.class, site -> "site " + site.name()
-                            + " follows; say what it gets with: spillway site replicate --buckets 'raw-*'\n");
+            answer.print(out, client, SiteCalls.add(name, endpoint, token, self), site -> "site " + site.name()
+                    + " follows; say what it gets with: spillway site replicate --buckets 'raw-*'\n");
         }
         return ExitCode.DONE;
     }
@@ -102,7 +97,7 @@ final class SiteCommand {
             @Parameters(paramLabel = "URL", description = "Its S3 port. Of several nodes, one for each, with commas between them.") String endpoint,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         try (AdminClient client = appliance.connect()) {
-            answer.print(out, client.post(ROUTE + "/endpoint", Map.of("endpoint", endpoint)), SiteAnswer.class,
+            answer.print(out, client, SiteCalls.setEndpoint(endpoint),
                     site -> "site " + site.name() + " is called at " + site.endpoint() + "\n");
         }
         return ExitCode.DONE;
@@ -136,7 +131,7 @@ final class SiteCommand {
                                 + " --again");
             }
             if (ended != null) {
-                answer.print(out, client.post(ROUTE + "/buckets/end", Map.of("buckets", ended)), SiteAnswer.class,
+                answer.print(out, client, SiteCalls.endReplication(ended),
                         site -> ended.stream().map(bucket -> "bucket " + bucket + " is no longer replicated; site "
                                 + site.name() + " keeps its copy as it is. To replicate it again:"
                                 + " spillway site replicate --again " + bucket + "\n").collect(Collectors.joining()));
@@ -151,7 +146,7 @@ final class SiteCommand {
             if (!consequences.isEmpty()) {
                 confirmation.require(consequences);
             }
-            answer.print(out, client.post(ROUTE + "/buckets", buckets), SiteAnswer.class,
+            answer.print(out, client, SiteCalls.replicate(buckets),
                     site -> "site " + site.name() + " gets the buckets " + String.join(", ", site.patterns())
                             + "; see how far it is with: spillway site status\n" + kept(site));
         }
@@ -163,7 +158,7 @@ final class SiteCommand {
         if (!buckets.containsKey("patterns")) {
             return "";
         }
-        List<String> ending = AdminClient.read(client.post(ROUTE + "/buckets/check", buckets), EndingAnswer.class)
+        List<String> ending = client.call(SiteCalls.checkSelection(buckets))
                 .buckets();
         return ending.isEmpty()
                 ? ""
@@ -172,7 +167,7 @@ final class SiteCommand {
     }
 
     private static void requireSite(AdminClient client, @Nullable String name) throws Exception {
-        SiteAnswer site = AdminClient.read(client.get(ROUTE, Map.of()), SiteAnswer.class);
+        SiteAnswer site = client.call(SiteCalls.status());
         if (name != null && !name.equals(site.name())) {
             throw new RefusedException("there is no site " + name
                     + (site.name() == null
@@ -188,8 +183,7 @@ final class SiteCommand {
             @Option(names = "--late", description = "Name up to a hundred late objects of each bucket, and not ten in all.") boolean late,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         try (AdminClient client = appliance.connect()) {
-            answer.print(out, client.get(ROUTE, Map.of()), SiteAnswer.class,
-                    site -> text(site, late ? Integer.MAX_VALUE : SHOWN));
+            answer.print(out, client, SiteCalls.status(), site -> text(site, late ? Integer.MAX_VALUE : SHOWN));
         }
         return ExitCode.DONE;
     }
@@ -203,7 +197,7 @@ final class SiteCommand {
             @Mixin Confirmation confirmation, @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer)
             throws Exception {
         try (AdminClient client = appliance.connect()) {
-            SiteAnswer now = AdminClient.read(client.get(ROUTE, Map.of()), SiteAnswer.class);
+            SiteAnswer now = client.call(SiteCalls.status());
             if (!lost && now.name() != null && !now.role().equals("WRITES")) {
                 confirmation
                         .require("Site " + now.name() + " ends its writes, sends the rest, and follows. Nothing will be"
@@ -222,7 +216,7 @@ final class SiteCommand {
                         + incomplete(now) + " Clients must no longer reach site " + now.name() + ".");
             }
             Map<String, Object> promotion = new HashMap<>(Map.of("lost", lost));
-            answer.print(out, client.post(ROUTE + "/promotions", promotion), SiteAnswer.class,
+            answer.print(out, client, SiteCalls.promote(promotion),
                     site -> "this site takes the writes now; send the clients here\n");
         }
         return ExitCode.DONE;
@@ -235,7 +229,7 @@ final class SiteCommand {
     int failBack(@Mixin Confirmation confirmation, @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer)
             throws Exception {
         try (AdminClient client = appliance.connect()) {
-            SiteAnswer now = AdminClient.read(client.get(ROUTE, Map.of()), SiteAnswer.class);
+            SiteAnswer now = client.call(SiteCalls.status());
             if ("FOLLOWS".equals(now.role()) && now.left() > 0) {
                 confirmation.require(now.left() + " objects were left behind here when site " + now.name()
                         + " was chosen, and nobody has decided over them. Later, each has to be taken by its key. Better"
@@ -244,7 +238,7 @@ final class SiteCommand {
                 confirmation
                         .require("Clients write at site " + now.name() + " now. From then on they have to write here.");
             }
-            answer.print(out, client.post(ROUTE + "/fail-backs", Map.of()), ProofAnswer.class,
+            answer.print(out, client, SiteCalls.failBack(),
                     proof -> text(proof) + "this site takes the writes now; send the clients here\n");
         }
         return ExitCode.DONE;
@@ -265,8 +259,8 @@ final class SiteCommand {
                     "%nExample:", "  spillway site verify --json > certificate.json"})
     int verify(@Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         try (AdminClient client = appliance.connect()) {
-            String proof = client.post(ROUTE + "/proofs", Map.of());
-            String alone = alone(AdminClient.read(client.get(ROUTE, Map.of()), SiteAnswer.class));
+            String proof = client.json(SiteCalls.verify());
+            String alone = alone(client.call(SiteCalls.status()));
             answer.print(out, proof, ProofAnswer.class, compared -> text(compared) + alone);
         }
         return ExitCode.DONE;
@@ -289,7 +283,7 @@ final class SiteCommand {
                     "%nExample:", "  spillway site drill --json > drill.json"})
     int drill(@Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         try (AdminClient client = appliance.connect()) {
-            String drill = client.post(ROUTE + "/drills", Map.of());
+            String drill = client.json(SiteCalls.drill());
             answer.print(out, drill, DrillAnswer.class, SiteCommand::text);
             return AdminClient.read(drill, DrillAnswer.class).ready() ? ExitCode.DONE : ExitCode.PARTLY;
         }
@@ -315,8 +309,8 @@ final class SiteCommand {
     int remove(@Mixin Confirmation confirmation, @Mixin ApplianceOptions appliance) throws Exception {
         try (AdminClient client = appliance.connect()) {
             confirmation.require("This site will no longer follow, nor be followed, and takes writes of its own."
-                    + reliedOn(AdminClient.read(client.get(ROUTE, Map.of()), SiteAnswer.class)));
-            String _ = client.delete(ROUTE);
+                    + reliedOn(client.call(SiteCalls.status())));
+            client.execute(SiteCalls.remove());
         }
         out.println("this site is alone now");
         out.flush();

@@ -5,7 +5,6 @@ import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 
@@ -16,6 +15,8 @@ import io.spillway.admin.StatusAnswer.Account;
 import io.spillway.admin.StatusAnswer.Target;
 import io.spillway.admin.StatusAnswer.Volume;
 import io.spillway.admin.StatusAnswer.Warning;
+import io.spillway.admin.call.ClusterCalls;
+import io.spillway.admin.call.SiteCalls;
 import io.spillway.appliance.text.Paragraph;
 import io.spillway.appliance.text.TextTable;
 import io.spillway.cluster.api.text.DataSize;
@@ -48,10 +49,10 @@ final class StatusCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         try (AdminClient client = appliance.connect()) {
-            String status = client.get("/v1/status", Map.of());
+            String status = client.json(ClusterCalls.status());
             String site = answer.json()
                     ? ""
-                    : site(AdminClient.read(client.get("/v1/site", Map.of()), SiteAnswer.class));
+                    : site(client.call(SiteCalls.status()));
             answer.print(out, status, StatusAnswer.class, known -> text(known, site));
         }
         return ExitCode.DONE;

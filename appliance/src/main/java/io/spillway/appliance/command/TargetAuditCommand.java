@@ -4,7 +4,6 @@ import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Locale;
-import java.util.Map;
 import java.util.concurrent.Callable;
 
 import io.spillway.admin.AdminClient;
@@ -12,6 +11,7 @@ import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.admin.AdminClient.UnreachableException;
 import io.spillway.admin.TargetAuditAnswer;
 import io.spillway.admin.TargetAuditAnswer.Stray;
+import io.spillway.admin.call.TargetCalls;
 import io.spillway.appliance.text.Paragraph;
 import io.spillway.cluster.api.text.DataSize;
 import io.spillway.cluster.api.text.Plural;
@@ -52,8 +52,7 @@ final class TargetAuditCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         try (AdminClient client = appliance.connect()) {
-            TargetAuditAnswer begun = AdminClient.read(client.post("/v1/target-audits", Map.of("target", target)),
-                    TargetAuditAnswer.class);
+            TargetAuditAnswer begun = client.call(TargetCalls.startAudit(target));
             TargetAuditAnswer audit = Waiting.until(now -> !now.state().equals("running"),
                     System.nanoTime() + LONGEST.toNanos(), begun, () -> find(client),
                     now -> "%,d objects are looked at, %s read so far".formatted(now.objects(),
@@ -65,7 +64,7 @@ final class TargetAuditCommand implements Callable<Integer> {
     }
 
     private TargetAuditAnswer find(AdminClient client) throws UnreachableException, RefusedException {
-        return Arrays.stream(AdminClient.read(client.get("/v1/target-audits", Map.of()), TargetAuditAnswer[].class))
+        return Arrays.stream(client.call(TargetCalls.audits()))
                 .filter(audit -> audit.target().equals(target)).findFirst()
                 .orElseThrow(() -> new RefusedException(
                         "target " + target + " is not there, or only read from here; see: spillway target list"));

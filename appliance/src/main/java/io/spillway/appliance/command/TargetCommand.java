@@ -18,6 +18,7 @@ import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.admin.EvacuationAnswer;
 import io.spillway.admin.TargetAnswer;
 import io.spillway.admin.TargetGarbage;
+import io.spillway.admin.call.TargetCalls;
 import io.spillway.appliance.credentials.CredentialsFile;
 import io.spillway.appliance.text.Paragraph;
 import io.spillway.appliance.text.TextTable;
@@ -76,20 +77,19 @@ final class TargetCommand {
         }
         accounts.ifPresent(names -> more.put("accounts", names));
         try (AdminClient client = appliance.connect()) {
-            answer.print(out, client.post("/v1/targets", target.request(name, more)), TargetAnswer.class,
-                    added -> readOnly
-                            ? "target %s is %s, and is only read from here%n".formatted(added.name(), added.where())
-                            : "target %s is %s; readers see its class as %s; %sencryption is %s%n".formatted(
-                                    added.name(),
-                                    added.where(), added.storageClass(),
-                                    added.layout().equals("native")
-                                            ? "each object comes there under its own name; "
-                                            : "",
-                                    added.encryption().equals("on") || added.type().equals("directory")
-                                            ? added.encryption()
-                                            : "off: names and bytes come there in plain from now on")
-                                    + details(added)
-                                    + (added.recoveryKey() == null ? "" : RecoveryCommand.shown(added.recoveryKey())));
+            answer.print(out, client, TargetCalls.add(target.request(name, more)), added -> readOnly
+                    ? "target %s is %s, and is only read from here%n".formatted(added.name(), added.where())
+                    : "target %s is %s; readers see its class as %s; %sencryption is %s%n".formatted(
+                            added.name(),
+                            added.where(), added.storageClass(),
+                            added.layout().equals("native")
+                                    ? "each object comes there under its own name; "
+                                    : "",
+                            added.encryption().equals("on") || added.type().equals("directory")
+                                    ? added.encryption()
+                                    : "off: names and bytes come there in plain from now on")
+                            + details(added)
+                            + (added.recoveryKey() == null ? "" : RecoveryCommand.shown(added.recoveryKey())));
         }
         return ExitCode.DONE;
     }
@@ -99,7 +99,7 @@ final class TargetCommand {
                     "  spillway target list --json"})
     int list(@Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         try (AdminClient client = appliance.connect()) {
-            answer.print(out, client.get("/v1/targets", Map.of()), TargetAnswer[].class, TargetCommand::text);
+            answer.print(out, client, TargetCalls.list(), TargetCommand::text);
         }
         return ExitCode.DONE;
     }
@@ -170,7 +170,7 @@ final class TargetCommand {
         }
         given.put("name", name);
         try (AdminClient client = appliance.connect()) {
-            answer.print(out, client.post("/v1/targets/paces", given), TargetAnswer.class,
+            answer.print(out, client, TargetCalls.setRateLimit(given),
                     target -> "target %s is used %s%n".formatted(target.name(),
                             target.pace() == null ? "as fast as it can be" : "with at most " + target.pace()));
         }
@@ -188,8 +188,7 @@ final class TargetCommand {
             @Option(names = "--remove", paramLabel = "NAMES", description = "Accounts that may no longer. What has begun to move arrives.") Optional<String> remove,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         try (AdminClient client = appliance.connect()) {
-            answer.print(out, client.post("/v1/targets/accounts", Map.of("name", name, "add",
-                    names(add), "remove", names(remove))), TargetAnswer.class,
+            answer.print(out, client, TargetCalls.changeAccounts(name, names(add), names(remove)),
                     target -> "lifecycle rules of %s may move objects to target %s%n".formatted(users(target),
                             target.name()));
         }
@@ -223,12 +222,11 @@ final class TargetCommand {
         if ((to.isPresent() ? 1 : 0) + (pause ? 1 : 0) + (stop ? 1 : 0) > 1) {
             throw new RefusedException("give one of --to, --pause and --stop");
         }
-        String path = "/v1/evacuations/" + AdminClient.encode(name);
         try (AdminClient client = appliance.connect()) {
             Map<String, String> other = to.map(target -> Map.of("to", target)).orElse(Map.of());
-            EvacuationAnswer now = AdminClient.read(client.get(path, other), EvacuationAnswer.class);
+            EvacuationAnswer now = client.call(TargetCalls.evacuation(name, other));
             if (stop) {
-                client.delete(path);
+                client.execute(TargetCalls.cancelEvacuation(name));
             } else if (to.isPresent()) {
                 confirmation.require(plan(now));
                 if (confirmation.isGiven()) {
@@ -238,14 +236,13 @@ final class TargetCommand {
                 throw new RefusedException("target " + name + " is not being emptied; begin with --to TARGET");
             }
             if (to.isPresent() || pause) {
-                now = AdminClient.read(client.post("/v1/evacuations", Map.of("target", name, "to",
-                        to.orElse(String.valueOf(now.to())), "paused", pause)), EvacuationAnswer.class);
+                now = client.call(TargetCalls.evacuate(name, to.orElse(String.valueOf(now.to())), pause));
             } else if (stop) {
-                now = AdminClient.read(client.get(path, Map.of()), EvacuationAnswer.class);
+                now = client.call(TargetCalls.evacuation(name));
             }
             EvacuationAnswer end = waiting.wanted()
                     ? Waiting.until(then -> !then.state().equals("running"), waiting.end(), now,
-                            () -> AdminClient.read(client.get(path, Map.of()), EvacuationAnswer.class),
+                            () -> client.call(TargetCalls.evacuation(name)),
                             then -> "%,d objects are left, %s%s".formatted(then.objects(), new DataSize(then.bytes()),
                                     then.waits().isEmpty() ? "" : "; it waits: " + then.waits().getFirst()),
                             new PrintWriter(System.err, true, StandardCharsets.UTF_8))
@@ -310,7 +307,7 @@ final class TargetCommand {
             confirmation.require("Any other node that uses target " + name
                     + " can then no longer move objects there or make backups. Unless it is the other site of this one,"
                     + " what it has moved there since is unknown here.");
-            answer.print(out, client.post("/v1/targets/take-overs", Map.of("name", name)), TargetAnswer.class,
+            answer.print(out, client, TargetCalls.takeOver(name),
                     taken -> "target %s belongs to %s; a backup of everything has begun%n".formatted(taken.name(),
                             taken.owner()));
         }
@@ -325,15 +322,14 @@ final class TargetCommand {
             @Option(names = "--lost", description = "The target is gone for good: do not wait until deleted objects have left it.") boolean lost,
             @Mixin Confirmation confirmation, @Mixin ApplianceOptions appliance)
             throws Exception {
-        String path = "/v1/targets/" + AdminClient.encode(name);
         try (AdminClient client = appliance.connect()) {
             if (lost) {
-                TargetGarbage left = AdminClient.read(client.get(path + "/garbage", Map.of()), TargetGarbage.class);
+                TargetGarbage left = client.call(TargetCalls.garbage(name));
                 confirmation.require(
                         "%,d deleted objects, %s, wait in target %s for their removal. Spillway will forget them. If the target is still there, they stay, and may go on costing money; then delete them yourself."
                                 .formatted(left.objects(), new DataSize(left.bytes()), name));
             }
-            client.delete(path + (lost ? "?lost=true" : ""));
+            client.execute(TargetCalls.remove(name, lost));
             out.print(Paragraph.of("target " + name + " is removed. " + (lost
                     ? "If it is still there and no other node uses it, delete its folder \"keys\": the recovery key of now opens those keys, also after \"account shred\"."
                     : "Its backups are still there; delete them if you wish.")));

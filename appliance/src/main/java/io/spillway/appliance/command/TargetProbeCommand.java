@@ -16,6 +16,7 @@ import io.spillway.admin.AdminClient;
 import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.admin.ProbeAnswer;
 import io.spillway.admin.TargetAnswer;
+import io.spillway.admin.call.TargetCalls;
 import io.spillway.appliance.text.Paragraph;
 import io.spillway.appliance.text.TextTable;
 import picocli.CommandLine.Command;
@@ -56,8 +57,8 @@ final class TargetProbeCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         try (AdminClient client = appliance.connect()) {
-            String answered = client.post("/v1/target-probes",
-                    full ? Map.of("name", name, "full", true) : Map.of("name", name));
+            String answered = client
+                    .json(TargetCalls.startProbe(full ? Map.of("name", name, "full", true) : Map.of("name", name)));
             ProbeAnswer probe = AdminClient.read(answered, ProbeAnswer.class);
             int shown = 0;
             while (true) {
@@ -70,13 +71,13 @@ final class TargetProbeCommand implements Callable<Integer> {
                     break;
                 }
                 TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
-                answered = client.get("/v1/target-probes/" + probe.id(), Map.of());
+                answered = client.json(TargetCalls.probe(probe.id()));
                 probe = AdminClient.read(answered, ProbeAnswer.class);
             }
             ProbeAnswer ended = probe;
             answer.print(out, answered, () -> text(ended));
             if (full || report.isPresent()) {
-                write(ended, AdminClient.read(client.get("/v1/targets", Map.of()), TargetAnswer[].class));
+                write(ended, client.call(TargetCalls.list()));
             }
             return ended.usable() ? ExitCode.DONE : ExitCode.FAILED;
         }

@@ -11,10 +11,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 
 import io.spillway.admin.AdminClient;
 import io.spillway.admin.AdminClient.RefusedException;
+import io.spillway.admin.Call;
 import io.spillway.admin.TransferAnswer;
+import io.spillway.admin.call.TransferCalls;
 import io.spillway.appliance.node.NodeFolders;
 import io.spillway.appliance.transfer.FolderGrant;
 import io.spillway.appliance.transfer.MasterSeal;
@@ -104,9 +107,10 @@ final class TransferOptions {
     }
 
     /** Plans the transfer, starts it unless only the plan is wanted, and returns the exit code. */
-    int run(String route, Map<String, Object> request, PrintWriter out, PrintWriter err) throws Exception {
+    int run(Function<Map<String, Object>, Call<TransferAnswer>> plan, Map<String, Object> request, PrintWriter out,
+            PrintWriter err) throws Exception {
         try (TransferWatch watch = new TransferWatch(appliance, err)) {
-            TransferAnswer created = watch.post(route, request);
+            TransferAnswer created = watch.call(plan.apply(request));
             boolean running = created.state().equals("running");
             TransferAnswer job = watch.until(created, now -> !now.state().equals("planning"), Optional.empty());
             if (job.isOver() && !running) {
@@ -115,7 +119,7 @@ final class TransferOptions {
             if (planOnly) {
                 String text = TransferText.plan(job) + watch.findings(job);
                 if (!running) {
-                    watch.change(job, "cancel");
+                    watch.call(TransferCalls.cancel(job.transfer()));
                 }
                 answer.print(out, AdminClient.write(job),
                         () -> text + "\nNothing was copied; leave out --plan to start.\n");
@@ -124,7 +128,7 @@ final class TransferOptions {
             answer.preface(out, err, TransferText.plan(job));
             if (!running) {
                 confirm(watch, job);
-                job = watch.change(job, "resume");
+                job = watch.call(TransferCalls.resume(job.transfer()));
             }
             answer.preface(out, err,
                     "Transfer " + job.transfer() + (running ? " is running already." : " has started."));
@@ -143,7 +147,7 @@ final class TransferOptions {
                 confirmation.require(String.join("\n", job.plan().warnings()));
             }
         } catch (RefusedException e) {
-            watch.change(job, "cancel");
+            watch.call(TransferCalls.cancel(job.transfer()));
             throw e;
         }
     }

@@ -3,7 +3,6 @@ package io.spillway.appliance.command;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -11,8 +10,9 @@ import java.util.function.Predicate;
 import io.spillway.admin.AdminClient;
 import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.admin.AdminClient.UnreachableException;
+import io.spillway.admin.Call;
 import io.spillway.admin.TransferAnswer;
-import io.spillway.admin.TransferAnswer.FindingAnswer;
+import io.spillway.admin.call.TransferCalls;
 import io.spillway.appliance.text.Progress;
 
 /** Follows a transfer, also through a restart of the appliance or a change of its leader. */
@@ -32,20 +32,12 @@ final class TransferWatch implements AutoCloseable {
         this.client = appliance.connect();
     }
 
-    static String route(String id) {
-        return "/v1/transfers/" + AdminClient.encode(id);
-    }
-
     TransferAnswer find(String id) throws UnreachableException, RefusedException {
-        return AdminClient.read(client.get(route(id), Map.of()), TransferAnswer.class);
+        return client.call(TransferCalls.show(id));
     }
 
-    TransferAnswer post(String route, Map<String, Object> body) throws UnreachableException, RefusedException {
-        return AdminClient.read(client.post(route, body), TransferAnswer.class);
-    }
-
-    TransferAnswer change(TransferAnswer job, String verb) throws UnreachableException, RefusedException {
-        return post(route(job.transfer()) + "/" + verb, Map.of());
+    TransferAnswer call(Call<TransferAnswer> call) throws UnreachableException, RefusedException {
+        return client.call(call);
     }
 
     /** Polls until the condition holds or the limit is over, and returns the last answer. */
@@ -103,8 +95,7 @@ final class TransferWatch implements AutoCloseable {
         try {
             return TransferText.findings(job, job.findings().isEmpty()
                     ? List.of()
-                    : List.of(AdminClient.read(client.get(route(job.transfer()) + "/findings", Map.of()),
-                            FindingAnswer[].class)));
+                    : List.of(client.call(TransferCalls.findings(job.transfer()))));
         } catch (RefusedException _) {
             return TransferText.findings(job, List.of());
         }

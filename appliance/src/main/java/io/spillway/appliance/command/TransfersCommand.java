@@ -6,8 +6,10 @@ import java.util.Map;
 import java.util.Optional;
 
 import io.spillway.admin.AdminClient;
+import io.spillway.admin.Call;
 import io.spillway.admin.TransferAnswer;
 import io.spillway.admin.TransferAnswer.FindingAnswer;
+import io.spillway.admin.call.TransferCalls;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -34,8 +36,7 @@ final class TransfersCommand {
             "  spillway transfers list"})
     int list(@Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         try (AdminClient client = appliance.connect()) {
-            answer.print(out, client.get("/v1/transfers", Map.of()), TransferAnswer[].class,
-                    jobs -> TransferText.list(List.of(jobs)));
+            answer.print(out, client, TransferCalls.list(), jobs -> TransferText.list(List.of(jobs)));
         }
         return ExitCode.DONE;
     }
@@ -62,7 +63,7 @@ final class TransfersCommand {
     int findings(@Parameters(paramLabel = "TRANSFER", description = TRANSFER) String id,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         try (AdminClient client = appliance.connect()) {
-            String json = client.get(TransferWatch.route(id) + "/findings", Map.of());
+            String json = client.json(TransferCalls.findings(id));
             // Long names are not wrapped, so that each finding stays one line.
             out.print(answer.json()
                     ? json + "\n"
@@ -76,7 +77,7 @@ final class TransfersCommand {
             "  spillway transfers pause " + ID})
     int pause(@Parameters(paramLabel = "TRANSFER", description = TRANSFER) String id, @Mixin ApplianceOptions appliance,
             @Mixin AnswerOptions answer) throws Exception {
-        return change(id, "pause", Map.of(), appliance, answer);
+        return change(TransferCalls.pause(id), appliance, answer);
     }
 
     @Command(description = "Continues a paused transfer, or starts one whose plan is ready.", footer = {"%nExample:",
@@ -84,7 +85,7 @@ final class TransfersCommand {
     int resume(@Parameters(paramLabel = "TRANSFER", description = TRANSFER) String id,
             @Mixin ApplianceOptions appliance,
             @Mixin AnswerOptions answer) throws Exception {
-        return change(id, "resume", Map.of(), appliance, answer);
+        return change(TransferCalls.resume(id), appliance, answer);
     }
 
     @Command(description = "Changes the rate limit of a transfer.", footer = {"%nExample:",
@@ -92,7 +93,7 @@ final class TransfersCommand {
     int rate(@Parameters(index = "0", paramLabel = "TRANSFER", description = TRANSFER) String id,
             @Parameters(index = "1", paramLabel = "SIZE", converter = TransferOptions.RateConverter.class, description = "How much it copies in a second at most; 0 for no limit.") long rate,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
-        return change(id, "rate", Map.of("rate", rate), appliance, answer);
+        return change(TransferCalls.setRate(id, Map.of("rate", rate)), appliance, answer);
     }
 
     @Command(description = "Cancels a transfer, or ends the alarm about a failed one. What it has copied stays.", footer = {
@@ -100,13 +101,13 @@ final class TransfersCommand {
     int cancel(@Parameters(paramLabel = "TRANSFER", description = TRANSFER) String id,
             @Mixin ApplianceOptions appliance,
             @Mixin AnswerOptions answer) throws Exception {
-        return change(id, "cancel", Map.of(), appliance, answer);
+        return change(TransferCalls.cancel(id), appliance, answer);
     }
 
-    private int change(String id, String verb, Map<String, Object> body, ApplianceOptions appliance,
+    private int change(Call<TransferAnswer> call, ApplianceOptions appliance,
             AnswerOptions answer) throws Exception {
         try (AdminClient client = appliance.connect()) {
-            answer.print(out, client.post(TransferWatch.route(id) + "/" + verb, body), TransferAnswer.class,
+            answer.print(out, client, call,
                     job -> TransferText.list(List.of(job)));
         }
         return ExitCode.DONE;

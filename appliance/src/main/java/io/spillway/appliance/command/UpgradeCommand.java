@@ -1,10 +1,10 @@
 package io.spillway.appliance.command;
 
 import java.io.PrintWriter;
-import java.util.Map;
 
 import io.spillway.admin.AdminClient;
 import io.spillway.admin.UpgradeAnswer;
+import io.spillway.admin.call.ClusterCalls;
 import io.spillway.appliance.text.TextTable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -13,7 +13,6 @@ import picocli.CommandLine.Mixin;
         "A new release writes the previous release's format, so you can go back, until you finish the upgrade."}, synopsisSubcommandLabel = "(status | finish)", footer = {
                 "%nExamples:", "  spillway upgrade status", "  spillway upgrade finish"})
 final class UpgradeCommand {
-    private static final String ROUTE = "/v1/upgrade";
 
     private final PrintWriter out;
 
@@ -25,7 +24,7 @@ final class UpgradeCommand {
             "%nExample:", "  spillway upgrade status"})
     int status(@Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         try (AdminClient client = appliance.connect()) {
-            answer.print(out, client.get(ROUTE, Map.of()), UpgradeAnswer.class, UpgradeCommand::text);
+            answer.print(out, client, ClusterCalls.upgradeStatus(), UpgradeCommand::text);
         }
         return ExitCode.DONE;
     }
@@ -36,7 +35,7 @@ final class UpgradeCommand {
     int finish(@Mixin Confirmation confirmation, @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer)
             throws Exception {
         try (AdminClient client = appliance.connect()) {
-            UpgradeAnswer before = AdminClient.read(client.get(ROUTE, Map.of()), UpgradeAnswer.class);
+            UpgradeAnswer before = client.call(ClusterCalls.upgradeStatus());
             if (before.state() != UpgradeAnswer.State.FINISHED) {
                 if (before.state() == UpgradeAnswer.State.WAITING) {
                     throw new AdminClient.RefusedException(
@@ -45,10 +44,9 @@ final class UpgradeCommand {
                 confirmation.require("The format level rises from " + before.level() + " to " + before.newest()
                         + ". Earlier releases can then neither open the data nor restore new backups.");
             }
-            answer.print(out, client.post(ROUTE + "/finish", Map.of()), UpgradeAnswer.class,
-                    after -> (before.level() == after.level()
-                            ? "The format level is %d already.%n"
-                            : "The upgrade is finished: the format level is %d.%n").formatted(after.level()));
+            answer.print(out, client, ClusterCalls.finishUpgrade(), after -> (before.level() == after.level()
+                    ? "The format level is %d already.%n"
+                    : "The upgrade is finished: the format level is %d.%n").formatted(after.level()));
         }
         return ExitCode.DONE;
     }

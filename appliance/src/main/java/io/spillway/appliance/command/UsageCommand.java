@@ -2,13 +2,13 @@ package io.spillway.appliance.command;
 
 import java.io.PrintWriter;
 import java.util.List;
-import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 
 import io.spillway.admin.AdminClient;
 import io.spillway.admin.UsageAnswer;
+import io.spillway.admin.call.AccountCalls;
 import io.spillway.appliance.text.TextTable;
 import io.spillway.cluster.api.text.DataSize;
 import picocli.CommandLine.Command;
@@ -37,12 +37,11 @@ final class UsageCommand implements Callable<Integer> {
     public Integer call() throws Exception {
         try (AdminClient client = appliance.connect()) {
             if (recount) {
-                answer.print(out, client.post("/v1/usage/recounts", Map.of()), UsageAnswer[].class,
-                        wrong -> wrong.length == 0
-                                ? "all figures are right\n"
-                                : "these figures were wrong by so much, and are corrected\n" + table(List.of(wrong)));
+                answer.print(out, client, AccountCalls.recount(), wrong -> wrong.length == 0
+                        ? "all figures are right\n"
+                        : "these figures were wrong by so much, and are corrected\n" + table(List.of(wrong)));
             } else {
-                answer.print(out, client.get("/v1/usage", Map.of()), UsageAnswer[].class, UsageCommand::text);
+                answer.print(out, client, AccountCalls.usage(), UsageCommand::text);
             }
         }
         return ExitCode.DONE;

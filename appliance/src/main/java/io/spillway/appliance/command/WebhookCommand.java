@@ -10,6 +10,7 @@ import java.util.Map;
 import io.spillway.admin.AdminClient;
 import io.spillway.admin.WebhookAnswer;
 import io.spillway.admin.WebhookAnswer.FailureAnswer;
+import io.spillway.admin.call.WebhookCalls;
 import io.spillway.appliance.text.TextTable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -26,7 +27,6 @@ import picocli.CommandLine.Spec;
                         "%nExamples:", "  spillway webhook add photos https://hooks.example.com/photos",
                         "  spillway webhook test photos", "  spillway webhook failures photos"})
 final class WebhookCommand {
-    private static final String ROUTE = "/v1/webhooks";
 
     private final PrintWriter out;
     @Spec
@@ -53,7 +53,7 @@ final class WebhookCommand {
             webhook.put("token", read(token));
         }
         try (AdminClient client = appliance.connect()) {
-            answer.print(out, client.post(ROUTE, webhook), WebhookAnswer.class,
+            answer.print(out, client, WebhookCalls.add(webhook),
                     added -> "webhook " + added.name() + " is there; try it with: spillway webhook test " + added.name()
                             + "\nrules of buckets name it " + added.arn() + "\n");
         }
@@ -77,7 +77,7 @@ final class WebhookCommand {
             "  spillway webhook list"})
     int list(@Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         try (AdminClient client = appliance.connect()) {
-            answer.print(out, client.get(ROUTE, Map.of()), WebhookAnswer[].class, WebhookCommand::text);
+            answer.print(out, client, WebhookCalls.list(), WebhookCommand::text);
         }
         return ExitCode.DONE;
     }
@@ -87,7 +87,7 @@ final class WebhookCommand {
     int test(@Parameters(paramLabel = "NAME", description = "As webhook list shows it.") String name,
             @Mixin ApplianceOptions appliance) throws Exception {
         try (AdminClient client = appliance.connect()) {
-            String _ = client.post(ROUTE + "/" + AdminClient.encode(name) + "/tests", Map.of());
+            client.execute(WebhookCalls.test(name));
         }
         out.println("webhook " + name + " took a test event");
         out.flush();
@@ -100,8 +100,7 @@ final class WebhookCommand {
     int failures(@Parameters(paramLabel = "NAME", description = "As webhook list shows it.") String name,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         try (AdminClient client = appliance.connect()) {
-            answer.print(out, client.get(ROUTE + "/" + AdminClient.encode(name) + "/failures", Map.of()),
-                    FailureAnswer[].class, WebhookCommand::text);
+            answer.print(out, client, WebhookCalls.failures(name), WebhookCommand::text);
         }
         return ExitCode.DONE;
     }
@@ -111,7 +110,7 @@ final class WebhookCommand {
     int remove(@Parameters(paramLabel = "NAME", description = "As webhook list shows it.") String name,
             @Mixin ApplianceOptions appliance) throws Exception {
         try (AdminClient client = appliance.connect()) {
-            String _ = client.delete(ROUTE + "/" + AdminClient.encode(name));
+            client.execute(WebhookCalls.remove(name));
         }
         out.println("removed " + name);
         out.flush();

@@ -7,10 +7,10 @@ import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.transition.TransitionState.Epoch;
 import io.spillway.cluster.directory.engine.DirectoryEngine;
 import io.spillway.cluster.directory.engine.GroupMember;
-import io.spillway.tier.engine.TieringPorts.Turn;
+import io.spillway.tier.schedule.Leadership;
 
 /** Lets tiering run on the leader only, under a new epoch for each term. */
-final class LeaderTerm implements Turn {
+final class LeaderTerm implements Leadership {
     private final DirectoryEngine directory;
     private final NodeId node;
     private long term;

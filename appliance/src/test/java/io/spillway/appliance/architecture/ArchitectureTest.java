@@ -8,6 +8,7 @@ import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
+import io.spillway.admin.AdminClient;
 
 import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
@@ -90,6 +91,12 @@ class ArchitectureTest {
                             new SimpleConditionEvent(type, banned, type.getFullName() + " says a role, not a thing"));
                 }
             });
+
+    @ArchTest
+    static final ArchRule ADMIN_CALLS_ARE_TYPED = noClasses().that().resideOutsideOfPackage("io.spillway.admin..")
+            .should().callMethodWhere(describe("an untyped request",
+                    call -> call.getTargetOwner().isEquivalentTo(AdminClient.class)
+                            && call.getName().matches("get|post|delete")));
 
     @ArchTest
     static final ArchRule NO_JAVA_SERIALISATION = noClasses().should().dependOnClassesThat()

@@ -22,7 +22,7 @@ record Module(String root, Set<String> known) {
             module("replication", "cluster.api", "cluster", "cloud.api"),
             module("membership", "cluster.api", "cluster"),
             module("tiering", "policy", "cloud.api", "cluster.api", "cluster", "tier"),
-            module("notifications", "cluster.api", "cluster", "tier"),
+            module("notifications", "policy", "cluster.api", "cluster", "tier"),
             module("admin", "cluster.api"), module("dashboard", "admin", "policy", "cluster.api"),
             module("bench", "policy", "cloud.api", "cluster.api", "cluster", "cloud.directory", "tier"),
             module("appliance", "policy", "cloud.api", "cluster.api", "cluster", "membership", "tiering",

@@ -2,7 +2,6 @@ package io.spillway.tier.engine;
 
 import java.nio.file.Path;
 import java.time.InstantSource;
-import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 import io.spillway.cluster.api.format.FormatLevels;
@@ -18,10 +17,10 @@ import io.spillway.cluster.api.transition.Metachunks;
 import io.spillway.cluster.api.transition.NamespaceBackups;
 import io.spillway.cluster.api.transition.RemoteObjects;
 import io.spillway.cluster.api.transition.SiteCopies;
-import io.spillway.cluster.api.transition.TransitionState.Epoch;
 import io.spillway.cluster.api.transition.Transitions;
 import io.spillway.tier.run.LocalPool;
 import io.spillway.tier.run.PolicyVersions;
+import io.spillway.tier.schedule.Leadership;
 import io.spillway.tier.target.Targets;
 
 /**
@@ -49,40 +48,11 @@ public record TieringPorts(Directory directory, Store store, Targets targets, Po
      */
     public record Store(ObjectReader objects, LocalChunks chunks, LocalPool pool, BooleanSupplier inUse) {}
 
-    /** Of several nodes that share a directory, one works at a time. */
-    public interface Turn {
-        /** Whether it is this one. */
-        boolean isOurs();
-
-        /** With a term that nobody had before this turn. */
-        Epoch epoch();
-
-        /** Where people find this node among the others; empty if it is alone. */
-        default Optional<String> place() {
-            return Optional.empty();
-        }
-
-        /** A node that is alone. */
-        static Turn always(Epoch epoch) {
-            return new Turn() {
-                @Override
-                public boolean isOurs() {
-                    return true;
-                }
-
-                @Override
-                public Epoch epoch() {
-                    return epoch;
-                }
-            };
-        }
-    }
-
     /**
      * Who works here.
      *
      * @param turn when it does
      * @param scratch a directory of the engine's own, for copies of container files
      */
-    public record Node(ClusterId cluster, Turn turn, Path scratch) {}
+    public record Node(ClusterId cluster, Leadership turn, Path scratch) {}
 }

@@ -20,7 +20,6 @@ import io.spillway.cluster.api.transition.Intent.Cause;
 import io.spillway.cluster.api.transition.Intent.Movement;
 import io.spillway.cluster.api.transition.TransitionState;
 import io.spillway.cluster.api.transition.Transitions;
-import io.spillway.tier.engine.TieringPorts.Turn;
 import io.spillway.tier.evacuate.Evacuator;
 import io.spillway.tier.journal.IntentJournal;
 import io.spillway.tier.move.MoveOut;
@@ -58,7 +57,7 @@ public final class TransitionScheduler {
 
     private final Transitions transitions;
     private final InstantSource time;
-    private final Turn turn;
+    private final Leadership turn;
     private final IntentJournal journal;
     private final MoveOut moves;
     private final Recaller recalls;
@@ -75,7 +74,7 @@ public final class TransitionScheduler {
     private volatile boolean closed;
 
     /** Creates an idle scheduler; {@code wake} asks for the next round at once. */
-    public TransitionScheduler(Transitions transitions, InstantSource time, Turn turn, IntentJournal journal,
+    public TransitionScheduler(Transitions transitions, InstantSource time, Leadership turn, IntentJournal journal,
             MoveOut moves, Recaller recalls, RecallJobs jobs, ReleaseWorkers releases, PendingRestores restores,
             PolicyGate gate, Evacuator evacuator, ClientsFirst clients, TargetCircuitBreaker breaker, int parallelMoves,
             Runnable wake) {

@@ -76,6 +76,7 @@ import io.spillway.tier.read.ReadableTargets.ReadableTarget;
 import io.spillway.tier.run.Expirer;
 import io.spillway.tier.run.LocalPool;
 import io.spillway.tier.run.PolicyVersions;
+import io.spillway.tier.schedule.Leadership;
 import io.spillway.tier.target.Compression;
 import io.spillway.tier.target.Target;
 import io.spillway.tier.target.Targets;
@@ -271,7 +272,7 @@ public final class TestNode implements AutoCloseable {
                 new All(List.of(target, other, Target.pair(target, other, pair), third,
                         Target.pair(other, third, otherPair)), emptied, alone),
                 new OnePolicy(), SiteCopies.NONE,
-                new TieringPorts.Node(CLUSTER, TieringPorts.Turn.always(new Epoch(directory.drawTerm(), NODE)),
+                new TieringPorts.Node(CLUSTER, Leadership.always(new Epoch(directory.drawTerm(), NODE)),
                         folder.resolve("scratch")));
         var settings = new EngineSettings(2, 1 << 20, /* adaptive= */ false, Duration.ofMinutes(1),
                 new MoveSettings(RELEASE_GRACE, LONGEST_UPLOAD, 5, setup.packs()),

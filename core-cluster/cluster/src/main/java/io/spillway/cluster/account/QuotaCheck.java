@@ -40,7 +40,7 @@ public final class QuotaCheck implements Authoriser {
                 // Its bytes are counted already.
                 case COMPLETE_UPLOAD -> objects;
                 case CREATE_CONTAINER, DELETE_CONTAINER, TAG_CONTAINER, SET_VERSIONING, SET_NOTIFICATIONS,
-                        SET_LIFECYCLE,
+                        SET_LIFECYCLE, CONFIGURE_CONTAINER,
                         LOCK_CONTAINER, STAT_CONTAINER, LIST_CONTAINERS,
                         LIST_OBJECTS,
                         READ_OBJECT, TAG_OBJECT, LOCK_OBJECT, BYPASS_GOVERNANCE, RESTORE_OBJECT, DELETE_OBJECT,

@@ -28,7 +28,7 @@ import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.object.ObjectWriter.WriteCondition;
 import io.spillway.cluster.api.object.Tags;
-import io.spillway.cluster.directory.WriteId;
+import io.spillway.cluster.api.registry.ContainerDocuments;
 import io.spillway.policy.lifecycle.Deadlines;
 
 /**
@@ -90,6 +90,9 @@ public interface ContainerRows {
             throws ObjectStoreException;
 
     Optional<StoredLifecycle> lifecycle(ContainerRef container) throws ObjectStoreException;
+
+    /** The containers' settings documents. */
+    ContainerDocuments documents();
 
     /** What lifecycle rules will delete, if there are any. It is in memory, since every read and write of an object asks. */
     Optional<Deadlines> deadlines(ContainerRef container) throws ObjectStoreException;

@@ -154,6 +154,20 @@ abstract class ClusterContainers implements Containers {
                 Subject.of(name));
     }
 
+    @Override
+    public Optional<String> setting(RequestContext context, ContainerName name, String kind)
+            throws ObjectStoreException {
+        return Optional.ofNullable(
+                directory.documents().documents(access.enter(context, Action.STAT_CONTAINER, name).ref()).get(kind));
+    }
+
+    @Override
+    public void configure(RequestContext context, ContainerName name, String kind, Optional<String> document)
+            throws ObjectStoreException {
+        directory.documents().setDocument(access.enter(context, Action.CONFIGURE_CONTAINER, name).ref(), kind,
+                document);
+    }
+
     private static ContainerStat stat(ContainerEntry entry) {
         return new ContainerStat(entry.account(), entry.name(), entry.created(), entry.storagePolicy());
     }

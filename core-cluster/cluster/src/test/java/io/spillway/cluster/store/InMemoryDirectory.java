@@ -38,6 +38,7 @@ import io.spillway.cluster.api.object.ObjectReader.VersionListRequest;
 import io.spillway.cluster.api.object.ObjectReader.VersionListing;
 import io.spillway.cluster.api.object.ObjectWriter.WriteCondition;
 import io.spillway.cluster.api.object.Tags;
+import io.spillway.cluster.api.registry.ContainerDocuments;
 import io.spillway.cluster.directory.Command;
 import io.spillway.cluster.directory.ContainerCommand;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
@@ -348,6 +349,11 @@ final class InMemoryDirectory implements Directory {
 
     @Override
     public Optional<StoredLifecycle> lifecycle(ContainerRef container) {
+        throw new AssertionError();
+    }
+
+    @Override
+    public ContainerDocuments documents() {
         throw new AssertionError();
     }
 

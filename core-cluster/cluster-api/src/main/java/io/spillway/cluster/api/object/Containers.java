@@ -87,6 +87,13 @@ public interface Containers {
     void setLifecycle(RequestContext context, ContainerName name, Optional<StoredLifecycle> lifecycle)
             throws ObjectStoreException;
 
+    /** Returns the bucket's settings document of one kind; see {@code ContainerDocuments} for kinds and limits. */
+    Optional<String> setting(RequestContext context, ContainerName name, String kind) throws ObjectStoreException;
+
+    /** Replaces the settings document of one kind, which the caller has validated. An empty one removes it. */
+    void configure(RequestContext context, ContainerName name, String kind, Optional<String> document)
+            throws ObjectStoreException;
+
     /**
      * A lifecycle configuration of S3, which the store keeps, and reads only to abort uploads.
      *

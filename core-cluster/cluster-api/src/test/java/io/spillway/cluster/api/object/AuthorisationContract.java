@@ -99,6 +99,18 @@ public interface AuthorisationContract extends StoreFixture {
                 store.setLifecycle(as, at.tenant().container(), Optional.empty());
             }
         },
+        SETTING(Action.STAT_CONTAINER) {
+            @Override
+            void run(Scene at, ObjectStore store, RequestContext as) throws Exception {
+                store.setting(as, at.tenant().container(), "cors");
+            }
+        },
+        CONFIGURE_CONTAINER(Action.CONFIGURE_CONTAINER) {
+            @Override
+            void run(Scene at, ObjectStore store, RequestContext as) throws Exception {
+                store.configure(as, at.tenant().container(), "cors", Optional.empty());
+            }
+        },
         LIST_VERSIONS(Action.LIST_OBJECTS) {
             @Override
             void run(Scene at, ObjectStore store, RequestContext as) throws Exception {

@@ -43,6 +43,7 @@ final class InMemoryContainer {
     Versioning versioning = Versioning.OFF;
     Optional<ObjectLock.Settings> locking = Optional.empty();
     Optional<StoredLifecycle> lifecycle = Optional.empty();
+    final Map<String, String> settings = new HashMap<>();
     /** Current versions. */
     final NavigableMap<ObjectKey, StoredObject> objects = new TreeMap<>();
     /** All other versions and the markers of each key, the latest first. */

@@ -143,6 +143,18 @@ public final class InMemoryObjectStore implements ObjectStore {
     }
 
     @Override
+    public synchronized Optional<String> setting(RequestContext context, ContainerName name, String kind)
+            throws ObjectStoreException {
+        return Optional.ofNullable(enter(context, Action.STAT_CONTAINER, name).settings.get(kind));
+    }
+
+    @Override
+    public synchronized void configure(RequestContext context, ContainerName name, String kind,
+            Optional<String> document) throws ObjectStoreException {
+        enter(context, Action.CONFIGURE_CONTAINER, name).settings.compute(kind, (_, _) -> document.orElse(null));
+    }
+
+    @Override
     public synchronized Versioning versioning(RequestContext context, ContainerName name)
             throws ObjectStoreException {
         return enter(context, Action.STAT_CONTAINER, name).versioning;

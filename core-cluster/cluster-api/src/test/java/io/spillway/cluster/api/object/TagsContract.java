@@ -109,4 +109,16 @@ public interface TagsContract extends StoreFixture {
         assertThat(store().containerTags(tenant.context(), tenant.container())).isEqualTo(GEMINI);
         assertThat(tenant.stat("a").tags()).isEqualTo(Tags.NONE);
     }
+
+    @Test
+    default void aContainerKeepsOneSettingsDocumentOfEachKind() throws Exception {
+        Tenant tenant = tenant();
+        store().configure(tenant.context(), tenant.container(), "cors", Optional.of("first"));
+        store().configure(tenant.context(), tenant.container(), "cors", Optional.of("second"));
+        store().configure(tenant.context(), tenant.container(), "website", Optional.of("other"));
+        store().configure(tenant.context(), tenant.container(), "website", Optional.empty());
+
+        assertThat(store().setting(tenant.context(), tenant.container(), "cors")).contains("second");
+        assertThat(store().setting(tenant.context(), tenant.container(), "website")).isEmpty();
+    }
 }

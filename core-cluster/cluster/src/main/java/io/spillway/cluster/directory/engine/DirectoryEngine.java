@@ -410,6 +410,7 @@ public final class DirectoryEngine implements Directory, AutoCloseable {
         return group::level;
     }
 
+    @Override
     public ContainerDocuments documents() {
         return new DirectoryDocuments(group);
     }

@@ -1,0 +1,77 @@
+package io.spillway.admin.call;
+
+import java.util.Map;
+
+import io.spillway.admin.AuditAnswer;
+import io.spillway.admin.Call;
+import io.spillway.admin.ClusterAnswer;
+import io.spillway.admin.ConfigurationAnswer;
+import io.spillway.admin.JobAnswer;
+import io.spillway.admin.ServicesAnswer;
+import io.spillway.admin.StatusAnswer;
+import io.spillway.admin.UpgradeAnswer;
+
+/** The calls for nodes, volumes, background jobs and upgrades. */
+public final class ClusterCalls {
+    private ClusterCalls() {}
+
+    public static Call<StatusAnswer> status() {
+        return Call.get(StatusAnswer.class, "/v1/status");
+    }
+
+    public static Call<ConfigurationAnswer> configuration() {
+        return Call.get(ConfigurationAnswer.class, "/v1/configuration");
+    }
+
+    public static Call<AuditAnswer> auditLog() {
+        return Call.get(AuditAnswer.class, "/v1/audit");
+    }
+
+    public static Call<ClusterAnswer> nodes() {
+        return Call.get(ClusterAnswer.class, "/v1/cluster");
+    }
+
+    public static Call<ClusterAnswer.InvitationAnswer> invite(Map<String, ?> fields) {
+        return Call.post(ClusterAnswer.InvitationAnswer.class, "/v1/cluster/invitations").with(fields);
+    }
+
+    public static Call<Void> removeNode(String node) {
+        return Call.delete(Void.class, "/v1/cluster/nodes/%s", node);
+    }
+
+    public static Call<JobAnswer[]> jobs() {
+        return Call.get(JobAnswer[].class, "/v1/jobs");
+    }
+
+    public static Call<JobAnswer> configureJob(String job, Map<String, ?> fields) {
+        return Call.post(JobAnswer.class, "/v1/jobs/%s", job).with(fields);
+    }
+
+    public static Call<JobAnswer> configureJob(String job, boolean paused) {
+        return Call.post(JobAnswer.class, "/v1/jobs/%s", job).with(Map.of("paused", paused));
+    }
+
+    public static Call<ServicesAnswer> services() {
+        return Call.get(ServicesAnswer.class, "/v1/services");
+    }
+
+    public static Call<ServicesAnswer> mark(String id, Map<String, ?> fields) {
+        return Call.post(ServicesAnswer.class, "/v1/services/%s/mark", id).with(fields);
+    }
+
+    public static Call<ServicesAnswer> mark(String id, String mark) {
+        return Call.post(ServicesAnswer.class, "/v1/services/%s/mark", id).with(Map.of("mark", mark));
+    }
+
+    public static Call<ServicesAnswer> unmark(String id) {
+        return Call.delete(ServicesAnswer.class, "/v1/services/%s/mark", id);
+    }
+
+    public static Call<UpgradeAnswer> upgradeStatus() {
+        return Call.get(UpgradeAnswer.class, "/v1/upgrade");
+    }
+
+    public static Call<UpgradeAnswer> finishUpgrade() {
+        return Call.post(UpgradeAnswer.class, "/v1/upgrade/finish");
+    }
+}

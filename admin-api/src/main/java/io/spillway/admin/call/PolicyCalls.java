@@ -1,0 +1,166 @@
+package io.spillway.admin.call;
+
+import java.util.List;
+import java.util.Map;
+
+import io.spillway.admin.BillAnswer;
+import io.spillway.admin.Call;
+import io.spillway.admin.CheckAnswer;
+import io.spillway.admin.LifecycleAnswer;
+import io.spillway.admin.OneOffRunAnswer;
+import io.spillway.admin.PlanAnswer;
+import io.spillway.admin.PlanAnswer.ObjectsAnswer;
+import io.spillway.admin.PolicyAnswer;
+import io.spillway.admin.RunAnswer;
+import io.spillway.admin.RunAnswer.AskedAnswer;
+
+/** The calls for policies, their plans, runs and cost simulations. */
+public final class PolicyCalls {
+    private PolicyCalls() {}
+
+    public static Call<PolicyAnswer[]> list() {
+        return Call.get(PolicyAnswer[].class, "/v1/policies");
+    }
+
+    public static Call<CheckAnswer> check(String text) {
+        return Call.post(CheckAnswer.class, "/v1/policies/check").with(Map.of("text", text));
+    }
+
+    public static Call<String[]> keywords() {
+        return Call.get(String[].class, "/v1/policies/words");
+    }
+
+    public static Call<PolicyAnswer.Written> convert(String xml, String policy, List<String> buckets) {
+        return Call.post(PolicyAnswer.Written.class, "/v1/policies/from-lifecycle")
+                .with(Map.of("xml", xml, "policy", policy, "buckets", buckets));
+    }
+
+    public static Call<PolicyAnswer.Written> convert(String xml) {
+        return Call.post(PolicyAnswer.Written.class, "/v1/policies/from-lifecycle").with(Map.of("xml", xml));
+    }
+
+    public static Call<LifecycleAnswer[]> lifecycles() {
+        return Call.get(LifecycleAnswer[].class, "/v1/policies/lifecycles");
+    }
+
+    public static Call<LifecycleAnswer.Paused> pauseLifecycles(String bucket) {
+        return Call.post(LifecycleAnswer.Paused.class, "/v1/policies/lifecycles/pause").with(Map.of("bucket", bucket));
+    }
+
+    public static Call<LifecycleAnswer.Paused> pauseLifecycles(Map<String, ?> fields) {
+        return Call.post(LifecycleAnswer.Paused.class, "/v1/policies/lifecycles/pause").with(fields);
+    }
+
+    public static Call<LifecycleAnswer.Paused> resumeLifecycles(String bucket) {
+        return Call.post(LifecycleAnswer.Paused.class, "/v1/policies/lifecycles/resume").with(Map.of("bucket", bucket));
+    }
+
+    public static Call<LifecycleAnswer.Paused> resumeLifecycles(Map<String, ?> fields) {
+        return Call.post(LifecycleAnswer.Paused.class, "/v1/policies/lifecycles/resume").with(fields);
+    }
+
+    public static Call<PolicyAnswer> show(String policy) {
+        return Call.get(PolicyAnswer.class, "/v1/policies/%s", policy);
+    }
+
+    public static Call<PolicyAnswer.Version[]> versions(String policy) {
+        return Call.get(PolicyAnswer.Version[].class, "/v1/policies/%s/versions", policy);
+    }
+
+    public static Call<PolicyAnswer> pause(String policy) {
+        return Call.post(PolicyAnswer.class, "/v1/policies/%s/pause", policy);
+    }
+
+    public static Call<PolicyAnswer> resume(String policy) {
+        return Call.post(PolicyAnswer.class, "/v1/policies/%s/resume", policy);
+    }
+
+    public static Call<RunAnswer[]> runs(String policy) {
+        return Call.get(RunAnswer[].class, "/v1/policies/%s/runs", policy);
+    }
+
+    public static Call<AskedAnswer> startRun(String policy, String at) {
+        return Call.post(AskedAnswer.class, "/v1/policies/%s/runs", policy).with(Map.of("at", at));
+    }
+
+    public static Call<AskedAnswer> startRun(String policy, Map<String, ?> fields) {
+        return Call.post(AskedAnswer.class, "/v1/policies/%s/runs", policy).with(fields);
+    }
+
+    public static Call<AskedAnswer> startRun(String policy) {
+        return Call.post(AskedAnswer.class, "/v1/policies/%s/runs", policy);
+    }
+
+    public static Call<RunAnswer> run(String policy, long run) {
+        return Call.get(RunAnswer.class, "/v1/policies/%s/runs/%s", policy, run);
+    }
+
+    public static Call<RunAnswer> settle(String policy, long run, int seconds) {
+        return Call.post(RunAnswer.class, "/v1/policies/%s/runs/%s/settle", policy, run)
+                .with(Map.of("seconds", seconds));
+    }
+
+    public static Call<OneOffRunAnswer> startOneOffRun(Map<String, ?> fields) {
+        return Call.post(OneOffRunAnswer.class, "/v1/policies/runs").with(fields);
+    }
+
+    public static Call<OneOffRunAnswer> oneOffRun(String id) {
+        return Call.get(OneOffRunAnswer.class, "/v1/policies/runs/%s", id);
+    }
+
+    public static Call<OneOffRunAnswer> settleOneOffRun(String id, int seconds) {
+        return Call.post(OneOffRunAnswer.class, "/v1/policies/runs/%s/settle", id).with(Map.of("seconds", seconds));
+    }
+
+    public static Call<PlanAnswer> startPlan(String text) {
+        return Call.post(PlanAnswer.class, "/v1/policy-plans").with(Map.of("text", text));
+    }
+
+    public static Call<PlanAnswer> startPlan(Map<String, ?> fields) {
+        return Call.post(PlanAnswer.class, "/v1/policy-plans").with(fields);
+    }
+
+    public static Call<PlanAnswer> startRemovalPlan(String remove) {
+        return Call.post(PlanAnswer.class, "/v1/policy-plans").with(Map.of("remove", remove));
+    }
+
+    public static Call<PlanAnswer> plan(String id) {
+        return Call.get(PlanAnswer.class, "/v1/policy-plans/%s", id);
+    }
+
+    public static Call<ObjectsAnswer> plannedObjects(String id, Map<String, ?> query) {
+        return Call.get(ObjectsAnswer.class, "/v1/policy-plans/%s/objects", id).with(query);
+    }
+
+    public static Call<PlanAnswer> applyPlan(String id) {
+        return Call.post(PlanAnswer.class, "/v1/policy-plans/%s/apply", id);
+    }
+
+    public static Call<PlanAnswer> applyPlan(String id, Map<String, ?> fields) {
+        return Call.post(PlanAnswer.class, "/v1/policy-plans/%s/apply", id).with(fields);
+    }
+
+    public static Call<Void> discardPlan(String id) {
+        return Call.delete(Void.class, "/v1/policy-plans/%s", id);
+    }
+
+    public static Call<BillAnswer> startSimulation(Map<String, ?> fields) {
+        return Call.post(BillAnswer.class, "/v1/simulations").with(fields);
+    }
+
+    public static Call<BillAnswer> startSimulation(String text) {
+        return Call.post(BillAnswer.class, "/v1/simulations").with(Map.of("text", text));
+    }
+
+    public static Call<BillAnswer> simulation(String id) {
+        return Call.get(BillAnswer.class, "/v1/simulations/%s", id);
+    }
+
+    public static Call<Void> discardSimulation(String id) {
+        return Call.delete(Void.class, "/v1/simulations/%s", id);
+    }
+
+    public static Call<BillAnswer> outlook() {
+        return Call.get(BillAnswer.class, "/v1/outlook");
+    }
+}

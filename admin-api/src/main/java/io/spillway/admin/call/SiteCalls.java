@@ -1,0 +1,94 @@
+package io.spillway.admin.call;
+
+import java.util.List;
+import java.util.Map;
+
+import io.spillway.admin.Call;
+import io.spillway.admin.LeftBehindAnswer;
+import io.spillway.admin.SiteAnswer;
+import io.spillway.admin.SiteAnswer.DrillAnswer;
+import io.spillway.admin.SiteAnswer.EndingAnswer;
+import io.spillway.admin.SiteAnswer.ProofAnswer;
+import io.spillway.admin.SiteHistoryAnswer;
+
+/** The calls for site replication and failover. */
+public final class SiteCalls {
+    private SiteCalls() {}
+
+    public static Call<SiteAnswer> status() {
+        return Call.get(SiteAnswer.class, "/v1/site");
+    }
+
+    public static Call<SiteAnswer.InvitationAnswer> invite() {
+        return Call.post(SiteAnswer.InvitationAnswer.class, "/v1/site/invitations");
+    }
+
+    public static Call<SiteAnswer.InvitationAnswer> invite(Map<String, ?> fields) {
+        return Call.post(SiteAnswer.InvitationAnswer.class, "/v1/site/invitations").with(fields);
+    }
+
+    public static Call<SiteAnswer> add(String name, String endpoint, String token, String self) {
+        return Call.post(SiteAnswer.class, "/v1/site")
+                .with(Map.of("name", name, "endpoint", endpoint, "token", token, "self", self));
+    }
+
+    public static Call<SiteAnswer> replicate(List<String> patterns) {
+        return Call.post(SiteAnswer.class, "/v1/site/buckets").with(Map.of("patterns", patterns));
+    }
+
+    public static Call<SiteAnswer> replicate(Map<String, ?> fields) {
+        return Call.post(SiteAnswer.class, "/v1/site/buckets").with(fields);
+    }
+
+    public static Call<EndingAnswer> checkSelection(Map<String, ?> fields) {
+        return Call.post(EndingAnswer.class, "/v1/site/buckets/check").with(fields);
+    }
+
+    public static Call<SiteAnswer> endReplication(List<String> buckets) {
+        return Call.post(SiteAnswer.class, "/v1/site/buckets/end").with(Map.of("buckets", buckets));
+    }
+
+    public static Call<SiteAnswer> setEndpoint(String endpoint) {
+        return Call.post(SiteAnswer.class, "/v1/site/endpoint").with(Map.of("endpoint", endpoint));
+    }
+
+    public static Call<SiteAnswer> promote(boolean lost) {
+        return Call.post(SiteAnswer.class, "/v1/site/promotions").with(Map.of("lost", lost));
+    }
+
+    public static Call<SiteAnswer> promote(Map<String, ?> fields) {
+        return Call.post(SiteAnswer.class, "/v1/site/promotions").with(fields);
+    }
+
+    public static Call<ProofAnswer> verify() {
+        return Call.post(ProofAnswer.class, "/v1/site/proofs");
+    }
+
+    public static Call<ProofAnswer> failBack() {
+        return Call.post(ProofAnswer.class, "/v1/site/fail-backs");
+    }
+
+    public static Call<SiteHistoryAnswer> history() {
+        return Call.get(SiteHistoryAnswer.class, "/v1/site/history");
+    }
+
+    public static Call<DrillAnswer> drill() {
+        return Call.post(DrillAnswer.class, "/v1/site/drills");
+    }
+
+    public static Call<Void> remove() {
+        return Call.delete(Void.class, "/v1/site");
+    }
+
+    public static Call<LeftBehindAnswer> leftBehind(Map<String, ?> query) {
+        return Call.get(LeftBehindAnswer.class, "/v1/site/left-behind").with(query);
+    }
+
+    public static Call<LeftBehindAnswer.Decided> takeLeftBehind(Map<String, ?> fields) {
+        return Call.post(LeftBehindAnswer.Decided.class, "/v1/site/left-behind/take").with(fields);
+    }
+
+    public static Call<LeftBehindAnswer.Decided> dropLeftBehind(Map<String, ?> fields) {
+        return Call.post(LeftBehindAnswer.Decided.class, "/v1/site/left-behind/drop").with(fields);
+    }
+}

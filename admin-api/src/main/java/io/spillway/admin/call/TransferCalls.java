@@ -1,0 +1,48 @@
+package io.spillway.admin.call;
+
+import java.util.Map;
+
+import io.spillway.admin.Call;
+import io.spillway.admin.TransferAnswer;
+import io.spillway.admin.TransferAnswer.FindingAnswer;
+
+/** The calls for imports and exports. */
+public final class TransferCalls {
+    private TransferCalls() {}
+
+    public static Call<TransferAnswer> planImport(Map<String, ?> fields) {
+        return Call.post(TransferAnswer.class, "/v1/imports").with(fields);
+    }
+
+    public static Call<TransferAnswer> planExport(Map<String, ?> fields) {
+        return Call.post(TransferAnswer.class, "/v1/exports").with(fields);
+    }
+
+    public static Call<TransferAnswer[]> list() {
+        return Call.get(TransferAnswer[].class, "/v1/transfers");
+    }
+
+    public static Call<TransferAnswer> show(String id) {
+        return Call.get(TransferAnswer.class, "/v1/transfers/%s", id);
+    }
+
+    public static Call<FindingAnswer[]> findings(String id) {
+        return Call.get(FindingAnswer[].class, "/v1/transfers/%s/findings", id);
+    }
+
+    public static Call<TransferAnswer> resume(String id) {
+        return Call.post(TransferAnswer.class, "/v1/transfers/%s/resume", id);
+    }
+
+    public static Call<TransferAnswer> pause(String id) {
+        return Call.post(TransferAnswer.class, "/v1/transfers/%s/pause", id);
+    }
+
+    public static Call<TransferAnswer> cancel(String id) {
+        return Call.post(TransferAnswer.class, "/v1/transfers/%s/cancel", id);
+    }
+
+    public static Call<TransferAnswer> setRate(String id, Map<String, ?> fields) {
+        return Call.post(TransferAnswer.class, "/v1/transfers/%s/rate", id).with(fields);
+    }
+}
