@@ -8,7 +8,7 @@ import java.util.zip.Checksum;
 /**
  * CRC-64/NVME, the checksum that S3 calls CRC64NVME: polynomial 0xad93d23594c93659, reflected, all ones before and
  * after (NVM Express NVM Command Set Specification, section 5.2.1.3.4). Eight bytes a step by eight tables ("slicing
- * by 8", Kounavis and Berry 2005). The API of the clouds has this CRC too, since neither API may know the other.
+ * by 8", Kounavis and Berry 2005).
  */
 public final class Crc64Nvme implements Checksum {
     /** The polynomial with its bits reversed, since the lowest bit of each byte comes first. */

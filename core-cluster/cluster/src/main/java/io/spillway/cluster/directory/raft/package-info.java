@@ -1,5 +1,5 @@
 /**
- * The replicated log of the directory: Apache Ratis with one member, in process, without a socket. Opaque operations go
+ * The replicated log of the directory: Apache Ratis, with every node as a member. Opaque operations go
  * in, many to an entry, and come out in order at a {@link io.spillway.cluster.directory.raft.BatchApplier}. What an
  * operation means, and which file it changes, is not known here; Ratis is known nowhere else.
  */
