@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 
 import io.spillway.admin.AdminClient.RefusedException;
+import io.spillway.admin.call.TransferCalls;
 import io.spillway.appliance.credentials.CredentialsFile;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
