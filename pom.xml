@@ -90,7 +90,7 @@
     <faults>false</faults>
     <javac.on-warning>-Werror</javac.on-warning>
     <!-- Every warning fails the build, except these, which are a matter of taste. -->
-    <error-prone.warnings>-Xep:MissingSummary:OFF -Xep:OperatorPrecedence:OFF -Xep:EnumOrdinal:OFF -Xep:LongDoubleConversion:OFF -Xep:StringSplitter:OFF</error-prone.warnings>
+    <error-prone.warnings>-Xep:MissingSummary:OFF -Xep:OperatorPrecedence:OFF -Xep:EnumOrdinal:OFF -Xep:LongDoubleConversion:OFF -Xep:StringSplitter:OFF -Xep:StringConcatToTextBlock:OFF</error-prone.warnings>
     <!-- The test classes that Error Prone reads, as A|B; .ci/run names the new ones. All would take two minutes of each build. -->
     <error-prone.tests>none</error-prone.tests>
   </properties>

@@ -32,6 +32,7 @@ final class Invitations {
      *
      * @return the member whose place the new node takes; empty for none
      */
+    @SuppressWarnings("ModifyCollectionInEnhancedForLoop") // the map is concurrent
     String use(byte[] secret) throws RefusedCall {
         for (Map.Entry<Invitation, Invited> each : open.entrySet()) {
             if (each.getKey().matches(secret) && each.getValue().until.isAfter(clock.instant())

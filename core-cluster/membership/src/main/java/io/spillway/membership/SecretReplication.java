@@ -57,6 +57,7 @@ final class SecretReplication {
         }
     }
 
+    @SuppressWarnings("ArrayRecordComponent") // never compared as a record
     private record Sent(long time, byte[] bytes) {}
 
     /**

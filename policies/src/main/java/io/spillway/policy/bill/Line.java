@@ -81,6 +81,7 @@ final class Line {
      *
      * @param at when it moves, not before the bill begins
      */
+    @SuppressWarnings("ReferenceEquality") // FROM_HERE is a sentinel
     void add(Lot lot, Instant at, Way way) {
         if (at.isBefore(end)) {
             (way == Way.FROM_HERE ? fromHere : fromTargets.computeIfAbsent(way, _ -> new Days(terms.from())))

@@ -71,7 +71,7 @@ public final class Deadlines {
         /** Of rules that come at the same midnight, the configuration's first. */
         Optional<Deadline> first(String key, long size, Map<String, String> tags, Instant from) {
             return near(key, tags).stream().filter(rule -> rule.filter.matches(key, size, tags))
-                    .sorted(Comparator.comparing(TimedRule::number)).map(rule -> rule.after(from))
+                    .sorted(Comparator.comparingInt(TimedRule::number)).map(rule -> rule.after(from))
                     .min(Comparator.comparing(Deadline::at));
         }
 

@@ -46,6 +46,7 @@ public final class PairPrices {
     }
 
     /** A cheaper price for what nobody reads is left out, and what only one place asks for counts for both: it costs no more than that. */
+    @SuppressWarnings("ReferenceEquality") // the members may have equal tariffs
     private Tariff tariff() {
         Tariff read = isReadSooner(first, second) ? first : second;
         double unit = read == first ? 1 : gigabytes;

@@ -237,6 +237,7 @@ public final class DivergentWrites {
     }
 
     /** The latest version of its key that was left behind. They may stand on several pages. */
+    @SuppressWarnings("ReferenceEquality") // tests the position in the page
     private VersionId latest(DivergentVersion left, List<DivergentVersion> page) throws IOException {
         boolean alone = left != page.getFirst() && left != page.getLast()
                 && page.stream().filter(other -> other.key().equals(left.key()) && other.bucket().equals(left.bucket()))

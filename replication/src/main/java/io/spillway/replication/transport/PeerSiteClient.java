@@ -175,7 +175,7 @@ public final class PeerSiteClient implements AutoCloseable {
             subscriber.onSubscribe(new Flow.Subscription() {
                 private final AtomicInteger next = new AtomicInteger();
 
-                /** The client asks for one part after the other. */
+                // The client asks for one part after the other.
                 @Override
                 public void request(long parts) {
                     for (long i = 0; i < parts; i++) {

@@ -55,6 +55,7 @@ final class PackSender implements AutoCloseable {
     }
 
     /** Neighbours are alike: behind many that were compressed already, only some are tried. */
+    @SuppressWarnings("ReferenceEquality") // the compressor returns its input if it saves nothing
     private byte[] smaller(BlockCompressor with, byte[] bytes) {
         if (inVain >= IN_VAIN && identities.size() % TRIED != 0) {
             return bytes;

@@ -68,7 +68,7 @@ record PackDigest(List<byte[]> tables, Optional<String> crc32c) {
         try {
             BlockStream blocks = new BlockStream(in, identity.length(), identity.stored(), decompressor);
             for (int block = 0; blocks.next(clear.clear()); block++) {
-                crcs[block] = PackFormat.crc(clear.array(), 0, clear.position());
+                crcs[block] = PackFormat.crc(clear.array(), clear.arrayOffset(), clear.position());
             }
         } catch (EOFException _) {
             throw new PackContentException("the version has fewer bytes than the directory says", null);

@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Bytes from a cloud cost money too. So at most half as much is fetched ahead as was read in a row, and single reads fetch only their
  * own bytes. This is no cache: it gives each range once, and only for some seconds.
  */
+@SuppressWarnings("ReferenceEquality") // a window is identified by its instance
 final class ReadAhead {
     /** Of a larger read, the request is a tenth of the price or less. */
     private static final int LARGEST_READ = 64 << 10;

@@ -70,7 +70,7 @@ public final class ReleaseWorkers {
                 owedBackups.add(target);
             }
             relief.released(localBytes(due) / due.size() * done.released());
-            return done.released() + done.revoked() + done.backups();
+            return (long) done.released() + done.revoked() + done.backups();
         });
         return count.get();
     }

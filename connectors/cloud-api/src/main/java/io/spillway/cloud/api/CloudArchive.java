@@ -15,6 +15,7 @@ public interface CloudArchive {
     }
 
     /** Whether an object's bytes can be read. */
+    @SuppressWarnings("AvoidCommonTypeNames") // unrelated to java.lang.Readable, which no connector uses
     sealed interface Readable {
         /** Now and later. */
         record Always() implements Readable {}

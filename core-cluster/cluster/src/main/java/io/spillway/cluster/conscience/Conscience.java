@@ -104,6 +104,7 @@ public final class Conscience {
      * @param others their volumes, those of nodes that are away too
      * @param all the nodes, this one among them
      */
+    @SuppressWarnings("ReferenceEquality") // a new connection to a volume starts a new record
     public synchronized void others(Collection<? extends ChunkVolume> others, Map<NodeId, OtherNode> all) {
         Map<VolumeId, VolumeRecord> records = new LinkedHashMap<>();
         for (ChunkVolume volume : Stream.concat(own.stream(), others.stream()).toList()) {

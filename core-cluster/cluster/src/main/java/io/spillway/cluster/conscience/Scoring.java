@@ -26,6 +26,7 @@ public final class Scoring {
                         Scoring.OF_NODES), NODE_READ("100", Scoring.OF_NODES);
 
         private final String usual;
+        @SuppressWarnings("ImmutableEnumChecker") // the list is unmodifiable
         private final List<String> names;
 
         Score(String usual, String names) {

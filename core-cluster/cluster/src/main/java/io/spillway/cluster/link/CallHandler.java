@@ -30,6 +30,7 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /** One connection, on its event loop: takes requests apart, and gives each a thread. */
+@SuppressWarnings("FutureReturnValueIgnored") // a failed write closes the channel, which ends the call
 final class CallHandler extends ChannelInboundHandlerAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(CallHandler.class);
     private static final int STRANGERS_SECONDS = 60;

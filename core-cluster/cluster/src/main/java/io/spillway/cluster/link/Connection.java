@@ -59,6 +59,7 @@ final class Connection {
             if (out == null) {
                 out = new BufferedOutputStream(super.getOutputStream(), GATHERED) {
                     @Override
+                    @SuppressWarnings("UnsynchronizedOverridesSynchronized") // the superclass takes its lock
                     public void flush() throws IOException {
                         if (!gathers) {
                             super.flush();

@@ -32,6 +32,7 @@ import io.spillway.cluster.api.name.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /** A call between its connection's event loop, which brings the body, and the thread that serves it. */
+@SuppressWarnings("FutureReturnValueIgnored") // a failed write closes the channel, which ends the call
 final class IncomingCall implements NodeCall {
     /** Pieces that wait; each is one record of TLS, of 16 KiB at most. */
     private static final int WAITING = 8;

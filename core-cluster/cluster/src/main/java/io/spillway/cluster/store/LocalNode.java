@@ -66,6 +66,7 @@ public record LocalNode(StoreSettings settings, Directory directory, Conscience 
         }
     }
 
+    @SuppressWarnings("JavaPeriodGetDays") // a retention has years or days, never months
     void requireAllowed(DefaultRetention retention) throws ObjectStoreException.RetentionTooLong {
         // A hundred years, which S3 allows, are as long as its 36,500 days.
         long days = retention.period().getYears() * 365L + retention.period().getDays();

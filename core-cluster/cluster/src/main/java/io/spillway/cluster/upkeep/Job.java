@@ -287,6 +287,7 @@ public final class Job implements AutoCloseable {
         }
     }
 
+    @SuppressWarnings("WaitNotInLoop") // an early wake-up only shortens one pause
     private synchronized void rest(long millis) throws InterruptedException {
         if (!isClosed) {
             wait(millis);

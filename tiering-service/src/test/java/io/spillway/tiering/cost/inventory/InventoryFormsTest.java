@@ -85,7 +85,8 @@ class InventoryFormsTest {
             "windows-1252, false"})
     void theEncodingIsFoundOut(String encoding, boolean marked) throws Exception {
         Left left = read(
-                ((marked ? "\ufeff" : "") + "key;size;modified\n" + KEY + ";5;2019-03-24\n").getBytes(encoding),
+                ((marked ? "\ufeff" : "") + "key;size;modified\n" + KEY + ";5;2019-03-24\n")
+                        .getBytes(Charset.forName(encoding)),
                 Hints.NONE);
 
         assertThat(items).extracting(Item::key).containsExactly(KEY);
@@ -94,7 +95,7 @@ class InventoryFormsTest {
 
     @Test
     void hintsSayWhatTheFileCannot() throws Exception {
-        read("key,size,modified\n/mnt/share/Счёт,5,3/4/2019\n".getBytes("windows-1251"),
+        read("key,size,modified\n/mnt/share/Счёт,5,3/4/2019\n".getBytes(Charset.forName("windows-1251")),
                 new Hints(Optional.of(Charset.forName("windows-1251")), Optional.of(DateOrder.DMY),
                         Optional.of("/mnt/share")));
 

@@ -148,6 +148,7 @@ final class ProbeRun {
         return read;
     }
 
+    @SuppressWarnings("ByteBufferBackingArray") // read() allocates the buffer
     private int seeRange(ProbeObject object, StoredObject stored) throws CloudException {
         ByteBuffer read = read(stored, RANGE_AT, RANGE_BYTES);
         if (read.hasRemaining() || !Arrays.equals(read.array(), object.bytes(RANGE_AT, RANGE_BYTES))) {

@@ -50,15 +50,17 @@ public record GatewayLimits(int connections, int requests, long leastRate, Patie
 
         private static void requirePositive(String key, Duration value) {
             if (!value.isPositive()) {
-                throw new IllegalArgumentException("the gateway limit " + key + " must be more than zero, not " + value);
+                throw new IllegalArgumentException(
+                        "the gateway limit " + key + " must be more than zero, not " + value);
             }
         }
     }
 
     public GatewayLimits {
         if (connections < 1 || requests < 1 || leastRate < 1) {
-            throw new IllegalArgumentException("gateway limits: connections (" + connections + "), requests (" + requests
-                    + ") and least-rate (" + leastRate + ") must each be at least 1");
+            throw new IllegalArgumentException(
+                    "gateway limits: connections (" + connections + "), requests (" + requests
+                            + ") and least-rate (" + leastRate + ") must each be at least 1");
         }
     }
 

@@ -235,7 +235,7 @@ public final class ContainerReads {
         return ChangeTable.followers(file).stream()
                 .filter(follower -> !follower.dropped() && follower.position() < last)
                 .map(follower -> new Backlog(follower.name(), follower.position(), last - follower.position()))
-                .sorted(Comparator.comparing(Backlog::position)).toList();
+                .sorted(Comparator.comparingLong(Backlog::position)).toList();
     }
 
     /** What the container holds, and the change that it includes. */

@@ -158,6 +158,7 @@ final class Sections {
     }
 
     /** Answers the last slot that was told; empty if that is the last of all. */
+    @SuppressWarnings("ReferenceEquality") // tests the position in the list
     private Optional<Mark> tellRows(Optional<Mark> after) {
         List<VersionRow> rows = after.isEmpty()
                 ? Listings.slots(file, new byte[0], KeyRange.BEHIND_ALL, ROWS)

@@ -106,7 +106,7 @@ final class DirectoryChangeLog implements ChangeLog {
             reads.backlogs().forEach(backlog -> waiting.add(new Waiting(ref, backlog)));
             return true;
         });
-        waiting.sort(Comparator.comparing((Waiting each) -> each.backlog.changes()).reversed());
+        waiting.sort(Comparator.comparingLong((Waiting each) -> each.backlog.changes()).reversed());
         while (kept(waiting) > most) {
             Waiting slow = waiting.removeFirst();
             apply(new DropFollower(slow.container, slow.backlog.follower(), slow.backlog.position()));

@@ -91,6 +91,7 @@ final class Flusher implements AutoCloseable {
      *
      * @return a position that all files have reached
      */
+    @SuppressWarnings("NonAtomicVolatileUpdate") // written under the lock
     LogPosition hold() {
         oneAtATime.lock();
         try {
@@ -103,6 +104,7 @@ final class Flusher implements AutoCloseable {
     }
 
     /** Whoever has copied the files needs the log for a while longer. */
+    @SuppressWarnings("NonAtomicVolatileUpdate") // written under the lock
     void release(Duration longer) {
         oneAtATime.lock();
         try {

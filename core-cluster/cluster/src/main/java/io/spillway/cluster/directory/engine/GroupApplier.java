@@ -165,6 +165,7 @@ final class GroupApplier implements BatchApplier {
         }
     }
 
+    @SuppressWarnings("NonAtomicVolatileUpdate") // entries are applied by one thread at a time
     private List<byte[]> applyAll(LogPosition position, List<byte[]> encoded) {
         if (terms.isEmpty() || !terms.lastEntry().getValue().equals(position.term())) {
             terms.put(position.index(), position.term());

@@ -38,7 +38,7 @@ final class JointQuestion<T> {
         } else {
             // The thread that brings an answer may be the one that applies entries, which must not wait for another answer.
             // The one before may never be answered, if the node that it went to has died.
-            before.copy().orTimeout(LONGEST_MILLIS, TimeUnit.MILLISECONDS)
+            var _ = before.copy().orTimeout(LONGEST_MILLIS, TimeUnit.MILLISECONDS)
                     .whenCompleteAsync((_, _) -> send(answer), Thread::startVirtualThread);
         }
         return answer;
@@ -49,7 +49,7 @@ final class JointQuestion<T> {
             sent = answer;
             next = null;
         }
-        question.get().whenComplete((found, problem) -> {
+        var _ = question.get().whenComplete((found, problem) -> {
             if (problem == null) {
                 answer.complete(found);
             } else {

@@ -416,7 +416,7 @@ public final class ReplicatedLog implements AutoCloseable {
             return;
         }
         Optional<Peer> next = peers().stream().filter(peer -> !peer.name().equals(leading.id().toString()))
-                .filter(suits).max(Comparator.comparing(Peer::commit));
+                .filter(suits).max(Comparator.comparingLong(Peer::commit));
         if (next.isEmpty()) {
             return;
         }

@@ -45,7 +45,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** A directory of level 23 under this release: before, while and after its level is raised. */
 class FormatLevelsTest extends RebuildScenario {
-    private static final Instant TEN_YEARS_AGO = Instant.now().minus(Duration.ofDays(3650));
+    private final Instant tenYearsAgo = Instant.now().minus(Duration.ofDays(3650));
     private ContainerRef bucket;
 
     @BeforeEach
@@ -205,13 +205,13 @@ class FormatLevelsTest extends RebuildScenario {
     @Test
     void filesComeOfAgeWithoutTheIndexAndAloneOnceItIsFilled() throws Exception {
         for (int i = 0; i < 510; i++) {
-            putFile("file-" + i, TEN_YEARS_AGO.plus(Duration.ofDays(i)));
+            putFile("file-" + i, tenYearsAgo.plus(Duration.ofDays(i)));
         }
         assertThat(comeOfAge()).hasSize(510);
 
         raise();
-        putFile("new", TEN_YEARS_AGO.plus(Duration.ofDays(505)));
-        putFile("file-504", TEN_YEARS_AGO);
+        putFile("new", tenYearsAgo.plus(Duration.ofDays(505)));
+        putFile("file-504", tenYearsAgo);
         assertThat(comeOfAge()).containsExactlyInAnyOrder("file-505", "new");
         assertThat(sql(bucketFile("old"), "SELECT count(*) FROM file_time")).isEqualTo(511);
     }
@@ -229,7 +229,7 @@ class FormatLevelsTest extends RebuildScenario {
 
     /** What a policy is shown that looks a day after its review, at which the files of days 504 and 505 reach its age. */
     private List<String> comeOfAge() throws Exception {
-        Instant now = TEN_YEARS_AGO.plus(Duration.ofDays(4000)).plusSeconds(60);
+        Instant now = tenYearsAgo.plus(Duration.ofDays(4000)).plusSeconds(60);
         var old = new Predicate.ElapsedIs(ElapsedFact.FILE_AGE, Relation.GREATER, Duration.ofDays(4000 - 505));
         Instant reviewed = now.minus(Duration.ofHours(25));
         var review = new Candidates.Review("p", 1, reviewed,
