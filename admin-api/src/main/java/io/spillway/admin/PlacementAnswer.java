@@ -39,7 +39,7 @@ public record PlacementAnswer(String bucket, String key, String version, String 
     /**
      * Bytes in a target: as many as the metachunk has, unless they are compressed. A pair such as {@code far+near} has them
      * in both targets under the same key, and its {@code bucket} is null. Nobody can read them if they are
-     * {@code shredded}: the key of their account was destroyed. {@code sha256} is always null: only the first
+     * {@code shredded}: the key of their account was destroyed. {@code sha256} is deprecated and always null: only the first
      * release kept a SHA-256 of each metachunk.
      */
     @Serdeable

@@ -43,7 +43,7 @@ import org.slf4j.LoggerFactory;
  * strangers learn nothing from a 404. Web pages have a filter of their own, which asks for a session.
  */
 @ServerFilter(Filter.MATCH_ALL_PATTERN)
-final class AccessFilter implements Ordered {
+public final class AccessFilter implements Ordered {
     private static final String SCHEME = "Bearer ";
     private static final String CALLER = "spillway.caller";
     private static final String KEY = "spillway.key";
@@ -224,7 +224,7 @@ final class AccessFilter implements Ordered {
     @Documented
     @Retention(RetentionPolicy.RUNTIME)
     @Target(ElementType.METHOD)
-    @interface Needs {
+    public @interface Needs {
         Role value();
     }
 }

@@ -15,14 +15,14 @@ import io.spillway.cluster.api.transition.Transitions;
 import io.spillway.policy.DurationText;
 
 /** Turns what a request names into the names of the house. */
-final class Parameter {
+public final class Parameter {
     /** The first instant that has more than four digits in its year. */
     private static final Instant END = Instant.parse("+10000-01-01T00:00:00Z");
 
     private Parameter() {}
 
     /** A name that is missing or not legal is the caller's mistake: 400 with what would be legal. */
-    static <T> T read(Function<String, T> name, @Nullable String text) {
+    public static <T> T read(Function<String, T> name, @Nullable String text) {
         if (text == null) {
             throw new HttpStatusException(HttpStatus.BAD_REQUEST,
                     "the body lacks a field; /v1/openapi.yml has its form");
@@ -45,7 +45,7 @@ final class Parameter {
     }
 
     /** In whole milliseconds, which is what the directory keeps. */
-    static Optional<Instant> instant(@Nullable String text) {
+    public static Optional<Instant> instant(@Nullable String text) {
         if (text == null) {
             return Optional.empty();
         }

@@ -220,7 +220,7 @@ public class PolicyController {
 
     @Get("/{policy}/runs/{run}")
     @Needs(Role.VIEWER)
-    RunAnswer look(@PathVariable String policy, @PathVariable long run) throws ObjectStoreException {
+    public RunAnswer look(@PathVariable String policy, @PathVariable long run) throws ObjectStoreException {
         PolicyRunRecord found = find(policy, run);
         return answer(found, counts(found), null, List.of());
     }
@@ -228,7 +228,7 @@ public class PolicyController {
     /** Waits a while for the end of what is open and due at the run's instant; {@code settled} tells whether it came. */
     @Post("/{policy}/runs/{run}/settle")
     @Needs(Role.AUTHOR)
-    RunAnswer settle(@PathVariable String policy, @PathVariable long run, @Body Patience patience)
+    public RunAnswer settle(@PathVariable String policy, @PathVariable long run, @Body Patience patience)
             throws ObjectStoreException, InterruptedException {
         PolicyRunRecord found = find(policy, run);
         boolean settled = runs.settle(found,
@@ -373,5 +373,5 @@ public class PolicyController {
 
     /** How long to wait at most. */
     @Serdeable
-    record Patience(int seconds) {}
+    public record Patience(int seconds) {}
 }

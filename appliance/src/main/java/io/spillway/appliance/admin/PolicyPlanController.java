@@ -77,7 +77,7 @@ public class PolicyPlanController {
                 plans.plan(accepted(policies.check(change.text())), change.text(), Parameter.instant(change.at())));
     }
 
-    static Policy accepted(CheckResult checked) throws TierException {
+    public static Policy accepted(CheckResult checked) throws TierException {
         return switch (checked) {
             case CheckResult.Rejected(List<Problem> problems) -> throw new TierException(
                     "the policy is not in order, beginning with line " + problems.getFirst().line() + ": "
@@ -89,7 +89,7 @@ public class PolicyPlanController {
     /** How far the plan is, and what it found. */
     @Get("/{plan}")
     @Needs(Role.VIEWER)
-    PlanAnswer look(@PathVariable String plan) {
+    public PlanAnswer look(@PathVariable String plan) {
         return answer(find(plan));
     }
 
@@ -142,7 +142,7 @@ public class PolicyPlanController {
     @Serdeable
     record Seen(@Nullable String text) {}
 
-    Planned find(String plan) {
+    public Planned find(String plan) {
         return plans.find(plan).orElseThrow(() -> new HttpStatusException(HttpStatus.NOT_FOUND,
                 "there is no plan " + plan + "; the last 16 since the start are known: plan it again"));
     }

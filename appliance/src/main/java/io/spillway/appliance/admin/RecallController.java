@@ -24,6 +24,7 @@ import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.tier.recall.RecallRequests.Answer;
 import io.spillway.tiering.recall.Recalls;
+import io.swagger.v3.oas.annotations.media.Schema;
 
 /** Bringing tiered bytes back. */
 @Controller("/v1/recalls")
@@ -35,7 +36,7 @@ public class RecallController {
         this.recalls = recalls;
     }
 
-    /** Asks for one object, or for the next page of those with a prefix. A recall job does that better: it is priced and durable. */
+    /** Asks for one object, or (deprecated: use a recall job) for the next page of those with a prefix. */
     @Post
     @Needs(Role.AUTHOR)
     RecallAnswer recall(@Body Wanted wanted) throws ObjectStoreException {
@@ -84,5 +85,5 @@ public class RecallController {
      */
     @Serdeable
     record Wanted(@Nullable String bucket, @Nullable String key, @Nullable String stays, @Nullable String speed,
-            @Nullable String prefix, @Nullable String after) {}
+            @Schema(deprecated = true) @Nullable String prefix, @Schema(deprecated = true) @Nullable String after) {}
 }

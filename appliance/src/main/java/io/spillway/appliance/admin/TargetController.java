@@ -202,7 +202,7 @@ public class TargetController {
 
     /** Which target is meant. */
     @Serdeable
-    record TargetName(@Nullable String name) {
+    public record TargetName(@Nullable String name) {
         String given() {
             return name == null ? "" : name;
         }

@@ -66,9 +66,7 @@ public class TargetProbeController {
     }
 
     /** Probes a target, and answers when the probe is over. */
-    @Post("/targets/probes")
-    @Needs(Role.OPERATOR)
-    ProbeAnswer probeAndWait(@Body TargetController.TargetName target) throws TierException {
+    public ProbeAnswer probeAndWait(TargetController.TargetName target) throws TierException {
         Probe probe = probes.begin(target.given(), TargetProbe.Depth.BASIC);
         ProbeReport _ = reportOf(probe);
         return answer(probe);

@@ -31,7 +31,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 @Command(name = "run", description = {"Runs a policy in force now, besides its runs by the clock.",
-        "Given a file instead of a name, it registers the text and runs it once, without a schedule.",
+        "Deprecated: given a file instead of a name, it registers the text and runs it once, without a schedule.",
         "What it plans is durable and goes on in the background, over restarts too: Ctrl-C ends nothing but this command."}, footer = {
                 "%nExamples:", "  spillway policy run archive", "  spillway policy run archive --wait"})
 final class PolicyRunCommand implements Callable<Integer> {
@@ -39,14 +39,14 @@ final class PolicyRunCommand implements Callable<Integer> {
     private static final List<String> OPEN = List.of("planned", "uploading", "uploaded", "verified", "fetching",
             "fetched");
 
-    @Parameters(paramLabel = "NAME", description = "The policy's name; or a policy file, whose path has a dot or a slash.")
+    @Parameters(paramLabel = "NAME", description = "The policy's name; or (deprecated) a policy file, whose path has a dot or a slash.")
     private String name = "";
 
     @Option(names = "--at", paramLabel = "INSTANT", converter = InstantConverter.class, description = "Decide as if it were then: "
             + InstantConverter.FORMS + ". Releases that are due then are done too.")
     private Optional<Instant> at = Optional.empty();
 
-    @Option(names = "--dry-run", description = "With a file: show what would move, and change nothing. \"policy plan\" shows more.")
+    @Option(names = "--dry-run", description = "Deprecated: use \"policy plan\". With a file, show what would move and change nothing.")
     private boolean dryRun;
 
     @Mixin

@@ -19,6 +19,7 @@ import io.spillway.admin.RecallJobAnswer;
 import io.spillway.admin.call.RecallCalls;
 import io.spillway.appliance.command.ExplainCommand.ObjectPath;
 import io.spillway.appliance.command.PolicyPlanCommand.InstantConverter;
+import io.spillway.appliance.compat.RecallCounts;
 import io.spillway.appliance.text.Paragraph;
 import io.spillway.cluster.api.name.Shell;
 import io.spillway.cluster.api.text.DataSize;
@@ -214,7 +215,7 @@ final class RecallCommand implements Callable<Integer> {
             if (plan) {
                 client.execute(RecallCalls.cancel(begun.recall()));
             }
-            answer.print(out, json(counted), () -> plan(counted));
+            answer.print(out, RecallCounts.addTo(counted), () -> plan(counted));
             return ExitCode.DONE;
         }
         answer.preface(out, err, plan(counted).stripTrailing());
@@ -234,14 +235,8 @@ final class RecallCommand implements Callable<Integer> {
         if (waiting.wanted() && !last.isOver()) {
             throw late(Plural.count(last.left(), "object", "is", "are"));
         }
-        answer.print(out, json(last), () -> RecallsCommand.text(List.of(last)));
+        answer.print(out, RecallCounts.addTo(last), () -> RecallsCommand.text(List.of(last)));
         return last.isOver() && last.left() > 0 ? ExitCode.PARTLY : ExitCode.DONE;
-    }
-
-    /** The job, and the counts that the first release printed for a prefix. */
-    private static String json(RecallJobAnswer job) {
-        return "{\"local\":" + (job.objects() - job.left() + job.staying()) + ",\"planned\":" + job.left()
-                + ",\"busy\":0," + AdminClient.write(job).substring(1);
     }
 
     private Map<String, Object> selecting(Map<String, Object> request) {

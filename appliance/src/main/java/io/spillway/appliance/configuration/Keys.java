@@ -62,7 +62,7 @@ final class Keys {
             ValueType.optional(ValueType.SIZE), "",
             "How many bytes an account's objects may have; without it any number.");
     static final Key<Duration> READERS_GRACE = new Key<>("store.readers-grace", SINGLE, ValueType.DURATION, "1h",
-            "Accepted and ignored: chunk files are kept for exactly as long as a client reads them.");
+            "Deprecated and ignored: chunk files are kept for exactly as long as a client reads them.");
     static final Key<Duration> RELEASE_GRACE = new Key<>("tier.release-grace", SINGLE, ValueType.DURATION, "1h",
             "How long local bytes stay after their copy in a target is committed, besides what a rule keeps.");
     static final Key<Duration> GARBAGE_GRACE = new Key<>("tier.garbage-grace", SINGLE, ValueType.DURATION, "7d",

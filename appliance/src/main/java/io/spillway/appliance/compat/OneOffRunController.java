@@ -1,4 +1,4 @@
-package io.spillway.appliance.admin;
+package io.spillway.appliance.compat;
 
 import java.time.Instant;
 import java.util.Objects;
@@ -14,6 +14,9 @@ import io.micronaut.scheduling.annotation.ExecuteOn;
 import io.micronaut.serde.annotation.Serdeable;
 import io.spillway.admin.OneOffRunAnswer;
 import io.spillway.appliance.admin.AccessFilter.Needs;
+import io.spillway.appliance.admin.Parameter;
+import io.spillway.appliance.admin.PolicyController;
+import io.spillway.appliance.admin.PolicyPlanController;
 import io.spillway.appliance.credentials.AdminKeys.Role;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.policy.Policy;
@@ -47,6 +50,7 @@ class OneOffRunController {
     }
 
     /** Registers the text and runs it once; a dry run registers nothing and moves nothing. */
+    @Deprecated
     @Post
     @Needs(Role.AUTHOR)
     OneOffRunAnswer beginOneOffRun(@Body OneOffRun request) throws TierException, ObjectStoreException {
@@ -61,6 +65,7 @@ class OneOffRunController {
                 : OneOffRunAnswer.of(runRoutes.look(policy.name(), runs.askOnce(policy, text, at).run().number()));
     }
 
+    @Deprecated
     @Get(ID)
     @Needs(Role.VIEWER)
     OneOffRunAnswer findOneOffRun(@PathVariable String id) throws ObjectStoreException {
@@ -68,6 +73,7 @@ class OneOffRunController {
     }
 
     /** Waits a while for the end of what is open and due at the run's instant. */
+    @Deprecated
     @Post(ID + "/settle")
     @Needs(Role.AUTHOR)
     OneOffRunAnswer settleOneOffRun(@PathVariable String id, @Body PolicyController.Patience timeout)
@@ -91,5 +97,5 @@ class OneOffRunController {
 
     /** Which policy to run; {@code at} is the instant that decides, now if it is left out. */
     @Serdeable
-    record OneOffRun(@Nullable String text, @Nullable Boolean dryRun, @Nullable String at) {}
+    public record OneOffRun(@Nullable String text, @Nullable Boolean dryRun, @Nullable String at) {}
 }
