@@ -11,9 +11,11 @@ import org.jspecify.annotations.Nullable;
  *
  * @param level the format level that the appliance writes
  * @param newest the highest level that the answering node's release supports
+ * @param format1Files the folder in which the answering node keeps its metadata of format 1 until the upgrade is finished; null if
+ *        there is none
  */
 @Serdeable
-public record UpgradeAnswer(int level, int newest, State state, List<NodeLevel> nodes) {
+public record UpgradeAnswer(int level, int newest, State state, List<NodeLevel> nodes, @Nullable String format1Files) {
     public UpgradeAnswer {
         nodes = List.copyOf(nodes);
     }
@@ -22,7 +24,7 @@ public record UpgradeAnswer(int level, int newest, State state, List<NodeLevel> 
     public enum State {
         /** Some nodes run an older release, or do not answer. */
         WAITING,
-        /** All nodes support the newest level; a downgrade is still possible. */
+        /** All nodes support the newest level; the upgrade can be finished. */
         READY, FINISHED
     }
 
@@ -37,6 +39,10 @@ public record UpgradeAnswer(int level, int newest, State state, List<NodeLevel> 
 
     /** The state, and the operator's next step, in a sentence or two. */
     public String advice() {
+        if (state == State.READY && format1Files != null) {
+            return "This node was migrated from format 1. Its old metadata stays in " + format1Files
+                    + " until you run: spillway upgrade finish";
+        }
         return switch (state) {
             case FINISHED -> "There is no upgrade to finish.";
             case READY ->

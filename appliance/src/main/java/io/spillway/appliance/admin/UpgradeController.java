@@ -52,9 +52,11 @@ class UpgradeController {
 
     private static UpgradeAnswer answer(Upgrade.Status status) {
         State unfinished = status.allNodesSupportNewest() ? State.READY : State.WAITING;
-        return new UpgradeAnswer(status.level(), status.newest(), status.isFinished() ? State.FINISHED : unfinished,
+        State raised = status.format1Files().isPresent() ? State.READY : State.FINISHED;
+        return new UpgradeAnswer(status.level(), status.newest(), status.isFinished() ? raised : unfinished,
                 status.nodes().stream()
                         .map(node -> new UpgradeAnswer.NodeLevel(node.node(), node.address(), node.supports()))
-                        .toList());
+                        .toList(),
+                status.format1Files().map(Object::toString).orElse(null));
     }
 }

@@ -41,14 +41,23 @@ final class UpgradeCommand {
                     throw new AdminClient.RefusedException(
                             "the format level stays " + before.level() + ". " + before.advice());
                 }
-                confirmation.require("The format level rises from " + before.level() + " to " + before.newest()
-                        + ". Earlier releases can then neither open the data nor restore new backups.");
+                confirmation.require(consequences(before));
             }
-            answer.print(out, client, ClusterCalls.finishUpgrade(), after -> (before.level() == after.level()
+            answer.print(out, client, ClusterCalls.finishUpgrade(), after -> (before.state() == UpgradeAnswer.State.FINISHED
                     ? "The format level is %d already.%n"
                     : "The upgrade is finished: the format level is %d.%n").formatted(after.level()));
         }
         return ExitCode.DONE;
+    }
+
+    private static String consequences(UpgradeAnswer upgrade) {
+        String files = upgrade.format1Files() == null
+                ? ""
+                : "The metadata of format 1 in " + upgrade.format1Files() + " is deleted. ";
+        return upgrade.level() == upgrade.newest()
+                ? files.strip()
+                : files + "The format level rises from " + upgrade.level() + " to " + upgrade.newest()
+                        + ". Earlier releases can then neither open the data nor restore new backups.";
     }
 
     private static String text(UpgradeAnswer upgrade) {

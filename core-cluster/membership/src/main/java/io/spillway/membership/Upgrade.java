@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.object.ObjectStoreException;
@@ -38,8 +39,8 @@ public final class Upgrade {
         return Integer.toString(FormatLevel.NEWEST.number()).getBytes(StandardCharsets.US_ASCII);
     }
 
-    /** The format level in force, the highest of this release, and what each node supports. */
-    public record Status(int level, int newest, List<NodeLevel> nodes) {
+    /** The format level in force, the highest of this release, what each node supports, and this node's old metadata. */
+    public record Status(int level, int newest, List<NodeLevel> nodes, Optional<Path> format1Files) {
         public boolean isFinished() {
             return level >= newest;
         }
@@ -62,7 +63,7 @@ public final class Upgrade {
                         .toList()
                 : List.of(new NodeLevel(nodes.self().toString(), "", FormatLevel.NEWEST.number()));
         int level = nodes.cluster().directory().levels().current().number();
-        return new Status(level, FormatLevel.NEWEST.number(), levels);
+        return new Status(level, FormatLevel.NEWEST.number(), levels, DataDirectory.format1Files(data));
     }
 
     private @Nullable Integer supportedBy(ClusterMembership.NodeState node) {
@@ -91,6 +92,7 @@ public final class Upgrade {
                     .applied();
         }
         recordLevel();
+        DataDirectory.deleteFormat1Files(data);
         return status();
     }
 

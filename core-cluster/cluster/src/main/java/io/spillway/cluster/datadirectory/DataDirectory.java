@@ -18,6 +18,8 @@ import io.spillway.cluster.api.format.FormatLevel;
  * identity under a provisional name, so that an initialisation that was cut short goes on with the same ids.
  */
 public final class DataDirectory implements AutoCloseable {
+    /** The folder that keeps the metadata of format 1 from its migration until {@code upgrade finish}. */
+    public static final String FORMAT_1_FILES = "directory.format-1";
     private static final String IDENTITY = "identity";
     private static final String PROVISIONAL_IDENTITY = "identity.new";
     private static final String LOCK = "lock";
@@ -141,6 +143,22 @@ public final class DataDirectory implements AutoCloseable {
     /** Records that the data directory at this path, which this process holds, has reached a format. */
     public static void raiseFormat(Path path, NodeIdentity identity, FormatLevel level) throws IOException {
         identity.withFormat(level.number()).write(path.resolve(IDENTITY));
+    }
+
+    /** The metadata that a migration from format 1 has left in the data directory at a path, if it is still there. */
+    public static Optional<Path> format1Files(Path path) {
+        return Optional.of(path.resolve(FORMAT_1_FILES)).filter(Files::exists);
+    }
+
+    /** Deletes {@link #format1Files}. After a crash, another call deletes the rest. */
+    public static void deleteFormat1Files(Path path) throws IOException {
+        if (format1Files(path).isPresent()) {
+            try (Stream<Path> walk = Files.walk(path.resolve(FORMAT_1_FILES))) {
+                for (Path entry : walk.toList().reversed()) {
+                    Files.deleteIfExists(entry);
+                }
+            }
+        }
     }
 
     /** The identity of the data directory at a path, if a complete one is there, without taking it. */
