@@ -14,5 +14,6 @@
     <module>cluster-api</module>
     <module>cluster</module>
     <module>membership</module>
+    <module>format1-migration</module>
   </modules>
 </project>

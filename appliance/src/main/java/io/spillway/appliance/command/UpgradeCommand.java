@@ -43,9 +43,10 @@ final class UpgradeCommand {
                 }
                 confirmation.require(consequences(before));
             }
-            answer.print(out, client, ClusterCalls.finishUpgrade(), after -> (before.state() == UpgradeAnswer.State.FINISHED
-                    ? "The format level is %d already.%n"
-                    : "The upgrade is finished: the format level is %d.%n").formatted(after.level()));
+            answer.print(out, client, ClusterCalls.finishUpgrade(),
+                    after -> (before.state() == UpgradeAnswer.State.FINISHED
+                            ? "The format level is %d already.%n"
+                            : "The upgrade is finished: the format level is %d.%n").formatted(after.level()));
         }
         return ExitCode.DONE;
     }

@@ -1,6 +1,7 @@
 package io.spillway.appliance.node;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.ArrayList;
@@ -11,7 +12,6 @@ import java.util.Set;
 import java.util.UUID;
 
 import io.spillway.appliance.configuration.NodeConfiguration;
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.name.VolumeId;
 import io.spillway.cluster.chunk.ChunkException;
@@ -20,7 +20,7 @@ import io.spillway.cluster.chunk.VolumeOwner.VolumeIdentity;
 import io.spillway.cluster.datadirectory.DataDirectory;
 import io.spillway.cluster.datadirectory.DataDirectory.DataDirectoryException;
 import io.spillway.cluster.datadirectory.NodeIdentity;
-import io.spillway.cluster.directory.rebuild.FirstFormatDirectory;
+import io.spillway.format1.Format1Migration;
 import io.spillway.membership.ClusterJoin;
 
 /** Makes the data directory and the volumes of a node, and claims them for this process. */
@@ -136,21 +136,26 @@ public final class NodeFolders {
         return DataDirectory.claim(configuration.data());
     }
 
-    /** Converts the data directory of the first release; any other is left as it is. Answers the identity that it has afterwards. */
+    /** Migrates a data directory of format 1, or ends an interrupted migration. Returns the identity that it has afterwards. */
     public static NodeIdentity convertFirstFormat(Path data, NodeIdentity identity, Clock clock) throws StartException {
-        FirstFormatDirectory directory = new FirstFormatDirectory(data.resolve(DIRECTORY));
+        Path staging = data.resolve(DIRECTORY + ".migrating");
         boolean first = identity.format() == NodeIdentity.FIRST_FORMAT;
+        if (!first && !Files.exists(staging)) {
+            return identity;
+        }
+        var migration = new Format1Migration(data.resolve(DIRECTORY), staging,
+                data.resolve(DataDirectory.FORMAT_1_FILES));
         try {
             if (first) {
-                directory.convert(identity.cluster(), clock.instant());
-                DataDirectory.raiseFormat(data, identity, FormatLevel.V24);
+                migration.prepare(identity.cluster(), clock.instant());
+                DataDirectory.raiseFormat(data, identity, Format1Migration.LEVEL);
             }
-            directory.discardOld();
+            migration.install();
         } catch (IOException e) {
             throw new StartException(
-                    "the data directory " + data + " cannot be converted from format 1: " + e.getMessage(), e);
+                    "the data directory " + data + " cannot be migrated from format 1: " + e.getMessage(), e);
         }
-        return first ? identity.withFormat(FormatLevel.V24.number()) : identity;
+        return first ? identity.withFormat(Format1Migration.LEVEL.number()) : identity;
     }
 
     static List<Path> makeVolumes(NodeIdentity identity, List<Path> volumes) throws StartException {

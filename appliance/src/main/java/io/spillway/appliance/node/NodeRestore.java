@@ -42,6 +42,7 @@ import io.spillway.cluster.directory.engine.DirectorySettings;
 import io.spillway.cluster.directory.rebuild.DirectoryRebuilder;
 import io.spillway.cluster.directory.rebuild.DirectoryRebuilder.Secrets;
 import io.spillway.cluster.registry.SealedTargets;
+import io.spillway.format1.MigratingRebuild;
 import io.spillway.tier.restore.Restore;
 import io.spillway.tier.restore.Restore.PlainBackups;
 import io.spillway.tier.restore.RestoreException;
@@ -148,8 +149,8 @@ public final class NodeRestore {
         Set<VolumeId> atHand = new HashSet<>();
         volumes.forEach(volume -> atHand.add(volume.volume()));
         var graces = new Graces(configuration.tier().garbageGrace());
-        DirectoryRebuilder rebuilder = DirectoryRebuilder.begin(
-                new DirectoryRebuilder.Settings(data.resolve(NodeFolders.DIRECTORY), atHand, graces, secrets), clock);
+        var settings = new DirectoryRebuilder.Settings(data.resolve(NodeFolders.DIRECTORY), atHand, graces, secrets);
+        var rebuilder = new MigratingRebuild(DirectoryRebuilder.begin(settings, clock), identity.cluster(), clock);
         try (LostObjectList lost = new LostObjectList(data.resolve(LostObjectList.NAME))) {
             RestoreReport report = switch (purpose) {
                 case NODE -> restore.run(rebuilder, lost);

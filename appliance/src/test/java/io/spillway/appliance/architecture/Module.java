@@ -20,12 +20,12 @@ record Module(String root, Set<String> known) {
             module("gateway.s3", "cluster.api", "policy"), module("tier", "cluster.api", "cloud.api", "policy"),
             module("transfer", "cluster.api", "policy"),
             module("replication", "cluster.api", "cluster", "cloud.api"),
-            module("membership", "cluster.api", "cluster"),
+            module("membership", "cluster.api", "cluster"), module("format1", "cluster.api", "cluster"),
             module("tiering", "policy", "cloud.api", "cluster.api", "cluster", "tier"),
             module("notifications", "policy", "cluster.api", "cluster", "tier"),
             module("admin", "cluster.api"), module("dashboard", "admin", "policy", "cluster.api"),
             module("bench", "policy", "cloud.api", "cluster.api", "cluster", "cloud.directory", "tier"),
-            module("appliance", "policy", "cloud.api", "cluster.api", "cluster", "membership", "tiering",
+            module("appliance", "policy", "cloud.api", "cluster.api", "cluster", "membership", "tiering", "format1",
                     "notifications", "gateway.s3", "tier", "transfer", "replication", "admin", "dashboard"));
 
     /** The module with the longest matching root: the cluster's API is not the cluster. */

@@ -41,6 +41,8 @@ final class ReleaseProgram {
     /** Targets are named through it, so that a fixture holds no path of the machine that made it, and opens anywhere. */
     static final String HERE = "/proc/self/cwd/";
 
+    private static final String OPEN_SEGMENT = "log_inprogress_";
+
     private final Release release;
     private final Path lib;
     private final Path folder;
@@ -95,23 +97,30 @@ final class ReleaseProgram {
         }
         try (ApplianceProcess first = ApplianceProcess.start(launch); S3Client s3 = client(first)) {
             write(s3);
-            tenant(first);
-            tier(s3);
-            report();
+            if (release != Release.FORMAT_1) {
+                administer(first, s3);
+            }
             transcript.add("serve exit " + first.stop());
         }
         Map<Path, byte[]> flushed = databases();
+        byte[] firstSegment = Files.readAllBytes(openSegment());
         try (ApplianceProcess second = ApplianceProcess.start(launch); S3Client s3 = client(second)) {
+            if (release == Release.FORMAT_1) {
+                // Its log has a reader of its own, so most of its work is left there.
+                administer(second, s3);
+            }
             put(s3, LOCAL, "last/inline", 50);
             put(s3, LOCAL, "last/chunked", 20_000);
             s3.deleteObject(request -> request.bucket(LOCAL).key("deleted-last"));
             buckets(release).forEach(bucket -> objects.addAll(StoredObjects.of(s3, bucket)));
             second.kill();
         }
-        // Format 1 is converted without its log, so its fixture is what the kill left.
-        if (release != Release.FORMAT_1) {
-            loseUnsynced(flushed);
+        // The second run has purged that segment, which the older files still need.
+        long next = Long.parseLong(openSegment().getFileName().toString().substring(OPEN_SEGMENT.length()));
+        if (release == Release.FORMAT_1) {
+            flushed.put(openSegment().resolveSibling("log_0-" + (next - 1)), firstSegment);
         }
+        loseUnsynced(flushed);
         List<String> restore = new ArrayList<>(
                 List.of("--from", PLAIN, "--type", "directory", "--path", HERE + "copy"));
         if (release != Release.FORMAT_1) {
@@ -122,6 +131,12 @@ final class ReleaseProgram {
         }
         Release.run(folder, "cp", "-a", PLAIN, "copy");
         command("restore", "restored", restore.toArray(String[]::new));
+    }
+
+    private void administer(ApplianceProcess appliance, S3Client s3) throws Exception {
+        tenant(appliance);
+        tier(s3);
+        report();
     }
 
     private S3Client client(ApplianceProcess appliance) throws IOException {
@@ -226,6 +241,12 @@ final class ReleaseProgram {
             for (String words : List.of("policy list", "usage", "lost")) {
                 command(words, "data");
             }
+        }
+    }
+
+    private Path openSegment() throws IOException {
+        try (Stream<Path> all = Files.walk(folder.resolve("data/directory/raft"))) {
+            return all.filter(path -> path.getFileName().toString().startsWith(OPEN_SEGMENT)).findAny().orElseThrow();
         }
     }
 

@@ -22,7 +22,6 @@ import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** What a release stored opens whole in this build. */
 class ReleasedDataIT {
@@ -72,11 +71,15 @@ class ReleasedDataIT {
         unpack(release);
         try (ApplianceProcess appliance = serve("data")) {
             assertAllObjects(release, appliance);
-            // Format 1 is converted at once; from 23 on, the way back stays open.
+            // Format 1 is migrated at once; from 23 on, the way back stays open.
             assertThat(folder.resolve("data/identity")).content()
                     .contains("format=" + (release == Release.FORMAT_1 ? 24 : release.format));
 
+            JsonNode status = ask("data", "upgrade", "status");
+            assertThat(status.get("state").asText()).isEqualTo("READY");
+            assertThat(status.hasNonNull("format1Files")).isEqualTo(release == Release.FORMAT_1);
             assertThat(ask("data", "upgrade", "finish", "--yes").get("level").asInt()).isEqualTo(24);
+            assertThat(folder.resolve("data/directory.format-1")).doesNotExist();
             assertThat(folder.resolve("data/identity")).content().contains("format=24");
             for (String target : ReleaseProgram.targets(release)) {
                 ask("data", "backup", "--to", target);
@@ -135,31 +138,34 @@ class ReleasedDataIT {
         }
     }
 
-    /** The states that a crash leaves: a half-built directory, one between the two renames, and one whose identity is still old. */
+    /** The states that a crash leaves: half built, then committed before and between the two renames. */
     @Test
     @Tag("faults")
-    void theConversionOfFormat1ResumesAfterACrashAtEachStep() throws Exception {
+    void theMigrationOfFormat1ResumesAfterACrashAtEachStep() throws Exception {
         unpack(Release.FORMAT_1);
-        Release.run(folder, "sh", "-ec", """
-                cp -a data/identity identity-1; cp -a data/directory directory-1
-                mkdir -p data/directory.converting/containers; echo torn > data/directory.converting/directory.db""");
-        for (String crashed : List.of("true",
-                "cp -a identity-1 data/identity; cp -a directory-1 data/directory.format-1; mv data/directory data/directory.converting",
-                "cp -a identity-1 data/identity; cp -a directory-1 data/directory.format-1")) {
-            Release.run(folder, "sh", "-ec", crashed);
+        Release.run(folder, "cp", "-a", "data/directory", "before");
+        for (String crashed : List.of("mkdir directory.migrating; echo torn > directory.migrating/directory.db",
+                "mv directory directory.migrating; mv directory.format-1 directory",
+                "mv directory directory.migrating")) {
+            Release.run(folder.resolve("data"), "sh", "-ec", crashed);
             try (ApplianceProcess appliance = serve("data")) {
                 assertAllObjects(Release.FORMAT_1, appliance);
             }
-            assertThat(folder.resolve("data/directory.format-1")).doesNotExist();
+            Release.run(folder, "diff", "-r", "before", "data/directory.format-1");
         }
     }
 
     @Test
-    void format1IsNotConvertedWhileItsLogHoldsWritesThatItsFilesLack() throws Exception {
+    void aPolicyOfFormat1ArrivesPausedAndStillRunsFromItsFile() throws Exception {
         unpack(Release.FORMAT_1);
-        Release.run(folder, "sh", "-ec", "rm data/directory/containers/*/*-wal data/directory/raft/durable");
+        try (ApplianceProcess appliance = serve("data"); S3Client s3 = client(appliance, "data")) {
+            assertThat(ask("data", "policy", "list").at("/0/state").asText()).isEqualTo("paused");
 
-        assertThatThrownBy(() -> serve("data")).hasMessageContaining("start the release of format 1 once");
-        assertThat(folder.resolve("data/identity")).content().contains("format=1\n");
+            ask("data", "policy", "run", folder.resolve("plain.yaml").toString(), "--wait");
+
+            assertThat(s3.headObject(request -> request.bucket(ReleaseProgram.PLAIN).key("recalled"))
+                    .storageClassAsString()).isNotNull();
+            assertThat(ask("data", "policy", "list").at("/0/next").isNull()).isTrue();
+        }
     }
 }

@@ -190,7 +190,8 @@ public final class PolicyScheduler implements AutoCloseable {
                     "policy " + policy.name() + " deletes or replicates, so it does not run from a file."
                             + " Put it in force with \"spillway policy apply FILE\", then run it by its name");
         }
-        boolean inForce = records.timing(policy.name()).isPresent();
+        // Scripts of the first release keep running the policies that its migration paused.
+        boolean inForce = records.timing(policy.name()).filter(timing -> !timing.pausedByImport()).isPresent();
         policies.register(policy, text);
         if (!inForce) {
             records.time(policy.name(), new Timing(Optional.empty(), UNSCHEDULED));
@@ -495,6 +496,9 @@ public final class PolicyScheduler implements AutoCloseable {
         Timing timing = records.timing(policy).orElseThrow(() -> notInForce(policy));
         if (timing.paused().isEmpty()) {
             records.time(policy, new Timing(Optional.of(now()), timing.counted()));
+        } else if (timing.pausedByImport()) {
+            // It becomes the operator's pause, which a run from a file does not end.
+            records.time(policy, new Timing(timing.paused(), UNSCHEDULED));
         }
     }
 

@@ -33,7 +33,17 @@ public interface PolicyRecords {
      * @param paused since when it does not
      * @param counted from when on its schedule counts: the next run is the first one after this instant
      */
-    record Timing(Optional<Instant> paused, Instant counted) {}
+    record Timing(Optional<Instant> paused, Instant counted) {
+        /** The timing of an imported policy: paused, with a schedule that has never started. */
+        public static Timing imported(Instant at) {
+            return new Timing(Optional.of(at), Instant.EPOCH);
+        }
+
+        /** Whether an import paused the policy, and not an operator. */
+        public boolean pausedByImport() {
+            return paused.isPresent() && counted.equals(Instant.EPOCH);
+        }
+    }
 
     /** Empty if the policy is not in force. */
     Optional<Timing> timing(String policy);

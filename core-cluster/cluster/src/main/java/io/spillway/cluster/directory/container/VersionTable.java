@@ -261,7 +261,7 @@ final class VersionTable {
     }
 
     /** Answers the checksum that the version's row keeps. */
-    private static int storeExtras(Transaction tx, byte[] version, Extras extras) {
+    static int storeExtras(Transaction tx, byte[] version, Extras extras) {
         if (extras.equals(Extras.NONE)) {
             return 0;
         }

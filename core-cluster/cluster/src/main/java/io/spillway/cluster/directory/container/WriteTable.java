@@ -30,6 +30,16 @@ final class WriteTable {
 
     private WriteTable() {}
 
+    static void insert(Transaction tx, WriteId write, WriteState state, long live) {
+        int code = switch (state) {
+            case OPEN -> OPEN;
+            case COMMITTED -> COMMITTED;
+            case ABANDONED -> ABANDONED;
+            case UNKNOWN -> throw new IllegalArgumentException("an unknown write has no row");
+        };
+        tx.file().updateChecked("INSERT INTO write VALUES (?,?,?,?,?)", Ids.raw(write), code, live, tx.now());
+    }
+
     static WriteState state(Database file, WriteId write) {
         return find(file, Ids.raw(write)).map(stored -> switch (stored.state) {
             case OPEN -> WriteState.OPEN;

@@ -1,40 +1,73 @@
 package io.spillway.cluster.directory.raft;
 
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
 import java.util.function.ObjLongConsumer;
+import java.util.stream.Stream;
 
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.RaftServerConfigKeys.Log.CorruptionPolicy;
 import org.apache.ratis.server.raftlog.segmented.LogSegment;
 import org.apache.ratis.server.raftlog.segmented.LogSegmentPath;
 import org.apache.ratis.util.SizeInBytes;
 
-/** Reads a log that is not open. */
+/** Reads the log of a single-member group offline. */
 public final class LogEntries {
     /** More than any setting allows an entry. */
-    private static final SizeInBytes LARGEST_ENTRY = SizeInBytes.valueOf(32 << 20);
+    private static final int LARGEST_ENTRY = 32 << 20;
 
     private LogEntries() {}
 
     /**
-     * Hands over each operation that the directory's files may lack after a crash, with the index of its entry.
+     * Passes on, in order and with its entry's index, each operation that the directory's files may lack after a crash. A torn last
+     * entry is truncated first, as at a start.
      *
-     * @throws IOException if the log cannot be read to its end
+     * @throws IOException if entries are damaged or missing
      */
-    public static void behindDurable(Path log, ObjLongConsumer<byte[]> operations) throws IOException {
-        long durable = new DurablePosition(log).load().orElse(LogPosition.START).index();
-        try (DirectoryStream<Path> segments = Files.newDirectoryStream(new LogFolder(log).current(), "log_*")) {
-            for (Path segment : segments) {
-                LogSegment.readSegmentFile(segment.toFile(), LogSegmentPath.matchLogSegment(segment).getStartEnd(),
-                        LARGEST_ENTRY, CorruptionPolicy.EXCEPTION, null, entry -> {
-                            if (entry.getIndex() > durable && entry.hasStateMachineLogEntry()) {
-                                Frame.split(entry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer())
-                                        .forEach(operation -> operations.accept(operation, entry.getIndex()));
-                            }
-                        });
+    public static void recover(Path log, ObjLongConsumer<byte[]> operations) throws IOException {
+        LogPosition durable = new DurablePosition(log).load().orElse(LogPosition.START);
+        Path folder = new LogFolder(log).current();
+        LogTail.mend(folder, LARGEST_ENTRY, durable, log.resolve(LogTail.GIVE_UP));
+        long next = durable.index() + 1;
+        List<LogSegmentPath> segments = segments(folder);
+        if (segments.isEmpty()) {
+            throw missing(folder, next);
+        }
+        for (LogSegmentPath segment : segments) {
+            List<LogEntryProto> entries = new ArrayList<>();
+            LogSegment.readSegmentFile(segment.getPath().toFile(), segment.getStartEnd(),
+                    SizeInBytes.valueOf(LARGEST_ENTRY), CorruptionPolicy.EXCEPTION, null, entries::add);
+            entries.removeIf(entry -> entry.getIndex() <= durable.index());
+            for (LogEntryProto entry : entries) {
+                if (entry.getIndex() != next) {
+                    throw missing(folder, next);
+                }
+                next++;
+                if (entry.hasStateMachineLogEntry()) {
+                    Frame.split(entry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer())
+                            .forEach(operation -> operations.accept(operation, entry.getIndex()));
+                }
             }
         }
+    }
+
+    private static List<LogSegmentPath> segments(Path folder) throws IOException {
+        if (!Files.isDirectory(folder)) {
+            return List.of();
+        }
+        try (Stream<Path> files = Files.list(folder)) {
+            return files.map(LogSegmentPath::matchLogSegment).filter(Objects::nonNull)
+                    .sorted(Comparator.comparing(LogSegmentPath::getStartEnd)).toList();
+        }
+    }
+
+    private static IOException missing(Path folder, long index) {
+        return new IOException("the log in " + folder + " lacks entry " + index
+                + ", which may hold acknowledged writes; put its files back, or restore from a backup");
     }
 }

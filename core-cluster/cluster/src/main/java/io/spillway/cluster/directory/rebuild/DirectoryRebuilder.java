@@ -137,7 +137,6 @@ public final class DirectoryRebuilder implements DirectoryRebuild {
 
     @Override
     public void takeNamespace(Path copy) throws UnusableCopyException, IOException {
-        FirstFormatDirectory.convertNamespaceBackup(copy, clock.instant());
         try {
             NamespaceRefit.check(copy);
         } catch (FormatTooNewException e) {
@@ -149,7 +148,6 @@ public final class DirectoryRebuilder implements DirectoryRebuild {
     @Override
     public void takeContainer(ContainerRef container, Path copy, RemoteObject backup, Instant made)
             throws UnusableCopyException, IOException {
-        FirstFormatDirectory.convertContainerBackup(copy, backup, clock.instant());
         Facts found;
         try {
             found = ContainerRefit.check(copy, container);

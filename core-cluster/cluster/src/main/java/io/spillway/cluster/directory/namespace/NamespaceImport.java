@@ -1,0 +1,67 @@
+package io.spillway.cluster.directory.namespace;
+
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.function.Consumer;
+
+import io.spillway.cluster.api.account.AccessKeyRegister.KeyEntry;
+import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.registry.PolicyRecords;
+import io.spillway.cluster.api.registry.PolicyRecords.PolicyRecord;
+import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
+import io.spillway.cluster.directory.NamespaceCommand.TimePolicy;
+import io.spillway.cluster.directory.SealedSecret;
+import io.spillway.cluster.directory.SealedTarget;
+import io.spillway.cluster.directory.sqlite.Database;
+
+/** Bulk-loads a new {@code directory.db}, offline. Callers pass domain values and know nothing of the schema. */
+public final class NamespaceImport {
+    private final Database file;
+
+    private NamespaceImport(Database file) {
+        this.file = file;
+    }
+
+    /** Creates the file atomically, for a new log, without the usage of containers. */
+    public static void create(Path path, FormatLevel level, Consumer<NamespaceImport> content) {
+        Database.create(path, NamespaceSchema.FORMAT, file -> {
+            NamespaceSchema.FORMAT.migrate(file, level);
+            content.accept(new NamespaceImport(file));
+        });
+    }
+
+    /** Sets the time of the last operation and the last term drawn; later ones are higher. */
+    public void continueAfter(Instant time, long term) {
+        file.update("UPDATE namespace SET log_time=?, term=?", time.toEpochMilli(), term);
+    }
+
+    public void account(AccountName account) {
+        NamespaceCommands.addAccount(file, account);
+    }
+
+    /** Records how many containers have had a name, so that the next one gets a new reference. */
+    public void incarnations(AccountName account, ContainerName name, long last) {
+        file.update("INSERT INTO incarnation VALUES (?,?,?)", account.value(), name.value(), last);
+    }
+
+    public void container(ContainerEntry entry) {
+        NamespaceRows.insert(file, entry);
+    }
+
+    public void accessKey(KeyEntry key, SealedSecret secret) {
+        NamespaceRows.storeKey(file, key, secret);
+    }
+
+    public void target(SealedTarget target) {
+        RegistryRows.put(file, target);
+    }
+
+    /** Adds a version of a policy. The version added last is in force, and paused. */
+    public void policy(PolicyRecord version, Instant now) {
+        RegistryRows.insert(file, version);
+        RegistryRows.putInForce(file, version, now.toEpochMilli());
+        RegistryCommands.time(file, new TimePolicy(version.policy(), PolicyRecords.Timing.imported(now)));
+    }
+}

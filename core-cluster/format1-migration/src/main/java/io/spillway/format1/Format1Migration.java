@@ -1,0 +1,137 @@
+package io.spillway.format1;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Instant;
+import java.util.Optional;
+
+import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.name.ClusterId;
+import io.spillway.cluster.directory.container.ContainerImport;
+import io.spillway.cluster.directory.rebuild.DirectoryImport;
+import io.spillway.cluster.directory.rebuild.RestoredMark;
+import io.spillway.cluster.directory.sqlite.DamagedFileException;
+import io.spillway.cluster.directory.sqlite.Database;
+import io.spillway.cluster.directory.sqlite.VolumeFailedException;
+import io.spillway.format1.replay.LogReplay;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Migrates a node's metadata in three steps: {@link #prepare}; the caller durably records the new format, which is the commit point
+ * and locks the first release out; {@link #install}. After a crash, repeat the step on that side of the commit point.
+ */
+public final class Format1Migration {
+    /** The oldest level whose releases read the targets of format 1. */
+    public static final FormatLevel LEVEL = FormatLevel.V24;
+    private static final Logger LOG = LoggerFactory.getLogger(Format1Migration.class);
+
+    private final Path directory;
+    private final Path staging;
+    private final Path retained;
+
+    /**
+     * @param directory holds the old metadata before, and the new afterwards
+     * @param staging holds the new metadata until it is installed
+     * @param retained holds the old metadata afterwards
+     */
+    public Format1Migration(Path directory, Path staging, Path retained) {
+        this.directory = directory;
+        this.staging = staging;
+        this.retained = retained;
+    }
+
+    /** Builds the new metadata in the staging folder, from the start, and changes nothing else. */
+    public void prepare(ClusterId site, Instant now) throws IOException {
+        if (Files.exists(retained)) {
+            throw new IOException("it has been migrated before, since " + retained
+                    + " exists; put back the identity file that the migration wrote");
+        }
+        if (!Files.exists(directory)) {
+            // Initialised, and never started.
+            return;
+        }
+        // Found out now, since the renames come after the commit point.
+        if (!Files.getAttribute(directory, "unix:dev")
+                .equals(Files.getAttribute(staging.resolveSibling("."), "unix:dev"))) {
+            throw new IOException(directory
+                    + " is on a file system of its own, so it cannot be swapped; move its files into a plain folder of that name for the migration");
+        }
+        LOG.info("Migrating the metadata from format 1; object data stays where it is");
+        DirectoryImport into = DirectoryImport.begin(staging);
+        try {
+            try (LogReplay log = LogReplay.read(directory.resolve("raft"), into.scratch())) {
+                Path copy = into.scratch().resolve("copy.db");
+                importNamespace(log, copy, into.namespaceFile(), now);
+                into.addContainers((container, file) -> importContainer(container, log, copy, file, site, now), now);
+            }
+            Optional<RestoredMark> restored = RestoredMark.of(directory);
+            if (restored.isPresent()) {
+                into.markRestored(restored.get());
+            }
+            into.complete();
+        } catch (IOException | VolumeFailedException e) {
+            into.discard();
+            throw new IOException(e.getMessage() + ". The old files are unchanged", e);
+        }
+    }
+
+    private void importNamespace(LogReplay log, Path copy, Path file, Instant now) throws IOException {
+        Path original = directory.resolve("directory.db");
+        String remedy = "put back a sound copy, or restore from a backup";
+        if (!Files.exists(original)) {
+            throw new IOException(original + " is missing; " + remedy);
+        }
+        try (Database old = Format1File.NAMESPACE.openCopy(original, copy)) {
+            log.applyToNamespace(old);
+            NamespaceReader.importTo(file, old, now);
+        } catch (DamagedFileException | UncheckedIOException | IllegalArgumentException e) {
+            throw unreadable(original, copy, e, remedy);
+        }
+    }
+
+    private Optional<ContainerImport.Imported> importContainer(ContainerRef container, LogReplay log, Path copy,
+            Path file, ClusterId site, Instant now) throws IOException {
+        Path original = directory.resolve("containers", container.value().substring(0, 2), container.value() + ".db");
+        if (Files.notExists(original)) {
+            return Optional.empty();
+        }
+        try (Database old = Format1File.CONTAINER.openCopy(original, copy)) {
+            log.applyToContainer(container, old);
+            return Optional.of(ContainerReader.importTo(file, ContainerImport.Use.LIVE, old, container, site, now));
+        } catch (DamagedFileException | UncheckedIOException | IllegalArgumentException e) {
+            throw unreadable(original, copy, e,
+                    "put back a sound copy, or move the file away to migrate the other buckets");
+        }
+    }
+
+    private static IOException unreadable(Path original, Path copy, RuntimeException cause, String remedy) {
+        return new IOException(original + " cannot be read ("
+                + String.valueOf(cause.getMessage()).replace(copy.toString(), "it") + "); " + remedy, cause);
+    }
+
+    /** Replaces the old metadata by the staged one, if any is staged. */
+    public void install() throws IOException {
+        if (Files.exists(staging)) {
+            if (Files.exists(directory)) {
+                rename(directory, retained);
+            }
+            rename(staging, directory);
+            LOG.info("Migrated from format 1. Policies are paused. {} stays until you run: spillway upgrade finish",
+                    retained);
+        }
+    }
+
+    private static void rename(Path from, Path to) throws IOException {
+        Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
+        try {
+            Database.syncFolderOf(to);
+        } catch (VolumeFailedException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+}

@@ -1,0 +1,78 @@
+package io.spillway.format1;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.function.BiConsumer;
+
+import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.name.ClusterId;
+import io.spillway.cluster.api.restore.DirectoryRebuild;
+import io.spillway.cluster.api.restore.Rebuilt;
+import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
+import io.spillway.cluster.directory.container.ContainerImport;
+import io.spillway.cluster.directory.sqlite.DamagedFileException;
+import io.spillway.cluster.directory.sqlite.Database;
+import io.spillway.cluster.directory.sqlite.VolumeFailedException;
+
+/** Lets a restore take backups of format 1: each downloaded copy is migrated before the rebuild sees it. Others pass unchanged. */
+public final class MigratingRebuild implements DirectoryRebuild {
+    private final DirectoryRebuild rebuild;
+    private final ClusterId site;
+    private final InstantSource clock;
+
+    public MigratingRebuild(DirectoryRebuild rebuild, ClusterId site, InstantSource clock) {
+        this.rebuild = rebuild;
+        this.site = site;
+        this.clock = clock;
+    }
+
+    @Override
+    public void takeNamespace(Path copy) throws UnusableCopyException, IOException {
+        migrate(copy, Format1File.NAMESPACE, (old, file) -> NamespaceReader.importTo(file, old, clock.instant()));
+        rebuild.takeNamespace(copy);
+    }
+
+    @Override
+    public void takeContainer(ContainerRef container, Path copy, RemoteObject backup, Instant made)
+            throws UnusableCopyException, IOException {
+        migrate(copy, Format1File.CONTAINER, (old, file) -> ContainerReader.importTo(file, ContainerImport.Use.BACKUP,
+                old, container, site, clock.instant()));
+        rebuild.takeContainer(container, copy, backup, made);
+    }
+
+    private static void migrate(Path copy, Format1File kind, BiConsumer<Database, Path> reader)
+            throws UnusableCopyException, IOException {
+        if (!Format1File.matches(copy)) {
+            return;
+        }
+        Path migrated = copy.resolveSibling(copy.getFileName() + ".migrated");
+        try (Database old = kind.open(copy)) {
+            reader.accept(old, migrated);
+        } catch (DamagedFileException | UncheckedIOException | IllegalArgumentException e) {
+            throw new UnusableCopyException(String.valueOf(e.getMessage()), e);
+        } catch (VolumeFailedException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+        Database.deleteWithCompanions(copy);
+        Files.move(migrated, copy);
+    }
+
+    @Override
+    public Rebuilt assemble(long newestTerm, LostObjects lost) throws IOException {
+        return rebuild.assemble(newestTerm, lost);
+    }
+
+    @Override
+    public void discard() throws IOException {
+        rebuild.discard();
+    }
+
+    @Override
+    public void publish() throws IOException {
+        rebuild.publish();
+    }
+}

@@ -1,0 +1,19 @@
+package io.spillway.format1;
+
+import java.sql.SQLException;
+
+import io.spillway.cluster.directory.sqlite.Database;
+import io.spillway.cluster.directory.sqlite.Row;
+
+/** What a reader does with each row of a query. */
+@FunctionalInterface
+interface RowAction {
+    void accept(Row row) throws SQLException;
+
+    static void forEach(Database file, String sql, RowAction action) {
+        file.each(sql, row -> {
+            action.accept(row);
+            return true;
+        });
+    }
+}
