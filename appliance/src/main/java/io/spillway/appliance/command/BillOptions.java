@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
@@ -111,7 +112,7 @@ final class BillOptions {
             BillAnswer begun = client.call(PolicyCalls.startSimulation(question));
             BillAnswer bill = Waiting.until(now -> !now.state().equals("running"), System.nanoTime() + LONGEST
                     .toNanos(), begun,
-                    () -> client.call(PolicyCalls.simulation(begun.simulation())),
+                    () -> client.call(PolicyCalls.simulation(Objects.requireNonNull(begun.simulation()))),
                     now -> "looked at %,d objects".formatted(now.looked()), err);
             if (!bill.state().equals("done")) {
                 throw new RefusedException(bill.problem() == null

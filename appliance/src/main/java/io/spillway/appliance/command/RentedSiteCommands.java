@@ -76,7 +76,7 @@ final class RentedSiteCommands {
                 work.with(client, instance, progress);
                 return ExitCode.DONE;
             } catch (CloudException | ProvisioningException e) {
-                throw new RefusedException(e.getMessage());
+                throw new RefusedException(String.valueOf(e.getMessage()));
             }
         }
 
