@@ -6,7 +6,6 @@ import java.lang.reflect.RecordComponent;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.UUID;
 import java.util.stream.Stream;
 
 import com.tngtech.archunit.core.importer.ClassFileImporter;
@@ -26,7 +25,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /** Every typed call names a route that exists, with its response type and its field names. */
 class AdminCallsTest {
-    private static final Map<Class<?>, Object> SAMPLES = Map.of(String.class, UUID.randomUUID().toString(), long.class,
+    private static final Map<Class<?>, Object> SAMPLES = Map.of(String.class, "name.1", long.class,
             1L, int.class, 1, boolean.class, true, List.class, List.of(), Map.class, Map.of());
 
     @Test

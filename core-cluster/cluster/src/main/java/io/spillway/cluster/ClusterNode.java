@@ -238,6 +238,7 @@ public final class ClusterNode implements AutoCloseable {
         });
     }
 
+    /** The tasks may overlap: only repair, verification and the sweep walk the volumes, and they must not delay the rest. */
     private List<PeriodicTask> maintenance(ClusterConfiguration.Storage storage, Optional<Instant> restored,
             ReadNotes notes) {
         OrphanSweep sweep = new OrphanSweep(directory, storage.orphanAge(), restored);

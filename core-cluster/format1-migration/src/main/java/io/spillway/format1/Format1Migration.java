@@ -52,6 +52,11 @@ public final class Format1Migration {
                     + " exists; put back the identity file that the migration wrote");
         }
         if (!Files.exists(directory)) {
+            if (Files.isSymbolicLink(directory) || Files.exists(staging)
+                    || Files.exists(directory.resolveSibling("master.key"))) {
+                throw new IOException(
+                        directory + " is missing, although this node has run before; mount it or put it back");
+            }
             // Initialised, and never started.
             return;
         }
@@ -98,6 +103,9 @@ public final class Format1Migration {
             Path file, ClusterId site, Instant now) throws IOException {
         Path original = directory.resolve("containers", container.value().substring(0, 2), container.value() + ".db");
         if (Files.notExists(original)) {
+            LOG.warn(
+                    "{} is missing, so its bucket is not migrated. Copy {} elsewhere before spillway upgrade finish deletes it",
+                    original, retained);
             return Optional.empty();
         }
         try (Database old = Format1File.CONTAINER.openCopy(original, copy)) {
@@ -105,7 +113,7 @@ public final class Format1Migration {
             return Optional.of(ContainerReader.importTo(file, ContainerImport.Use.LIVE, old, container, site, now));
         } catch (DamagedFileException | UncheckedIOException | IllegalArgumentException e) {
             throw unreadable(original, copy, e,
-                    "put back a sound copy, or move the file away to migrate the other buckets");
+                    "put back a sound copy, or move the file away to migrate the other buckets; that bucket cannot be migrated later");
         }
     }
 

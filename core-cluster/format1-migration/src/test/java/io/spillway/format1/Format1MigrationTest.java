@@ -100,6 +100,14 @@ class Format1MigrationTest {
         assertThatThrownBy(() -> migrate("crashed")).hasMessageContaining("lacks entry");
     }
 
+    @Test
+    void missingMetadataIsRefusedOnceTheNodeHasRun() throws Exception {
+        migrate("absent");
+        Files.createFile(folder.resolve("master.key"));
+
+        assertThatThrownBy(() -> migrate("absent")).hasMessageContaining("mount it or put it back");
+    }
+
     private void migrate(String directory) throws IOException {
         var migration = new Format1Migration(folder.resolve(directory), folder.resolve(directory + ".new"),
                 folder.resolve(directory + ".old"));

@@ -40,6 +40,7 @@ final class ModelledBucket {
     private final Map<String, Upload> uploads = new LinkedHashMap<>();
     private long ids;
 
+    @SuppressWarnings("ArrayRecordComponent") // never compared
     record Request(String key, Map<String, String> query, Headers headers, byte[] body) {
         String header(String name) {
             return Objects.toString(headers.getFirst(name), "");
@@ -50,6 +51,7 @@ final class ModelledBucket {
         }
     }
 
+    @SuppressWarnings("ArrayRecordComponent") // never compared
     record Answer(int status, Map<String, String> headers, byte[] body) {
         static Answer xml(String root, String inner) {
             return new Answer(200, Map.of(), tag(root, inner).getBytes(UTF_8));
@@ -69,6 +71,7 @@ final class ModelledBucket {
         }
     }
 
+    @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Stored(String id, byte[] bytes, String etag, String crc, Map<String, String> metadata, Instant at) {}
 
     private record Upload(String key, String id, Map<String, String> metadata, boolean checksummed,

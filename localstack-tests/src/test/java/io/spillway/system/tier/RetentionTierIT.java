@@ -39,6 +39,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 final class RetentionTierIT {
     private static final String RECORDS = "raw-records";
     private static final byte[] LEDGER = TierScenario.random(20_000, 1);
+    @SuppressWarnings("TimeInStaticInitializer") // any date far ahead will do
     private static final Instant YEAR = Instant.now().plus(Duration.ofDays(365)).truncatedTo(ChronoUnit.SECONDS);
 
     abstract static class Scenario extends TierScenario {

@@ -57,7 +57,7 @@ public final class TargetProviders {
     }
 
     static boolean isFolder(TargetRecord target) {
-        return target.settings().containsKey(TargetOptions.PATH);
+        return target.kind().equals("directory");
     }
 
     public TargetProvider of(String type) throws TierException {

@@ -60,7 +60,7 @@ public interface TargetProvider {
     /**
      * Opens the target without sending a request.
      *
-     * @param credentials read for each request, so that they can be rotated
+     * @param credentials asked when a request needs them
      * @param holdsObjectData selects the keys that go to the target's storage class; all others must stay readable at once
      */
     CloudStore open(Map<String, String> settings, Supplier<TargetCredentials> credentials,

@@ -15,12 +15,14 @@ import org.slf4j.LoggerFactory;
 /**
  * Background work that repeats with a fixed delay between runs. One timer serves all tasks of the process, and a task has a thread
  * only while it runs, so a slow task delays no other. Runs of one task never overlap. A run that fails is logged, and the next one
- * follows as usual.
+ * follows after a second at the least.
  */
 public final class PeriodicTask implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PeriodicTask.class);
     private static final ScheduledExecutorService TIMER = Executors
             .newSingleThreadScheduledExecutor(Thread.ofPlatform().name("scheduler").daemon().factory());
+    /** Keeps a task with a short interval from spinning on a lasting fault. */
+    private static final Duration MIN_RETRY = Duration.ofSeconds(1);
     /** Bounded by the number of tasks. */
     private static final Executor PLATFORM = Executors.newCachedThreadPool(Thread.ofPlatform().daemon().factory());
 
@@ -77,14 +79,16 @@ public final class PeriodicTask implements AutoCloseable {
         if (!begin()) {
             return;
         }
+        Duration delay = interval;
         try {
             work.run();
-        } catch (Exception e) {
+        } catch (Throwable e) {
+            delay = interval.compareTo(MIN_RETRY) < 0 ? MIN_RETRY : interval;
             if (!isStopped()) {
-                LOG.warn("Background task {} failed; retrying in {} ms", name, interval.toMillis(), e);
+                LOG.warn("Background task {} failed; retrying in {} ms", name, delay.toMillis(), e);
             }
         } finally {
-            end();
+            end(delay);
         }
     }
 
@@ -96,11 +100,11 @@ public final class PeriodicTask implements AutoCloseable {
         return !stopped;
     }
 
-    private synchronized void end() {
+    private synchronized void end(Duration delay) {
         Thread.currentThread().setName("scheduler-idle");
         running = null;
         notifyAll();
-        schedule(interval);
+        schedule(delay);
     }
 
     private synchronized boolean isStopped() {

@@ -32,7 +32,7 @@ class PeriodicTaskTest {
 
     @Test
     void aFailedRunIsFollowedByTheNext() throws Exception {
-        var runs = new CountDownLatch(3);
+        var runs = new CountDownLatch(2);
         try (var _ = PeriodicTask.of("failing", OFTEN, () -> {
             runs.countDown();
             throw new IOException("refused");
