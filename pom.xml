@@ -416,7 +416,7 @@
       </properties>
     </profile>
     <profile>
-      <!-- The archive and the .deb, and the tests that install them. -->
+      <!-- The packages, the image and the chart, and the tests that install them. -->
       <id>packages</id>
       <properties>
         <excluded.test.groups>faults,releases,s3-services</excluded.test.groups>

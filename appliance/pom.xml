@@ -201,10 +201,26 @@
 
   <profiles>
     <profile>
-      <!-- ./mvnw package -Ppackages -DskipTests: target/spillway-*.tar.gz and target/spillway_*.deb -->
+      <!-- ./mvnw package -Ppackages -DskipTests: the files of a release, in target/ (docs/releasing.md). -->
       <id>packages</id>
       <build>
         <plugins>
+          <plugin>
+            <groupId>org.cyclonedx</groupId>
+            <artifactId>cyclonedx-maven-plugin</artifactId>
+            <version>2.9.3</version>
+            <executions>
+              <execution>
+                <phase>prepare-package</phase>
+                <goals><goal>makeBom</goal></goals>
+                <configuration>
+                  <projectType>application</projectType>
+                  <outputFormat>json</outputFormat>
+                  <skipAttach>true</skipAttach>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
           <plugin>
             <groupId>org.codehaus.mojo</groupId>
             <artifactId>exec-maven-plugin</artifactId>

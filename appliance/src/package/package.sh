@@ -1,17 +1,19 @@
 #!/usr/bin/env bash
-# Makes the packages: an archive that runs in any folder, and a .deb where dpkg-deb is installed. Both bring their own Java.
-#   package.sh VERSION TARGET_FOLDER     after the jars are gathered in TARGET_FOLDER/spillway/lib; JAVA_HOME is a JDK 25
+# Builds every file of a release in TARGET_FOLDER (docs/releasing.md). The Maven profile "packages" runs it.
+#   package.sh VERSION TARGET_FOLDER     needs spillway/lib and bom.json in TARGET_FOLDER; JAVA_HOME is a JDK 25
 set -euo pipefail
+umask 022
 sources=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd -P)
 top=$(cd "$sources/../../.." && pwd -P)
 target=$2
 work=$target/package
-# A snapshot is older than its release, and newer than the snapshot before.
-version=${1/-SNAPSHOT/\~$(date -u +%Y%m%d%H%M%S)}
+semver=${1/-SNAPSHOT/-$(date -u +%Y%m%d%H%M%S)}
+# dpkg and rpm sort a pre-release before its release only if it follows a tilde.
+version=${semver/-/\~}
 # What our jars need of Java. java.desktop, which two libraries name, is never reached and would double the size.
 modules=java.base,java.logging,java.management,java.naming,java.net.http,java.security.jgss,java.sql,java.xml,jdk.jfr,jdk.management,jdk.net,jdk.unsupported,jdk.zipfs
 
-rm -rf "$work"
+rm -rf "$work" "$target"/spillway[-_][0-9]* "$target/SHA256SUMS"
 tree=$work/spillway-$version
 mkdir -p "$tree/doc"
 "$JAVA_HOME/bin/jlink" --add-modules "$modules" --strip-debug --no-header-files --no-man-pages --compress zip-6 --output "$tree/runtime"
@@ -31,37 +33,30 @@ rm -rf "$work/training"
 chmod -R u=rwX,go=rX "$tree"
 tar -C "$work" --owner=0 --group=0 --numeric-owner -czf "$target/spillway-$version-linux-$(uname -m).tar.gz" "spillway-$version"
 
-if ! command -v dpkg-deb >/dev/null; then
-    echo "dpkg-deb is not installed, so there is no .deb; the archive is complete" >&2
-    exit 0
-fi
-root=$work/deb
-mkdir -p "$root"/{DEBIAN,etc/spillway,usr/bin,usr/lib/systemd/system,usr/share/doc}
+# The files that the .deb, the .rpm and the image have in common.
+root=$work/root
+mkdir -p "$root"/{etc/spillway,usr/bin,usr/lib/systemd/system,usr/share/doc}
 format=$("$tree/spillway" version | sed -n 's/^data format //p')
+sed "s/@FORMAT@/$format/" "$sources/check-format.sh" >"$work/check-format.sh"
 mv "$tree/doc" "$root/usr/share/doc/spillway"
 mv "$root/usr/share/doc/spillway/LICENSE" "$root/usr/share/doc/spillway/copyright"
 mv "$tree" "$root/usr/lib/spillway"
 ln -s ../lib/spillway/spillway "$root/usr/bin/spillway"
 install -m 644 "$sources/spillway.yaml" "$root/etc/spillway/"
 install -m 644 "$sources/spillway.service" "$root/usr/lib/systemd/system/"
-for script in preinst postinst prerm postrm; do
-    sed "s/@FORMAT@/$format/" "$sources/debian/$script" >"$root/DEBIAN/$script"
-    chmod 755 "$root/DEBIAN/$script"
-done
-echo /etc/spillway/spillway.yaml >"$root/DEBIAN/conffiles"
-cat >"$root/DEBIAN/control" <<CONTROL
-Package: spillway
-Version: $version
-Architecture: $(dpkg --print-architecture)
-Maintainer: Spillway <spillway@localhost>
-Depends: bash, libc6, passwd
-Installed-Size: $(du -sk "$root/usr" | cut -f1)
-Section: admin
-Priority: optional
-Description: S3 object store that moves cold data to the cloud
- Spillway keeps objects on local disks behind the S3 API. Rules move cold
- objects to AWS S3, to Backblaze B2 or to a folder. Clients notice nothing.
- The package brings its own Java.
-CONTROL
-dpkg-deb --root-owner-group -Zgzip --build "$root" "$target/spillway_${version}_$(dpkg --print-architecture).deb" >/dev/null
+
+if command -v dpkg-deb >/dev/null; then "$sources/debian/build.sh" "$version" "$work" "$target"; fi
+if tools=$("$sources/tools.sh"); then
+    rpmbuild -bb --quiet --define "_topdir $work/rpm" --define "_sourcedir $work" --define "_rpmdir $target" \
+        --define "spillway_version $version" "$sources/rpm/spillway.spec"
+    jq --arg version "$(sed -n 's/^JAVA_VERSION="\(.*\)"/\1/p' "$JAVA_HOME/release")" \
+        '.components += [{type: "platform", name: "openjdk", version: $version, purl: "pkg:generic/openjdk@\($version)",
+            licenses: [{expression: "GPL-2.0-only WITH Classpath-exception-2.0"}]}]' \
+        "$target/bom.json" >"$target/spillway-$semver.cdx.json"
+    "$sources/image/build.sh" "$semver" "$work" "$target"
+    "$tools/helm" package "$top/deploy/helm/spillway" --version "$semver" --app-version "$semver" --destination "$target" >/dev/null
+else
+    echo "package.sh: skipped the .rpm, the image, the chart and the SBOM; the archive is complete" >&2
+fi
+(cd "$target" && sha256sum spillway[-_][0-9]* >SHA256SUMS)
 rm -rf "$work"

@@ -1,0 +1,63 @@
+image:
+  # Required: the repository to which you pushed the image.
+  repository: ""
+  # Defaults to the version of a packaged chart.
+  tag: ""
+  pullPolicy: IfNotPresent
+imagePullSecrets: []
+
+# 1 for a single node, 3 or more for a cluster. Decommission a node before you lower it.
+replicas: 1
+
+rootKey:
+  # Required: a Secret with the keys access-key and secret-key.
+  existingSecret: ""
+
+cluster:
+  # Required for a cluster: a Secret with the key cluster-secret, of at least 32 random characters.
+  existingSecret: ""
+  # The DNS domain of the Kubernetes cluster. It cannot change after the first start.
+  domain: cluster.local
+
+# Buckets to create at the first start.
+buckets: []
+
+# The content of spillway.yaml (docs/configuration.md). The chart sets data, the addresses and the peers.
+configuration: {}
+
+tls:
+  # A Secret of the type kubernetes.io/tls, for the S3 and admin ports.
+  existingSecret: ""
+
+persistence:
+  size: 100Gi
+  # The file system must support extended attributes. Empty selects the default class.
+  storageClass: ""
+
+service:
+  # Of the S3 service. The admin service is always ClusterIP.
+  type: ClusterIP
+  annotations: {}
+
+resources:
+  requests: {cpu: 500m, memory: 1Gi}
+  limits: {memory: 2Gi}
+
+podSecurityContext:
+  runAsNonRoot: true
+  runAsUser: 9320
+  runAsGroup: 9320
+  fsGroup: 9320
+  # Otherwise every start walks all chunk files and makes the key files group-readable.
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile: {type: RuntimeDefault}
+
+# Empty requires a separate Kubernetes node for each pod, so that one host cannot take the quorum with it.
+affinity: {}
+nodeSelector: {}
+tolerations: []
+podAnnotations: {}
+serviceAccountName: ""
+extraEnv: []
+extraVolumes: []
+extraVolumeMounts: []
