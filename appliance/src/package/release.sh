@@ -25,6 +25,9 @@ git archive HEAD | tar -x -C "$work"
 cd "$work"
 ./mvnw -B -q org.codehaus.mojo:versions-maven-plugin:2.21.0:set "-DnewVersion=$version" -DgenerateBackupPoms=false
 ./mvnw -B -pl appliance -am package -Ppackages -DskipTests
+if grep "there is no AOT cache" appliance/target/packages.log >&2; then
+    fail "the packages would start slowly; build the release again on an idle machine"
+fi
 
 mkdir -p "$release"
 mv appliance/target/{spillway[-_][0-9]*,SHA256SUMS} "$release"

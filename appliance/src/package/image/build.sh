@@ -9,7 +9,7 @@ work=$2
 target=$3
 suite=bookworm
 # For the launcher, the UTF-8 locale, the health check, and "kubectl cp".
-packages=base-files,bash,coreutils,mawk,libc-bin,wget,tar,gzip
+packages='base-files,bash,coreutils,mawk,libc-bin,wget,tar,gzip'
 user=$(jq -r .User "$sources/config.json")
 architecture=$(dpkg --print-architecture)
 name=localhost/spillway:$version

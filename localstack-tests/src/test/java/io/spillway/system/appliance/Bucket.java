@@ -46,6 +46,10 @@ public final class Bucket implements Writers.Door, AutoCloseable {
         client.createBucket(request -> request.bucket(name));
     }
 
+    public void remove() {
+        client.deleteBucket(request -> request.bucket(name));
+    }
+
     @Override
     public void put(String key, byte[] body) {
         client.putObject(request -> request.bucket(name).key(key), RequestBody.fromBytes(body));

@@ -24,12 +24,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * The .deb as an operator meets it: installed, started by the unit's own command as the unit's own user, brought to a
+ * The packages as an operator meets them: installed, started by the unit's own command as the unit's own user, brought to a
  * newer build and back. There is no service manager on the machine, so the unit's sandbox is checked by its own tool only.
  */
 @Tag("packages") // They are made by the profile of that name.
 class PackageIT {
-    private static final Path MADE = Path.of("..", "appliance", "target").toAbsolutePath().normalize();
     private static final String UNIT = "/usr/lib/systemd/system/spillway.service";
     private static final String CONFIGURATION = "/etc/spillway/spillway.yaml";
     private static final Pattern READY = Pattern.compile("^ready s3=(\\S+) ", Pattern.MULTILINE);
@@ -39,15 +38,16 @@ class PackageIT {
 
     private ThrowawayMachine machine;
     private Path built;
+    private Process serving;
 
     @BeforeEach
-    void install() throws Exception {
-        try (Stream<Path> files = Files.list(MADE)) {
-            built = files.filter(file -> file.toString().endsWith(".deb")).max(Path::compareTo).orElseThrow(
-                    () -> new AssertionError("no .deb in appliance/target; run ./mvnw verify -Ppackages"));
-        }
+    void boot() throws Exception {
+        built = Artifacts.endingIn(".deb");
         machine = new ThrowawayMachine(folder.resolve("machine"));
-        succeed("dpkg", "-i", built.toString());
+    }
+
+    private void install(String... command) throws Exception {
+        succeed(command);
         // As an operator would set it; and so that tests can run side by side.
         Files.writeString(machine.changed(CONFIGURATION), """
                 data: /var/lib/spillway
@@ -58,6 +58,7 @@ class PackageIT {
 
     @Test
     void theUnitIsSoundAndTheDataIsItsUsersAlone() throws Exception {
+        install("dpkg", "-i", built.toString());
         assertThat(succeed("systemd-analyze", "verify", UNIT)).isEmpty();
         assertThat(succeed("stat", "-c", "%U %a", "/var/lib/spillway")).isEqualTo("spillway 700\n");
         assertThat(succeed("spillway", "version")).startsWith("spillway ").contains("data format ");
@@ -66,6 +67,7 @@ class PackageIT {
 
     @Test
     void objectsStayThroughAnUpgradeAndTheWayBack() throws Exception {
+        install("dpkg", "-i", built.toString());
         byte[] body = "kept".getBytes(UTF_8);
         serve(bucket -> {
             bucket.create();
@@ -84,16 +86,56 @@ class PackageIT {
 
     @Test
     void aBuildOfAnotherFormatIsRefusedAndTheInstalledOneGoesOn() throws Exception {
+        install("dpkg", "-i", built.toString());
         serve(Bucket::create);
         String identity = Files.readString(machine.changed("/var/lib/spillway/identity"));
 
-        Path other = rebuilt("other", "s/-gt \"[0-9]*\"/-gt \"0\"/", "DEBIAN/preinst");
+        Path other = rebuilt("other", "s/^newest=.*/newest=0/", "DEBIAN/preinst");
         ThrowawayMachine.Said refused = machine.run("dpkg", "-i", other.toString());
 
         assertThat(refused.code()).isNotZero();
         assertThat(refused.output()).contains("this package reads format").contains("nothing was changed");
         assertThat(machine.changed("/var/lib/spillway/identity")).hasContent(identity);
         serve(bucket -> assertThat(bucket.keys()).isEmpty());
+    }
+
+    @Test
+    void theDebTiers() throws Exception {
+        install("dpkg", "-i", built.toString());
+        serve(bucket -> tier(bucket, ""));
+    }
+
+    @Test
+    void theRpmTiersAndKeepsDataAndConfigurationWhenItIsReinstalledOrRemoved() throws Exception {
+        String rpm = Artifacts.endingIn(".rpm").toString();
+        // The RPM database of a Debian machine knows none of the dependencies.
+        install("rpm", "--install", "--nodeps", rpm);
+        assertThat(succeed("stat", "-c", "%U %a", "/var/lib/spillway")).isEqualTo("spillway 700\n");
+        succeed("env", "SPILLWAY_JAVA_OPTS=-XX:AOTMode=on", "spillway", "version");
+        serve(bucket -> tier(bucket, ""));
+
+        succeed("rpm", "--reinstall", "--nodeps", rpm);
+        assertThat(machine.changed(CONFIGURATION)).content().contains("127.0.0.1:0");
+        serve(bucket -> assertThat(bucket.read(TieringJob.KEY)).contains(TieringJob.body()));
+
+        succeed("rpm", "--erase", "spillway");
+        succeed("sed", "-i", "s/^format=.*/format=999/", "/var/lib/spillway/identity");
+        assertThat(machine.run("rpm", "--install", "--nodeps", rpm).output()).contains("nothing was changed");
+        assertThat(machine.changed("/usr/lib/spillway")).doesNotExist();
+    }
+
+    @Test
+    void theArchiveTiers() throws Exception {
+        succeed("mkdir", "/opt/spillway");
+        succeed("tar", "-C", "/opt/spillway", "--strip-components=1", "-xzf", Artifacts.endingIn(".tar.gz").toString());
+        serve(bucket -> tier(bucket, "export PATH=/opt/spillway:$PATH SPILLWAY_DATA=/var/lib/spillway\n"),
+                "/opt/spillway/spillway", "serve", "--data", "/var/lib/spillway", "--s3", "127.0.0.1:0", "--admin", "127.0.0.1:0");
+    }
+
+    private void tier(Bucket bucket, String profile) throws Exception {
+        bucket.create();
+        machine.runBeside(serving, "install -d -m 777 /mnt/archive").successful();
+        TieringJob.run(bucket, "/mnt/archive/cold", script -> machine.runBeside(serving, profile + script));
     }
 
     private interface Use {
@@ -106,20 +148,24 @@ class PackageIT {
         String[] command = Stream.concat(
                 Stream.of("setpriv", "--reuid", value(unit, "User"), "--regid", value(unit, "Group"), "--clear-groups"),
                 Arrays.stream(value(unit, "ExecStart").split(" "))).toArray(String[]::new);
+        serve(use, command);
+    }
+
+    private void serve(Use use, String... command) throws Exception {
         Path output = Files.createTempFile(folder, "serve-", ".log");
-        Process process = machine.start(output, command);
+        serving = machine.start(output, command);
         try {
             Optional<URI> s3 = Poll.until(Duration.ofMinutes(2), () -> {
                 Matcher ready = READY.matcher(Files.readString(output));
                 return ready.find() ? Optional.of(URI.create(ready.group(1))) : Optional.empty();
-            }, process::isAlive);
+            }, serving::isAlive);
             assertThat(s3).as("it said: %s", Files.readString(output)).isPresent();
             Path data = machine.changed("/var/lib/spillway");
             try (Bucket bucket = new Bucket(s3.get(), ApplianceCredentials.of(data), "kept")) {
                 use.of(bucket);
             }
         } finally {
-            process.destroyForcibly().waitFor();
+            serving.destroyForcibly().waitFor();
         }
     }
 

@@ -9,6 +9,8 @@ import java.util.concurrent.TimeUnit;
 
 import org.junit.jupiter.api.Assumptions;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 /**
  * A copy of this machine for one test: it has all files of the real one, and keeps its changes in a folder. It shares the
  * loopback network, and no service manager runs on it.
@@ -19,7 +21,13 @@ final class ThrowawayMachine {
     private final Path folder;
 
     /** What a command said, on both streams. */
-    record Said(int code, String output) {}
+    record Said(int code, String output) {
+        /** The output of a command that must have succeeded. */
+        String successful() {
+            assertThat(code).as("exit code after: %s", output).isZero();
+            return output;
+        }
+    }
 
     /** Where this is not allowed, the test ends as not run, with the reason. */
     ThrowawayMachine(Path folder) throws IOException, InterruptedException {
@@ -46,6 +54,12 @@ final class ThrowawayMachine {
             process.destroyForcibly().waitFor();
             Files.delete(output);
         }
+    }
+
+    /** Runs a command beside one that {@link #start} began: an overlay must not be mounted twice. */
+    Said runBeside(Process started, String script) throws IOException, InterruptedException {
+        long command = started.children().flatMap(ProcessHandle::children).findFirst().orElseThrow().pid();
+        return Artifacts.run("nsenter", "--target", command, "--mount", "--pid", "--root", "--wd", "bash", "-c", script);
     }
 
     /** Begins a command; its end, or that of this process, ends all that it has started. */
