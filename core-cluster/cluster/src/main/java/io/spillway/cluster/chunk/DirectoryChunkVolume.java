@@ -109,7 +109,7 @@ public final class DirectoryChunkVolume implements ChunkVolume {
         owner.require(root, identity);
         try {
             DirectoryChunkVolume volume = new DirectoryChunkVolume(root, identity, settings, disk);
-            if (Files.getFileStore(root).isReadOnly()) {
+            if (volume.gate.isReadOnly()) {
                 volume.gate.readOnly("mounted read-only");
                 return volume;
             }

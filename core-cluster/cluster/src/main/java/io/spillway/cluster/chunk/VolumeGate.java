@@ -79,9 +79,10 @@ final class VolumeGate {
     }
 
     /** Asks the mount table, since the system's message may be in another language. */
-    private boolean isReadOnly() {
+    boolean isReadOnly() {
         try {
-            return Files.getFileStore(root).isReadOnly();
+            // Java overlooks a writable bind mount inside a read-only mount of the same device, which ProtectSystem=strict creates.
+            return Files.getFileStore(root).isReadOnly() && !Files.isWritable(root);
         } catch (IOException _) {
             return false;
         }
