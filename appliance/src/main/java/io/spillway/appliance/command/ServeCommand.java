@@ -84,8 +84,7 @@ final class ServeCommand implements Callable<Integer> {
         private List<String> assignments = new ArrayList<>();
 
         Configuration.Builder builder() throws ConfigurationException {
-            Configuration.Builder builder = new Configuration.Builder();
-            Optional.ofNullable(System.getenv("SPILLWAY_DATA")).ifPresent(builder::usualData);
+            Configuration.Builder builder = new Configuration.Builder().environment(System.getenv());
             file.ifPresent(builder::file);
             for (String assignment : assignments) {
                 builder.set(assignment);

@@ -3,6 +3,8 @@ package io.spillway.appliance.configuration;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 
 import io.spillway.admin.ConfigurationAnswer.Setting;
@@ -15,13 +17,13 @@ import io.spillway.cluster.placement.StoragePolicies;
  */
 public record Configuration(NodeConfiguration node, StoreConfiguration store, TierConfiguration tier,
         S3Configuration s3, AdminConfiguration admin, LogConfiguration log, TransferConfiguration transfer,
-        List<Setting> settings) {
+        BootstrapConfiguration bootstrap, List<Setting> settings) {
     public Configuration {
         settings = List.copyOf(settings);
         int volumes = node.volumes().size();
         store.storagePolicies().policies().forEach((name, policy) -> {
             // Other nodes may bring more volumes.
-            if (policy.security().volumes() > volumes && node.cluster().isEmpty()
+            if (policy.security().volumes() > volumes && node.cluster().isEmpty() && bootstrap.peers().isEmpty()
                     && !policy.equals(StoragePolicies.builtIn().get(name))) {
                 throw new IllegalArgumentException(
                         "%s%s is %s, and there %s; name more volumes, or fewer copies".formatted(
@@ -42,9 +44,20 @@ public record Configuration(NodeConfiguration node, StoreConfiguration store, Ti
         private final List<Settings.Setting> defaults = new ArrayList<>();
         private Optional<Path> file = Optional.empty();
 
-        /** The data directory where neither file nor option names one. */
-        public Builder usualData(String value) {
-            defaults.add(new Settings.Setting(Keys.DATA.name(), value, "SPILLWAY_DATA"));
+        /**
+         * Takes defaults from variables such as SPILLWAY_CLUSTER_SECRET_FILE. Unknown variables are ignored, because Kubernetes sets
+         * some for every service named spillway. SPILLWAY_PROFILE belongs to the launcher.
+         */
+        public Builder environment(Map<String, String> variables) {
+            for (Key<?> key : Keys.ALL) {
+                String name = "SPILLWAY_" + key.name().toUpperCase(Locale.ROOT).replace('.', '_').replace('-', '_');
+                String value = variables.getOrDefault(name, "");
+                // An empty SPILLWAY_DATA is an error, or a broken script would start a new node in its working directory.
+                boolean set = key.equals(Keys.DATA) ? variables.containsKey(name) : !value.isEmpty();
+                if (set && key.shape() != Key.Shape.FAMILY && !key.equals(Keys.PROFILE)) {
+                    defaults.add(new Settings.Setting(key.name(), value, name));
+                }
+            }
             return this;
         }
 
@@ -88,7 +101,8 @@ public record Configuration(NodeConfiguration node, StoreConfiguration store, Ti
             try {
                 return new Configuration(NodeConfiguration.from(all), StoreConfiguration.from(all),
                         TierConfiguration.from(all), S3Configuration.from(all), AdminConfiguration.from(all),
-                        LogConfiguration.from(all), TransferConfiguration.from(all), all.all());
+                        LogConfiguration.from(all), TransferConfiguration.from(all), BootstrapConfiguration.from(all),
+                        all.all());
             } catch (IllegalArgumentException e) {
                 throw new ConfigurationException("the configuration does not hold together: " + e.getMessage(), e);
             }

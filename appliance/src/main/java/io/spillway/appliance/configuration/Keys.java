@@ -7,9 +7,11 @@ import java.util.Map;
 import java.util.Optional;
 
 import io.spillway.appliance.configuration.NodeConfiguration.Profile;
+import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.text.DataSize;
 import io.spillway.cluster.conscience.NodeFacts;
 import io.spillway.cluster.conscience.Scoring.Score;
+import io.spillway.cluster.link.NodeAddress;
 import io.spillway.cluster.placement.StoragePolicy;
 
 import static io.spillway.appliance.configuration.Key.Shape.FAMILY;
@@ -22,6 +24,9 @@ final class Keys {
             "The data directory: identity, directory of objects, credentials. One node each.");
     static final Key<Path> VOLUMES = new Key<>("volumes", LIST, ValueType.PATH, "",
             "Folders that hold chunks, best one per disk. Without any, one volume inside the data directory.");
+    static final Key<ContainerName> BUCKETS = new Key<>("buckets", LIST, new ValueType<>("name", ContainerName::new),
+            "",
+            "Buckets to create in the root key's account. Each is created once, at the first start that lists it.");
     static final Key<Profile> PROFILE = new Key<>("profile", SINGLE, ValueType.PROFILE, "auto",
             "How much memory the parts may take: small for a Java heap under 256MiB, normal, or auto by the heap.");
     static final Key<List<Path>> SLOTS = new Key<>("slots.NAME", FAMILY, ValueType.PATHS, "",
@@ -106,6 +111,11 @@ final class Keys {
             ValueType.optional(ValueType.HOST_PORT), "",
             "Where other nodes reach this one, if there are several; they use the next port too. Without it, the first address of this"
                     + " machine, with port 9322.");
+    static final Key<NodeAddress> CLUSTER_PEERS = new Key<>("cluster.peers", LIST,
+            new ValueType<>("host:port", NodeAddress::parse), "",
+            "The cluster addresses of all nodes, in the same order on each. New nodes then form a cluster without invitations.");
+    static final Key<Optional<Path>> CLUSTER_SECRET_FILE = new Key<>("cluster.secret-file", SINGLE, ValueType.FILE, "",
+            "A file with the secret that admits peers: at least 32 random characters, the same on every node.");
     static final Key<String> CLUSTER_LOCATION = new Key<>("cluster.location", SINGLE,
             ValueType.text("site.room.rack", "(" + NodeFacts.NAME + "([.]" + NodeFacts.NAME + "){0,2})?",
                     "write up to three names with dots between them, the widest first, such as paris.room1.rack3"),
@@ -177,14 +187,16 @@ final class Keys {
     }
 
     /** In the order of the table. */
-    static final List<Key<?>> ALL = List.of(DATA, VOLUMES, PROFILE, SLOTS, STORAGE_POLICIES, DEFAULT_STORAGE_POLICY,
+    static final List<Key<?>> ALL = List.of(DATA, VOLUMES, BUCKETS, PROFILE, SLOTS, STORAGE_POLICIES,
+            DEFAULT_STORAGE_POLICY,
             METACHUNK_SIZE, INLINE_MAX,
             IDLE_UPLOADS, KEPT_CHANGES, LONGEST_RETENTION, VERIFY_EVERY, ACCOUNT_BUCKETS, ACCOUNT_UPLOADS,
             ACCOUNT_OBJECTS,
             ACCOUNT_BYTES, READERS_GRACE, RELEASE_GRACE,
             GARBAGE_GRACE, LONGEST_UPLOAD, ERASE_WITHIN, PARALLEL_MOVES, BESIDE_CLIENTS, TIER_INTERVAL,
             BACKUP_INTERVAL, AUDIT_EVERY, AUDIT_REQUESTS, AUDIT_BYTES, PRICES_CONTRACT,
-            PRICES_DISKS, IMPORT_FOLDERS, EXPORT_FOLDERS, CLUSTER_ADDRESS, CLUSTER_LOCATION, CLUSTER_TAGS,
+            PRICES_DISKS, IMPORT_FOLDERS, EXPORT_FOLDERS, CLUSTER_ADDRESS, CLUSTER_PEERS, CLUSTER_SECRET_FILE,
+            CLUSTER_LOCATION, CLUSTER_TAGS,
             SCORES.get(Score.VOLUME_WRITE),
             SCORES.get(Score.VOLUME_READ), SCORES.get(Score.NODE_WRITE), SCORES.get(Score.NODE_READ), S3_ADDRESS,
             S3_DOMAIN, S3_REGION, S3_TLS_CERTIFICATE, S3_TLS_KEY, S3_PRESIGNED_V2, S3_STORAGE_CLASSES, ADMIN_ADDRESS,

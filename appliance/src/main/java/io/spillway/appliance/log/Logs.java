@@ -26,6 +26,9 @@ import org.slf4j.LoggerFactory;
 
 /** The logs of an appliance while it serves; before and after, messages go to stderr as for any command. */
 public final class Logs implements AutoCloseable {
+    /** Held here because java.util.logging forgets the level of a logger that nothing references. */
+    private static final java.util.logging.Logger GRPC_CHANNELS = java.util.logging.Logger
+            .getLogger("org.apache.ratis.thirdparty.io.grpc.internal.ManagedChannelImpl");
     /** Files of each log that are full, besides the one that is written. */
     private static final int OLD_FILES = 3;
     static final String MESSAGES = "messages";
@@ -40,6 +43,8 @@ public final class Logs implements AutoCloseable {
 
     /** Sends messages, requests and changes where the configuration wants them. */
     public static Logs open(LogConfiguration configuration) throws IOException {
+        // It prints a stack trace every few seconds while the name of a stopped container does not resolve.
+        GRPC_CHANNELS.setLevel(java.util.logging.Level.SEVERE);
         Logs logs = new Logs(configuration);
         logs.context.getLogger("io.spillway").setLevel(Level.valueOf(configuration.level().name()));
         Logger root = logs.context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);

@@ -93,7 +93,7 @@ public final class NodeFolders {
     }
 
     /** Empty if all of them are still to be made. */
-    private Optional<NodeId> ownerOfVolumes() throws StartException {
+    Optional<NodeId> ownerOfVolumes() throws StartException {
         Set<NodeId> owners = new HashSet<>();
         for (Path volume : configuration.volumes()) {
             try {

@@ -18,6 +18,7 @@ import io.spillway.appliance.configuration.Configuration;
 import io.spillway.appliance.credentials.AdminKeys;
 import io.spillway.appliance.doctor.Doctor;
 import io.spillway.appliance.log.Logs;
+import io.spillway.appliance.node.Bootstrap;
 import io.spillway.appliance.node.StartException;
 import io.spillway.appliance.transfer.TransferRequests;
 import io.spillway.cluster.ClusterNode;
@@ -29,6 +30,7 @@ import io.spillway.cluster.datadirectory.DataDirectory.DataDirectoryException;
 import io.spillway.cluster.datadirectory.NodeIdentity;
 import io.spillway.cluster.datadirectory.RunFile;
 import io.spillway.gateway.s3.S3Gateway;
+import io.spillway.membership.ClusterMembership;
 import io.spillway.notifications.Webhooks;
 import io.spillway.tier.engine.TieringEngine;
 import io.spillway.tiering.backup.BackupScheduler;
@@ -57,9 +59,10 @@ public final class Appliance implements AutoCloseable {
     private final Path data;
     private final Optional<URI> login;
 
-    private Appliance(ApplicationContext context) {
+    private Appliance(ApplicationContext context) throws StartException {
         START_ORDER.forEach(context::getBean);
         context.getBean(BackReferences.class).resolve();
+        context.getBean(Bootstrap.class).finish(context.getBean(ClusterMembership.class));
         // Data moves only once nothing can fail the start.
         context.getBean(TieringEngine.class).start();
         context.getBean(PolicyScheduler.class).start();

@@ -9,6 +9,7 @@ import java.util.Optional;
 import io.micronaut.context.annotation.Factory;
 import io.spillway.appliance.configuration.Configuration;
 import io.spillway.appliance.configuration.StoreConfiguration;
+import io.spillway.appliance.node.Bootstrap;
 import io.spillway.appliance.node.NodeFolders;
 import io.spillway.appliance.node.StartException;
 import io.spillway.cluster.ClusterConfiguration;
@@ -21,7 +22,6 @@ import io.spillway.cluster.chunk.ChunkException;
 import io.spillway.cluster.chunk.VolumeOwner;
 import io.spillway.cluster.datadirectory.NodeIdentity;
 import io.spillway.cluster.directory.engine.GroupMember;
-import io.spillway.cluster.link.NodeAddress;
 import io.spillway.cluster.store.AccountAuthoriser;
 import io.spillway.cluster.view.NodeView;
 import io.spillway.membership.ClusterMembership;
@@ -50,14 +50,10 @@ final class ClusterFactory {
         this.shutdown = shutdown;
     }
 
-    static Optional<NodeAddress> address(Configuration configuration) {
-        return configuration.node().cluster().map(address -> new NodeAddress(address.host(), address.port()));
-    }
-
     @Singleton
-    ClusterMembership membership() throws IOException {
+    ClusterMembership membership(Bootstrap bootstrap) throws IOException {
         return shutdown.add("cluster port",
-                new ClusterMembership(configuration.node().data(), identity, address(configuration), random, clock));
+                new ClusterMembership(configuration.node().data(), identity, bootstrap.address(), random, clock));
     }
 
     @Singleton

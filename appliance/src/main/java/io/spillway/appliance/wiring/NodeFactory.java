@@ -11,6 +11,7 @@ import io.spillway.appliance.credentials.AccessKeyGenerator;
 import io.spillway.appliance.credentials.AdminToken;
 import io.spillway.appliance.credentials.RootCredentials;
 import io.spillway.appliance.log.Logs;
+import io.spillway.appliance.node.Bootstrap;
 import io.spillway.appliance.node.NativeLibraries;
 import io.spillway.appliance.node.NodeFolders;
 import io.spillway.appliance.node.StartException;
@@ -44,14 +45,19 @@ final class NodeFactory {
     record RootAccess(AccessKey key, Secret adminToken) {}
 
     @Singleton
-    DataDirectory dataDirectory(Launch launch) throws StartException, DataDirectoryException {
+    Bootstrap bootstrap(Launch launch) throws StartException, DataDirectoryException {
+        return Bootstrap.prepare(configuration, launch.invitation(), clock);
+    }
+
+    @Singleton
+    DataDirectory dataDirectory(Bootstrap bootstrap) throws StartException, DataDirectoryException {
         NodeFolders folders = new NodeFolders(configuration.node(), clock);
-        if (launch.invitation().isPresent()) {
+        if (bootstrap.invitation().isPresent()) {
             // Two nodes need each other for every write, so a node that could not start must not join.
             Listeners.requireFree("s3.address", configuration.s3().address());
             Listeners.requireFree("admin.address", configuration.admin().address());
-            folders.join(former -> ClusterJoin.ask(launch.invitation().get(),
-                    ClusterFactory.address(configuration).orElseGet(NodeAddress::ofThisMachine), former, clock));
+            folders.join(former -> ClusterJoin.ask(bootstrap.invitation().get(),
+                    bootstrap.address().orElseGet(NodeAddress::ofThisMachine), former, clock));
         }
         return shutdown.add("data directory", folders.claim());
     }

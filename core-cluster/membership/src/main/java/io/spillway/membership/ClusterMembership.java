@@ -87,6 +87,9 @@ public final class ClusterMembership implements AutoCloseable {
     private volatile OfSite site = _ -> {
         throw new RefusedCall(RefusedCall.BUSY, "this node starts");
     };
+    private volatile NodeCall.Service admission = _ -> {
+        throw new RefusedCall(RefusedCall.BUSY, "it is a member that is starting, or that has no cluster.secret-file");
+    };
     private volatile Reading newFiles = () -> {};
     private final Upgrade upgrade;
     private final PeriodicTask watch;
@@ -195,11 +198,12 @@ public final class ClusterMembership implements AutoCloseable {
     private void serve(ClusterNode opened) {
         NodeCall.Service ofNode = opened.service();
         service.set(call -> {
-            if (call.caller().isEmpty() && !call.path().equals(JOIN)) {
+            if (call.caller().isEmpty() && !call.path().equals(JOIN) && !call.path().equals(PeerProtocol.PATH)) {
                 throw new RefusedCall(RefusedCall.FORBIDDEN, "only nodes of this cluster are answered");
             }
             switch (call.path()) {
                 case JOIN -> takeIn(call);
+                case PeerProtocol.PATH -> admission.serve(call);
                 case FILES -> call.answer(200, files.read());
                 case Upgrade.SUPPORTED -> call.answer(200, Upgrade.supportedHere());
                 case CHANGED -> merge(body(call));
@@ -244,6 +248,14 @@ public final class ClusterMembership implements AutoCloseable {
                 random);
         invitations.add(invitation, name);
         return invitation.toString();
+    }
+
+    /** Founds a cluster if this node is alone, and from now on invites the nodes that know the secret. */
+    public synchronized void admitPeers(NodeAddress self, ClusterSecret secret) throws IOException {
+        if (membership.isEmpty()) {
+            found(self);
+        }
+        admission = new PeerAdmission(this, invitations, secret, clock);
     }
 
     private Peer memberOf(NodeId node) {

@@ -4,7 +4,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
 import io.spillway.cluster.link.RefusedCall;
 
@@ -25,6 +27,19 @@ final class Invitations {
     void add(Invitation invitation, String replaced) {
         open.values().removeIf(invited -> invited.until.isBefore(clock.instant()));
         open.put(invitation, new Invited(clock.instant().plus(GOOD_FOR), replaced));
+    }
+
+    boolean isOpen(Invitation invitation) {
+        return unexpired().anyMatch(entry -> entry.getKey().matches(invitation.secret()));
+    }
+
+    /** An invitation that an operator has made to replace this member. */
+    Optional<Invitation> replacing(String member) {
+        return unexpired().filter(entry -> entry.getValue().replaced.equals(member)).map(Map.Entry::getKey).findAny();
+    }
+
+    private Stream<Map.Entry<Invitation, Invited>> unexpired() {
+        return open.entrySet().stream().filter(entry -> entry.getValue().until.isAfter(clock.instant()));
     }
 
     /**

@@ -85,7 +85,7 @@ final class Containers implements AutoCloseable {
     }
 
     final class Container {
-        private final String address;
+        private String address;
         private final Path log;
         private Spec spec;
         private Process process;
@@ -98,6 +98,13 @@ final class Containers implements AutoCloseable {
 
         Container publish() throws IOException {
             Files.writeString(hosts, address + " " + spec.host + "\n", StandardOpenOption.APPEND);
+            return this;
+        }
+
+        /** Gives the name another address, as happens when a container is created again. */
+        Container readdress() throws IOException {
+            Files.writeString(hosts, Files.readString(hosts).replace(address + " ", address + "0 "));
+            address += "0";
             return this;
         }
 

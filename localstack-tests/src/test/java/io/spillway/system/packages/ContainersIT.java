@@ -79,6 +79,9 @@ class ContainersIT {
         nodes.getFirst().publish().start();
         assertAllServeTheObject(nodes);
 
+        assertThat(nodes.getLast().stop()).isZero();
+        assertAllServeTheObject(List.of(nodes.getLast().readdress().start()));
+
         Container first = nodes.getFirst();
         first.kill();
         first.shell("rm -r $SPILLWAY_DATA").successful();

@@ -121,6 +121,14 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
+    /** Removes what an interrupted initialisation or join has left. Such a directory has never served. */
+    public void discardUnfinished() throws IOException {
+        if (identity.isEmpty() && Files.exists(path.resolve(PROVISIONAL_IDENTITY))) {
+            removeAllBut(Set.of(LOCK, PROVISIONAL_IDENTITY));
+            Files.delete(path.resolve(PROVISIONAL_IDENTITY));
+        }
+    }
+
     /** Ends what {@link #begin} began: from now on the directory is complete. */
     public void complete() throws DataDirectoryException {
         try {

@@ -16,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 
+import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.link.Connection.Head;
 import org.jspecify.annotations.Nullable;
@@ -48,6 +49,12 @@ public final class NodeClient implements AutoCloseable {
     /** For a node that has no certificate yet: it knows the cluster by {@link NodeCertificates#fingerprint}. */
     public static NodeClient unknown(NodeAddress address, byte[] authority) {
         return new NodeClient(address, Optional.empty(), NodeCertificates.trusting(authority));
+    }
+
+    /** Accepts any certificate, so the caller must encrypt and authenticate the messages itself. */
+    public static NodeClient unverified(NodeAddress address) {
+        return new NodeClient(address, Optional.empty(),
+                NodeCertificates.context(null, InsecureTrustManagerFactory.INSTANCE.getTrustManagers()[0]));
     }
 
     NodeClient(NodeAddress address, Optional<NodeId> expected, SSLContext tls) {

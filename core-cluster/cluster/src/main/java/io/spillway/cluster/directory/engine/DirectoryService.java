@@ -91,8 +91,11 @@ public final class DirectoryService implements NodeCall.Service {
         out.close();
     }
 
-    /** Takes a member in, in the place of another one if that is named. It has a copy of the directory already. */
-    private void join(NodeCall call) throws IOException {
+    /**
+     * Adds a member that has a copy of the directory, in place of another one if that is named. Joins run one at a time: Raft rejects a
+     * second change, and a list of members read before the first one ended would undo it.
+     */
+    private synchronized void join(NodeCall call) throws IOException {
         String name = call.parameter("name").orElse("");
         NodeAddress address = NodeAddress.parse(call.parameter("address").orElse(""));
         String replaced = call.parameter("replaces").orElse("");

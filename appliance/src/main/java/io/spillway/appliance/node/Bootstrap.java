@@ -1,0 +1,123 @@
+package io.spillway.appliance.node;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.util.Optional;
+
+import io.spillway.appliance.configuration.Configuration;
+import io.spillway.appliance.configuration.NodeConfiguration;
+import io.spillway.cluster.api.text.TextFile;
+import io.spillway.cluster.datadirectory.DataDirectory;
+import io.spillway.cluster.datadirectory.DataDirectory.DataDirectoryException;
+import io.spillway.cluster.link.NodeAddress;
+import io.spillway.membership.ClusterMembership;
+import io.spillway.membership.ClusterSecret;
+import io.spillway.membership.PeerDiscovery;
+import io.spillway.membership.PeerDiscovery.Disks;
+
+/** The steps before and after a node's start that carry out its {@link BootstrapConfiguration}. */
+public final class Bootstrap {
+    private final Configuration configuration;
+    private final Clock clock;
+    private final Optional<Peering> peering;
+    private final Optional<String> invitation;
+
+    private record Peering(NodeAddress self, ClusterSecret secret) {}
+
+    private Bootstrap(Configuration configuration, Clock clock, Optional<Peering> peering,
+            Optional<String> invitation) {
+        this.configuration = configuration;
+        this.clock = clock;
+        this.peering = peering;
+        this.invitation = invitation;
+    }
+
+    /**
+     * Waits until this node knows its place among its peers, if it has any. Call it before the data directory is claimed.
+     *
+     * @param given an operator's invitation, which replaces discovery
+     */
+    public static Bootstrap prepare(Configuration configuration, Optional<String> given, Clock clock)
+            throws StartException, DataDirectoryException {
+        Optional<Path> secretFile = configuration.bootstrap().secretFile();
+        if (secretFile.isEmpty()) {
+            return new Bootstrap(configuration, clock, Optional.empty(), given);
+        }
+        ClusterSecret secret = readSecret(secretFile.get());
+        PeerDiscovery discovery = new PeerDiscovery(configuration.bootstrap().peers(), secret);
+        Path data = configuration.node().data();
+        try {
+            Optional<NodeAddress> member = DataDirectory.isComplete(data)
+                    ? PeerDiscovery.memberAddress(data)
+                    : Optional.empty();
+            NodeAddress self = discovery.awaitOwnAddress(member.or(() -> configuredAddress(configuration)));
+            return new Bootstrap(configuration, clock, Optional.of(new Peering(self, secret)),
+                    member.isPresent() || given.isPresent()
+                            ? given
+                            : discover(discovery, self, configuration.node(), clock));
+        } catch (IOException e) {
+            throw new StartException("this node cannot join its peers: " + e.getMessage(), e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new StartException("interrupted while waiting for the peers", e);
+        }
+    }
+
+    private static Optional<String> discover(PeerDiscovery discovery, NodeAddress self, NodeConfiguration node,
+            Clock clock)
+            throws IOException, InterruptedException, StartException, DataDirectoryException {
+        NodeFolders folders = new NodeFolders(node, clock);
+        Disks disks;
+        try (DataDirectory directory = DataDirectory.claim(node.data())) {
+            if (node.volumes().stream().allMatch(node::inside)) {
+                directory.discardUnfinished();
+            }
+            disks = directory.identity().isPresent()
+                    ? Disks.STANDALONE
+                    : folders.ownerOfVolumes().isPresent() ? Disks.VOLUMES_ONLY : Disks.EMPTY;
+        }
+        Optional<String> invitation = discovery.discover(self, disks);
+        if (invitation.isEmpty() && disks == Disks.EMPTY) {
+            folders.initialise();
+        }
+        return invitation;
+    }
+
+    private static ClusterSecret readSecret(Path file) throws StartException {
+        try {
+            return new ClusterSecret(TextFile.read(file, "cluster secret file"));
+        } catch (IOException e) {
+            throw new StartException("cluster.secret-file: " + e.getMessage(), e);
+        } catch (IllegalArgumentException e) {
+            throw new StartException(file + ": " + e.getMessage(), e);
+        }
+    }
+
+    private static Optional<NodeAddress> configuredAddress(Configuration configuration) {
+        return configuration.node().cluster().map(address -> new NodeAddress(address.host(), address.port()));
+    }
+
+    /** Where other nodes reach this one, if the configuration or the peer list tells. */
+    public Optional<NodeAddress> address() {
+        return configuredAddress(configuration).or(() -> peering.map(Peering::self));
+    }
+
+    /** Present if this node must join a cluster before it starts. */
+    public Optional<String> invitation() {
+        return invitation;
+    }
+
+    /** Call it once the node has started: peers that join copy its keys. */
+    public void finish(ClusterMembership nodes) throws StartException {
+        InitialBuckets.create(configuration.bootstrap().buckets(), nodes.cluster().store(),
+                nodes.cluster().directory().texts(), clock);
+        if (peering.isPresent()) {
+            try {
+                nodes.admitPeers(peering.get().self, peering.get().secret);
+            } catch (IOException | IllegalArgumentException e) {
+                throw new StartException("this node cannot found the cluster: " + e.getMessage(), e);
+            }
+        }
+    }
+}
