@@ -55,32 +55,32 @@ tests:
         alertname: SpillwayDirectoryDiskFull
         exp_alerts:
           - exp_labels: { severity: page, instance: a }
-            exp_annotations: { summary: The disk of the data directory of a has 953.7MiB left }
+            exp_annotations: { summary: The metadata disk of a has 953.7MiB left }
       - eval_time: 10m
         alertname: SpillwayAlarm
         exp_alerts:
           - exp_labels: { severity: ticket, instance: a, about: target }
-            exp_annotations: { summary: 2 alarms about a target stand on a; spillway status shows them }
+            exp_annotations: { summary: 2 alarms about a target are active on a; spillway status shows them }
       - eval_time: 10m
         alertname: SpillwayObjectsLost
         exp_alerts:
           - exp_labels: { severity: page, instance: a, target: cold }
-            exp_annotations: { summary: 2 objects in target cold are missing or not as they were written; spillway lost tells whose they are }
+            exp_annotations: { summary: 2 objects in target cold are missing or altered; spillway lost lists the affected objects }
       - eval_time: 110m
         alertname: SpillwayObjectsUnowned
         exp_alerts:
           - exp_labels: { severity: ticket, instance: a, target: cold }
-            exp_annotations: { summary: '3 objects in target cold were written by Spillway, and nothing refers to them' }
+            exp_annotations: { summary: '3 objects in target cold are orphaned (written by Spillway, but unreferenced)' }
       - eval_time: 2h
         alertname: SpillwayBackupOld
         exp_alerts:
           - exp_labels: { severity: ticket, instance: a, target: cold }
-            exp_annotations: { summary: The last backup of the metadata of a in target cold is 3d 0h 0m 0s old }
+            exp_annotations: { summary: The last metadata backup of a in target cold is 3d 0h 0m 0s old }
       - eval_time: 2h
         alertname: SpillwayCertificateEnds
         exp_alerts:
           - exp_labels: { severity: ticket, instance: a, port: s3 }
-            exp_annotations: { summary: The TLS certificate of the s3 port of a ends in 10d 0h 0m 0s }
+            exp_annotations: { summary: The TLS certificate of the s3 port of a expires in 10d 0h 0m 0s }
       - eval_time: 20m
         alertname: SpillwayRequestsFail
         exp_alerts:
@@ -95,4 +95,4 @@ tests:
         alertname: SpillwayTargetFails
         exp_alerts:
           - exp_labels: { severity: ticket, instance: a, target: cold }
-            exp_annotations: { summary: 50% of the calls to target cold fail }
+            exp_annotations: { summary: 50% of the requests to target cold fail }

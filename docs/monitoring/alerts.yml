@@ -1,4 +1,4 @@
-# Alert rules for Prometheus. docs/operations.md tells for each what it means and what to do.
+# Alert rules for Prometheus. docs/operations.md gives the cause and remedy of each.
 groups:
   - name: spillway
     rules:
@@ -13,19 +13,19 @@ groups:
         for: 2m
         labels: { severity: page }
         annotations:
-          summary: The directory of {{ $labels.instance }} does not answer, so no object can be read or written
+          summary: The metadata store of {{ $labels.instance }} does not answer, so no object can be read or written
       - alert: SpillwayDirectoryDiskFull
         expr: spillway_directory_free_bytes < 2e9
         for: 5m
         labels: { severity: page }
         annotations:
-          summary: The disk of the data directory of {{ $labels.instance }} has {{ $value | humanize1024 }}B left
+          summary: The metadata disk of {{ $labels.instance }} has {{ $value | humanize1024 }}B left
       - alert: SpillwayVolumeOut
         expr: spillway_volume_score == 0
         for: 5m
         labels: { severity: page }
         annotations:
-          summary: Volume {{ $labels.volume }} of {{ $labels.instance }} takes no new objects
+          summary: Volume {{ $labels.volume }} of {{ $labels.instance }} accepts no new objects
       - alert: SpillwayVolumeFillsUp
         expr: spillway_volume_free_bytes / spillway_volume_capacity_bytes < 0.1
         for: 15m
@@ -37,20 +37,20 @@ groups:
         for: 5m
         labels: { severity: ticket }
         annotations:
-          summary: '{{ $value }} alarms about a {{ $labels.about }} stand on {{ $labels.instance }}; spillway status shows them'
+          summary: '{{ $value }} alarms about a {{ $labels.about }} are active on {{ $labels.instance }}; spillway status shows them'
       - alert: SpillwayObjectsLost
         expr: sum by (instance, target) (spillway_target_unproven_objects) > 0
         for: 5m
         labels: { severity: page }
         annotations:
-          summary: '{{ $value }} objects in target {{ $labels.target }} are missing or not as they were written; spillway lost tells whose they are'
+          summary: '{{ $value }} objects in target {{ $labels.target }} are missing or altered; spillway lost lists the affected objects'
       - alert: SpillwayObjectsUnowned
         # Each listing counts from 0 again, which must not end the alert.
         expr: max_over_time(spillway_target_unowned_objects[1h]) > 0
         for: 5m
         labels: { severity: ticket }
         annotations:
-          summary: '{{ $value }} objects in target {{ $labels.target }} were written by Spillway, and nothing refers to them'
+          summary: '{{ $value }} objects in target {{ $labels.target }} are orphaned (written by Spillway, but unreferenced)'
       - alert: SpillwayRequestsFail
         expr: >
           sum by (instance) (rate(spillway_s3_requests_total{status=~"5.."}[5m]))
@@ -65,7 +65,7 @@ groups:
         for: 15m
         labels: { severity: ticket }
         annotations:
-          summary: One PUT in twenty on {{ $labels.instance }} takes longer than 5 seconds
+          summary: The p95 PUT latency on {{ $labels.instance }} is above 5 seconds
       - alert: SpillwayMovesStandStill
         expr: >
           sum by (instance, target) (spillway_tier_waiting_objects{target!="here"}) > 0
@@ -81,25 +81,25 @@ groups:
         for: 15m
         labels: { severity: ticket }
         annotations:
-          summary: '{{ $value | humanizePercentage }} of the calls to target {{ $labels.target }} fail'
+          summary: '{{ $value | humanizePercentage }} of the requests to target {{ $labels.target }} fail'
       - alert: SpillwayBackupOld
         expr: spillway_backup_age_seconds > 2 * 86400
         for: 1h
         labels: { severity: ticket }
         annotations:
-          summary: The last backup of the metadata of {{ $labels.instance }} in target {{ $labels.target }} is {{ $value | humanizeDuration }} old
+          summary: The last metadata backup of {{ $labels.instance }} in target {{ $labels.target }} is {{ $value | humanizeDuration }} old
       - alert: SpillwayCertificateEnds
         expr: spillway_certificate_left_seconds < 14 * 86400
         for: 1h
         labels: { severity: ticket }
         annotations:
-          summary: The TLS certificate of the {{ $labels.port }} port of {{ $labels.instance }} ends in {{ $value | humanizeDuration }}
+          summary: The TLS certificate of the {{ $labels.port }} port of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}
       - alert: SpillwayFilesRunOut
         expr: spillway_process_files_open_files / spillway_process_files_max_files > 0.8
         for: 10m
         labels: { severity: ticket }
         annotations:
-          summary: Spillway on {{ $labels.instance }} has opened {{ $value | humanizePercentage }} of the files that it may
+          summary: Spillway on {{ $labels.instance }} uses {{ $value | humanizePercentage }} of its open-file limit
       - alert: SpillwayLogLinesDropped
         expr: increase(spillway_log_dropped_lines_total[15m]) > 0
         labels: { severity: ticket }

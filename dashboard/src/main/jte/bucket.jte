@@ -8,11 +8,11 @@
 <p class="path"><a href="/objects">Objects</a> /</p>
 <h1>${listing.bucket()}</h1>
 <form class="find" action="/objects/${listing.bucket()}" role="search">
-<label for="prefix">Keys that begin with</label>
+<label for="prefix">Key prefix</label>
 <input id="prefix" name="prefix" type="search" value="${listing.prefix()}" autocomplete="off" hx-get="/objects/${listing.bucket()}" hx-trigger="input changed delay:300ms" hx-select="#keys" hx-target="#keys" hx-swap="outerHTML" hx-sync="this:replace">
 <button>Find</button>
 </form>
-<p><a href="/objects/${listing.bucket()}/expired">What rules deleted</a></p>
+<p><a href="/objects/${listing.bucket()}/expired">Expired objects</a></p>
 <div id="keys">
 @if(listing.page().objects().isEmpty())
 @if(listing.prefix().isEmpty())

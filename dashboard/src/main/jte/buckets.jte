@@ -7,7 +7,7 @@
 @template.layout(visit = visit, title = "Objects", command = "aws s3 ls", content = @`
 <h1>Objects</h1>
 <form class="find" action="/objects" role="search">
-<label for="find">Bucket, or bucket/beginning of a key</label>
+<label for="find">Bucket, or bucket/prefix</label>
 <input id="find" name="find" type="search" placeholder="photos/2026/" autocomplete="off">
 <button>Find</button>
 </form>

@@ -9,15 +9,15 @@
 <p class="path"><a href="/objects">Objects</a> / <a href="/objects/${gone.bucket()}">${gone.bucket()}</a> /</p>
 <h1 class="key">${gone.key()}</h1>
 @if(gone.byRule())
-<p>A rule has deleted this object. It can be brought back until the time that stands below. Then rules leave it alone for 30 days.</p>
+<p>A rule has deleted this object. It can be restored until the time shown below. Then rules leave it alone for 30 days.</p>
 @template.part.deleted(visit = visit, bucket = gone.bucket(), objects = gone.history().expired(), keys = false)
 @else
 <dl class="story">
 <div><dt>What happened</dt><dd>At @template.part.time(at = deleted.at()) it was deleted by ${deleted.who()}.</dd></div>
 @if(deleted.behind() == null)
-<div><dt>Can it come back?</dt><dd>No: only the delete marker is left of it.</dd></div>
+<div><dt>Can it be restored?</dt><dd>No: only the delete marker is left of it.</dd></div>
 @else
-<div><dt>Can it come back?</dt><dd>Yes, as long as <a href="${gone.link(deleted.behind())}">its last version</a> is kept. Remove the delete marker, with any S3 client:</dd></div>
+<div><dt>Can it be restored?</dt><dd>Yes, as long as <a href="${gone.link(deleted.behind())}">its last version</a> is kept. Remove the delete marker, with any S3 client:</dd></div>
 @endif
 </dl>
 @if(deleted.behind() != null)
@@ -25,7 +25,7 @@
 @endif
 @if(!gone.history().expired().isEmpty())
 <section>
-<h2>What rules deleted of it</h2>
+<h2>Expired versions</h2>
 @template.part.deleted(visit = visit, bucket = gone.bucket(), objects = gone.history().expired(), keys = false)
 </section>
 @endif

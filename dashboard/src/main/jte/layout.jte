@@ -13,7 +13,7 @@
 <script src="${Assets.path("pages.js")}" defer></script>
 </head>
 <body hx-headers='{"X-Spillway-Proof":"${visit.proof()}"}'>
-<a class="skip" href="#main">To the content</a>
+<a class="skip" href="#main">Skip to content</a>
 <header>
 <a class="name" href="/">Spillway</a>
 <nav class="wide" aria-label="Pages">@template.part.menu(visit = visit)</nav>

@@ -20,26 +20,26 @@
 @endif
 </section>
 @endif
-<p class="muted">Scores go from 0 to 100. What has 0 gets no new bytes.</p>
+<p class="muted">Scores go from 0 to 100. At 0, a node or volume gets no new data.</p>
 @for(var node : nodes.services().nodes())
 <section>
 <div class="title"><h2>${nodes.address(node).isEmpty() ? "This node" : nodes.address(node)}</h2><p class="key">${node.node()}</p></div>
-<p>Writes ${Integer.toString(node.writing())}, reads ${Integer.toString(node.reading())}: ${nodes.role(node)}.@if(!node.location().isEmpty()) It stands in ${node.location()}.@endif</p>
+<p>Writes ${Integer.toString(node.writing())}, reads ${Integer.toString(node.reading())}: ${nodes.role(node)}.@if(!node.location().isEmpty()) Location: ${node.location()}.@endif</p>
 @if(nodes.services().nodes().size() > 1)
 <div class="deeds">
 @if(node.mark() != null)
-<form hx-post="/nodes/${node.node()}/unlocked" hx-target="#answer">@template.part.deed(visit = visit, needs = "operator", label = "Use it as before")</form>
+<form hx-post="/nodes/${node.node()}/unlocked" hx-target="#answer">@template.part.deed(visit = visit, needs = "operator", label = "Return to service")</form>
 @else
-<form hx-post="/nodes/${node.node()}/locked" hx-target="#answer">@template.part.deed(visit = visit, needs = "operator", label = "Lock it for work on it")</form>
-<form hx-post="/nodes/${node.node()}/draining" hx-target="#answer">@template.part.deed(visit = visit, needs = "operator", label = "Empty it")</form>
+<form hx-post="/nodes/${node.node()}/locked" hx-target="#answer">@template.part.deed(visit = visit, needs = "operator", label = "Lock for maintenance")</form>
+<form hx-post="/nodes/${node.node()}/draining" hx-target="#answer">@template.part.deed(visit = visit, needs = "operator", label = "Drain")</form>
 @endif
 </div>
 @endif
 <table class="stack">
-<thead><tr><th scope="col">Volume</th><th scope="col" class="n">Writes</th><th scope="col" class="n">Reads</th><th scope="col">Why</th><th scope="col" class="n">Free</th><th scope="col" class="n">Parts of objects</th><th scope="col"><span class="unseen">Deeds</span></th></tr></thead>
+<thead><tr><th scope="col">Volume</th><th scope="col" class="n">Writes</th><th scope="col" class="n">Reads</th><th scope="col">Why</th><th scope="col" class="n">Free</th><th scope="col" class="n">Parts of objects</th><th scope="col"><span class="unseen">Actions</span></th></tr></thead>
 <tbody>
 @for(var volume : nodes.volumes(node))
-<tr><td class="key">${volume.folder()}<br><small>${volume.volume()}</small>@if(!volume.slots().isEmpty())<br><small>${String.join(", ", volume.slots())}</small>@endif</td><td class="n" data-name="Writes">${Integer.toString(volume.writing())}</td><td class="n" data-name="Reads">${Integer.toString(volume.reading())}</td><td data-name="Why">${Words.sentence(volume.why())}</td><td class="n" data-name="Free">${Words.size(volume.freeBytes())}</td><td class="n" data-name="Parts of objects">${volume.copies() == null ? "not counted" : Words.count(volume.copies())}</td><td>@if(visit.may("operator") && nodes.services().volumes().size() > 1)<button class="quiet" hx-post="/nodes/${volume.volume()}/${volume.mark() != null ? "unlocked" : "draining"}" hx-target="#answer">${volume.mark() != null ? "Use it as before" : "Empty it"}<span class="unseen"> ${volume.volume()}</span></button>@endif</td></tr>
+<tr><td class="key">${volume.folder()}<br><small>${volume.volume()}</small>@if(!volume.slots().isEmpty())<br><small>${String.join(", ", volume.slots())}</small>@endif</td><td class="n" data-name="Writes">${Integer.toString(volume.writing())}</td><td class="n" data-name="Reads">${Integer.toString(volume.reading())}</td><td data-name="Why">${Words.sentence(volume.why())}</td><td class="n" data-name="Free">${Words.size(volume.freeBytes())}</td><td class="n" data-name="Parts of objects">${volume.copies() == null ? "not counted" : Words.count(volume.copies())}</td><td>@if(visit.may("operator") && nodes.services().volumes().size() > 1)<button class="quiet" hx-post="/nodes/${volume.volume()}/${volume.mark() != null ? "unlocked" : "draining"}" hx-target="#answer">${volume.mark() != null ? "Return to service" : "Drain"}<span class="unseen"> ${volume.volume()}</span></button>@endif</td></tr>
 @endfor
 </tbody>
 </table>
@@ -47,9 +47,9 @@
 @endfor
 <section>
 <h2>Jobs</h2>
-<p>“Repair” makes copies that are missing, and moves those that are in the wrong place. “Verify” reads each file once a month, and replaces what is damaged.</p>
+<p>“Repair” rebuilds missing replicas and moves misplaced ones. “Verify” scrubs every chunk, by default monthly, and replaces damaged ones.</p>
 <table class="stack">
-<thead><tr><th scope="col">Job</th><th scope="col">Node</th><th scope="col">State</th><th scope="col">So far</th><th scope="col"><span class="unseen">Deeds</span></th></tr></thead>
+<thead><tr><th scope="col">Job</th><th scope="col">Node</th><th scope="col">State</th><th scope="col">So far</th><th scope="col"><span class="unseen">Actions</span></th></tr></thead>
 <tbody>
 @for(var job : nodes.jobs())
 @for(var run : job.runs())
@@ -64,7 +64,7 @@
 <h2>Add a node</h2>
 <p>On this one:</p>
 <pre class="command" tabindex="0">spillway cluster invite</pre>
-<p>It prints the command for the other machine. With three nodes, each may fail.</p>
+<p>It prints the command for the other machine. Three nodes tolerate the failure of one.</p>
 </section>
 </div>
 <div class="answer" id="answer" aria-live="polite"></div>

@@ -17,9 +17,9 @@
 <form class="deeds" hx-post="/objects/${object.placement().bucket()}/recall" hx-target="next .answer" hx-disabled-elt="find button">
 <input type="hidden" name="key" value="${object.placement().key()}">
 <details>
-<summary>Bring its bytes back…</summary>
+<summary>Recall this object…</summary>
 <p>${Words.size(object.placement().size())} are read from ${Words.list(object.targets())}@if(object.price().isEmpty()), which its provider may charge for@else. That costs up to ${object.price()}@endif. Then rules leave the object here for 30 days.</p>
-@template.part.deed(visit = visit, needs = "author", label = "Bring back " + Words.size(object.placement().size()) + (object.price().isEmpty() ? "" : " for " + object.price()), look = "main")
+@template.part.deed(visit = visit, needs = "author", label = "Recall " + Words.size(object.placement().size()) + (object.price().isEmpty() ? "" : " for " + object.price()), look = "main")
 </details>
 </form>
 <div class="answer" aria-live="polite"></div>
@@ -57,7 +57,7 @@
 <div><dt>Moved with</dt><dd>${object.history().last().proof()}</dd></div>
 @endif
 @if(object.history().proof() != null)
-<div><dt>Last proof</dt><dd>${Words.sentence(object.history().proof().text(Words::ago))}</dd></div>
+<div><dt>Last verified</dt><dd>${Words.sentence(object.history().proof().text(Words::ago))}</dd></div>
 @if(object.history().proof().failed() == null)
 <div><dt>Last listed</dt><dd>${Words.sentence(object.history().proof().listing(Words::ago))}</dd></div>
 @endif
@@ -79,7 +79,7 @@
 @endif
 @if(!object.history().expired().isEmpty())
 <section>
-<h2>What rules deleted of it</h2>
+<h2>Expired versions</h2>
 @template.part.deleted(visit = visit, bucket = object.placement().bucket(), objects = object.history().expired(), keys = false)
 @if(object.history().keeper() != null)
 <p>Site ${object.history().keeper()} also has what was deleted last, and keeps it.</p>

@@ -29,7 +29,7 @@ aws --endpoint-url ${Shell.quote(overview.status().s3())} s3 cp holiday.jpg s3:/
 @endfor
 @if(!overview.isEmpty())
 <section>
-<div class="title"><h2>Where the bytes are</h2><p>${Words.size(overview.bytes())} in ${Words.count(overview.objects(), "object")}</p></div>
+<div class="title"><h2>Where the data is</h2><p>${Words.size(overview.bytes())} in ${Words.count(overview.objects(), "object")}</p></div>
 @template.part.band(band = overview.band())
 @if(overview.status().counted() == null)
 <p class="muted">The objects in targets are still being counted.</p>

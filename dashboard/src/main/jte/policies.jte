@@ -7,7 +7,7 @@
 @template.layout(visit = visit, title = "Policies", command = "spillway policy list", content = @`
 @if(policies.policies().isEmpty())
 <h1>No policy yet: nothing moves by itself.</h1>
-<p>A policy says which objects go to which target, and when. You see what it would do before it is in force.</p>
+<p>A policy says which objects go to which target, and when. You see what it would do before you apply it.</p>
 @else
 <h1>Policies</h1>
 <table>

@@ -24,7 +24,7 @@
 @else
 <form hx-post="/policies/${policy.policy()}/pause" hx-target="next .answer" hx-disabled-elt="find button">@template.part.deed(visit = visit, needs = "author", label = "Pause")</form>
 @endif
-<form hx-post="/policies/${policy.policy()}/end" hx-target="next .answer" hx-disabled-elt="find button">@template.part.deed(visit = visit, needs = "author", label = "End it…")</form>
+<form hx-post="/policies/${policy.policy()}/end" hx-target="next .answer" hx-disabled-elt="find button">@template.part.deed(visit = visit, needs = "author", label = "Remove…")</form>
 </div>
 <div class="answer" id="plan" aria-live="polite"></div>
 <section>
@@ -38,7 +38,7 @@
 <p>It has not run yet.</p>
 @else
 <table>
-<thead><tr><th scope="col" class="n">Run</th><th scope="col">At</th><th scope="col" class="wide">Asked for by</th><th scope="col">State</th><th scope="col">Found</th></tr></thead>
+<thead><tr><th scope="col" class="n">Run</th><th scope="col">At</th><th scope="col" class="wide">Started by</th><th scope="col">State</th><th scope="col">Found</th></tr></thead>
 <tbody>
 @for(var run : inForce.runs())
 <tr><td class="n">${run.run()}</td><td>@template.part.time(at = run.asked())</td><td class="wide">${run.by()}</td><td>${run.state()}</td><td>${PolicyPages.found(run)}</td></tr>
@@ -51,10 +51,10 @@
 <section>
 <h2>Versions</h2>
 <table>
-<thead><tr><th scope="col" class="n">Version</th><th scope="col">Put in force</th><th scope="col">Text</th></tr></thead>
+<thead><tr><th scope="col" class="n">Version</th><th scope="col">Applied</th><th scope="col">Text</th></tr></thead>
 <tbody>
 @for(var version : inForce.versions())
-<tr><td class="n">${version.version()}</td><td>@template.part.time(at = version.since())</td><td>@if(version.version() == policy.version())in force@else<a href="/editor?policy=${policy.policy()}&version=${version.version()}">Look at it, or go back to it</a>@endif</td></tr>
+<tr><td class="n">${version.version()}</td><td>@template.part.time(at = version.since())</td><td>@if(version.version() == policy.version())in force@else<a href="/editor?policy=${policy.policy()}&version=${version.version()}">View or roll back</a>@endif</td></tr>
 @endfor
 </tbody>
 </table>

@@ -8,30 +8,30 @@
 @template.layout(visit = visit, title = "Sites", command = "spillway site status", content = @`
 @if(sites.isAlone())
 <h1>There is no second site.</h1>
-<p>If this one burns down, what only its disks hold is lost. A second Spillway elsewhere can follow it. If this one is lost, one command has the second take the writes.</p>
-<p>At the site that is to follow:</p>
+<p>If this site is destroyed, data stored only on its disks is lost. Replicate to a secondary site, and you can fail over with one command.</p>
+<p>On the future secondary:</p>
 <pre class="command" tabindex="0">spillway site invite</pre>
-<p>It prints the command for this one. Or have a machine rented and set up for you:</p>
+<p>It prints the command for this one. Or launch a cloud instance as the secondary:</p>
 <pre class="command" tabindex="0">spillway site launch cloud --provider ec2 --region eu-west-1 --type t3.large --volume 200GB --buckets 'raw-*'</pre>
 @else
 <div id="now" hx-get="/sites?refresh" hx-trigger="news, every 5s" hx-select="#now" hx-swap="outerHTML">
 <h1>${sites.headline()}</h1>
 @if(sites.site().problem() != null)
-<p class="alarm"><strong>Needs you.</strong> ${Words.sentence(sites.site().problem())}.</p>
+<p class="alarm"><strong>Needs attention.</strong> ${Words.sentence(sites.site().problem())}.</p>
 @endif
 @if(sites.site().left() > 0)
-<p class="alarm"><strong>Needs you.</strong> ${Words.count(sites.site().left(), "object")} of a lost site never came to the other one, and nobody has decided over them. See them with <code>spillway site left-behind list</code>.</p>
+<p class="alarm"><strong>Needs attention.</strong> ${Words.count(sites.site().left(), "object")} of the former primary did not replicate before the failover. List these divergent writes with <code>spillway site left-behind list</code>.</p>
 @endif
 <table class="stack">
-<thead><tr><th scope="col">Site</th><th scope="col">Role</th><th scope="col">Complete up to</th><th scope="col">Heard</th></tr></thead>
+<thead><tr><th scope="col">Site</th><th scope="col">Role</th><th scope="col">Complete up to</th><th scope="col">Last contact</th></tr></thead>
 <tbody>
-<tr><td>This one</td><td data-name="Role">${sites.here()}</td><td data-name="Complete up to">${sites.isFollowing() ? Words.second(sites.site().complete()) : "now"}</td><td data-name="Heard">now</td></tr>
-<tr><td>${sites.site().name()}</td><td data-name="Role">${sites.there()}</td><td data-name="Complete up to">${sites.isFollowing() ? "now" : Words.second(sites.site().complete())}</td><td data-name="Heard">${Words.second(sites.site().heard())}</td></tr>
+<tr><td>This one</td><td data-name="Role">${sites.here()}</td><td data-name="Complete up to">${sites.isFollowing() ? Words.second(sites.site().complete()) : "now"}</td><td data-name="Last contact">now</td></tr>
+<tr><td>${sites.site().name()}</td><td data-name="Role">${sites.there()}</td><td data-name="Complete up to">${sites.isFollowing() ? "now" : Words.second(sites.site().complete())}</td><td data-name="Last contact">${Words.second(sites.site().heard())}</td></tr>
 </tbody>
 </table>
-<p class="muted">Epoch ${Long.toString(sites.site().epoch())}: it grows whenever the sites change their roles, and the higher one is right.</p>
+<p class="muted">Epoch ${Long.toString(sites.site().epoch())}: it increases with each failover, and the site with the higher epoch wins.</p>
 <section>
-<div class="title"><h2>How far behind</h2>@if(sites.lag().isKnown())<p>${sites.lag().sentence()}</p>@endif</div>
+<div class="title"><h2>Replication lag</h2>@if(sites.lag().isKnown())<p>${sites.lag().sentence()}</p>@endif</div>
 @if(sites.lag().isKnown())
 <p class="scale">${sites.lag().scale()}</p>
 <svg class="lag" viewbox="0 0 1000 120" preserveaspectratio="none" role="img" aria-label="${sites.lag().sentence()}"><polyline points="${sites.lag().line()}"></polyline></svg>
@@ -64,7 +64,7 @@
 @if(!sites.late().isEmpty())
 <section>
 <div class="title"><h2>Late objects</h2><p>${Words.count(sites.lateObjects(), "object")}</p></div>
-<p>Their bytes are missing at the site that follows. All others go on, and these are tried again every half a minute.</p>
+<p>Their data has not reached the secondary. They are retried every 30 seconds while other objects replicate.</p>
 <table class="stack">
 <thead><tr><th scope="col">Object</th><th scope="col">Since</th><th scope="col">Why</th></tr></thead>
 <tbody>
@@ -77,10 +77,10 @@
 @endif
 </div>
 <section>
-<h2>Certificates</h2>
+<h2>Verification reports</h2>
 <p>Both sites are compared, version by version, by their checksums. What differs is sent again.</p>
 @if(sites.isFollowing())
-<p>Site ${sites.site().name()} compares, since clients write there.</p>
+<p>Site ${sites.site().name()} compares, because it is the primary.</p>
 @else
 <form class="deeds" hx-post="/sites/compare" hx-target="next .answer" hx-disabled-elt="find button">
 @template.part.deed(visit = visit, needs = "operator", label = "Compare both now")
@@ -100,9 +100,9 @@
 </section>
 <section>
 <h2>Drills</h2>
-<p>The site that follows proves that it could take the writes, and goes on following.</p>
+<p>A drill tests whether the secondary is ready for failover. Replication continues.</p>
 <form class="deeds" hx-post="/sites/drill" hx-target="next .answer" hx-disabled-elt="find button">
-@template.part.deed(visit = visit, needs = "operator", label = "Hold a drill now")
+@template.part.deed(visit = visit, needs = "operator", label = "Run a drill now")
 </form>
 <div class="answer" aria-live="polite"></div>
 @if(!sites.history().drills().isEmpty())
@@ -117,15 +117,15 @@
 @endif
 </section>
 <section>
-<h2>Change over</h2>
+<h2>Failover</h2>
 @if(sites.isFollowing() || sites.isRestored())
-<p>Clients can write here instead. First you are told what that means.</p>
+<p>Make this site the primary. You see the consequences before you confirm.</p>
 <form class="deeds" hx-post="/sites/promotion" hx-target="next .answer" hx-disabled-elt="find button">
-@template.part.deed(visit = visit, needs = "operator", label = "Take the writes here…")
+@template.part.deed(visit = visit, needs = "operator", label = "Promote this site…")
 </form>
 <div class="answer" aria-live="polite"></div>
 @else
-<p>To have clients write at site ${sites.site().name()}, open its pages, or type there:</p>
+<p>To fail over to site ${sites.site().name()}, open its dashboard, or run there:</p>
 <pre class="command" tabindex="0">spillway site promote</pre>
 @endif
 </section>

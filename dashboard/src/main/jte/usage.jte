@@ -16,24 +16,24 @@
 <section>
 <h2>Accounts</h2>
 <table class="stack">
-<thead><tr><th scope="col">Account</th><th scope="col" class="n">Buckets</th><th scope="col" class="n">Objects</th><th scope="col" class="n">Old versions</th><th scope="col" class="n">Open uploads</th><th scope="col" class="n">Size</th><th scope="col">Where</th><th scope="col">May hold</th></tr></thead>
+<thead><tr><th scope="col">Account</th><th scope="col" class="n">Buckets</th><th scope="col" class="n">Objects</th><th scope="col" class="n">Old versions</th><th scope="col" class="n">Open uploads</th><th scope="col" class="n">Size</th><th scope="col">Where</th><th scope="col">Quota</th></tr></thead>
 <tbody>
 @for(var account : usage.limits())
 !{var held = usage.of(account);}
-<tr><td>${account.account()}</td><td class="n" data-name="Buckets">${Words.count(account.buckets().has())}</td><td class="n" data-name="Objects">${Words.count(held.usage().objects())}</td><td class="n" data-name="Old versions">${Words.count(held.usage().oldVersions())}</td><td class="n" data-name="Open uploads">${Words.count(account.uploads().has())}</td><td class="n" data-name="Size">${Words.size(held.bytes())}</td><td data-name="Where">@template.part.places(places = usage.places(), parts = held.parts())</td><td data-name="May hold">@template.part.may(limits = UsagePage.may(account))</td></tr>
+<tr><td>${account.account()}</td><td class="n" data-name="Buckets">${Words.count(account.buckets().has())}</td><td class="n" data-name="Objects">${Words.count(held.usage().objects())}</td><td class="n" data-name="Old versions">${Words.count(held.usage().oldVersions())}</td><td class="n" data-name="Open uploads">${Words.count(account.uploads().has())}</td><td class="n" data-name="Size">${Words.size(held.bytes())}</td><td data-name="Where">@template.part.places(places = usage.places(), parts = held.parts())</td><td data-name="Quota">@template.part.may(limits = UsagePage.may(account))</td></tr>
 @endfor
 </tbody>
 </table>
 @if(visit.may("operator"))
 <details class="more">
-<summary>Change the limits of an account</summary>
+<summary>Change the quotas of an account</summary>
 <form class="fields" hx-post="/usage/account" hx-target="next .answer" hx-disabled-elt="find button">
 <label>Account <select name="account">@for(var account : usage.limits())<option>${account.account()}</option>@endfor</select></label>
 <label>Size <input name="bytes" autocomplete="off" placeholder="as it is, or 5 TiB"></label>
 <label>Objects <input name="objects" autocomplete="off" placeholder="as it is"></label>
 <label>Buckets <input name="buckets" autocomplete="off" placeholder="as it is"></label>
 <label>Open uploads <input name="uploads" autocomplete="off" placeholder="as it is"></label>
-<div><button class="main">Set the limits</button> <small>Write <code>none</code> for any number, <code>default</code> for what the configuration says.</small></div>
+<div><button class="main">Set quotas</button> <small>Write <code>none</code> for no limit, <code>default</code> for the configured value.</small></div>
 </form>
 <div class="answer" aria-live="polite"></div>
 </details>
@@ -45,11 +45,11 @@
 <p>There is no bucket yet.</p>
 @else
 <table class="stack">
-<thead><tr><th scope="col">Bucket</th><th scope="col">Account</th><th scope="col" class="n">Objects</th><th scope="col" class="n">Old versions</th><th scope="col" class="n">Size</th><th scope="col">Where</th><th scope="col">May hold</th></tr></thead>
+<thead><tr><th scope="col">Bucket</th><th scope="col">Account</th><th scope="col" class="n">Objects</th><th scope="col" class="n">Old versions</th><th scope="col" class="n">Size</th><th scope="col">Where</th><th scope="col">Quota</th></tr></thead>
 <tbody>
 @for(var bucket : usage.page().buckets())
 !{var held = usage.of(bucket);}
-<tr><td><a href="/objects/${bucket.bucket()}">${bucket.bucket()}</a></td><td data-name="Account">${bucket.account()}</td><td class="n" data-name="Objects">${Words.count(held.usage().objects())}</td><td class="n" data-name="Old versions">${Words.count(held.usage().oldVersions())}</td><td class="n" data-name="Size">${Words.size(held.bytes())}</td><td data-name="Where">@template.part.places(places = usage.places(), parts = held.parts())</td><td data-name="May hold">@if(bucket.problem() == null)@template.part.may(limits = UsagePage.may(bucket))@else<span class="alarm">Not readable: ${bucket.problem()}</span>@endif</td></tr>
+<tr><td><a href="/objects/${bucket.bucket()}">${bucket.bucket()}</a></td><td data-name="Account">${bucket.account()}</td><td class="n" data-name="Objects">${Words.count(held.usage().objects())}</td><td class="n" data-name="Old versions">${Words.count(held.usage().oldVersions())}</td><td class="n" data-name="Size">${Words.size(held.bytes())}</td><td data-name="Where">@template.part.places(places = usage.places(), parts = held.parts())</td><td data-name="Quota">@if(bucket.problem() == null)@template.part.may(limits = UsagePage.may(bucket))@else<span class="alarm">Not readable: ${bucket.problem()}</span>@endif</td></tr>
 @endfor
 </tbody>
 </table>
@@ -58,12 +58,12 @@
 @endif
 @if(visit.may("operator"))
 <details class="more">
-<summary>Change the limits of a bucket</summary>
+<summary>Change the quotas of a bucket</summary>
 <form class="fields" hx-post="/usage/bucket" hx-target="next .answer" hx-disabled-elt="find button">
 <label>Bucket <select name="bucket">@for(var bucket : usage.page().buckets())<option>${bucket.bucket()}</option>@endfor</select></label>
 <label>Size <input name="bytes" autocomplete="off" placeholder="as it is, or 500 GiB"></label>
 <label>Objects <input name="objects" autocomplete="off" placeholder="as it is"></label>
-<div><button class="main">Set the limits</button> <small>Write <code>none</code> for any number.</small></div>
+<div><button class="main">Set quotas</button> <small>Write <code>none</code> for no limit.</small></div>
 </form>
 <div class="answer" aria-live="polite"></div>
 </details>
@@ -72,9 +72,9 @@
 </section>
 <section>
 <h2>Are these figures right?</h2>
-<p>They are kept with each write, and are about a second old. Limits count old versions and the parts of open uploads too.</p>
+<p>They are updated with each write, and are about a second old. Quotas count old versions and the parts of open uploads too.</p>
 <form class="deeds" hx-post="/usage/recount" hx-target="next .answer" hx-disabled-elt="find button">
-@template.part.deed(visit = visit, needs = "operator", label = "Count every object anew")
+@template.part.deed(visit = visit, needs = "operator", label = "Recount all objects")
 </form>
 <div class="answer" aria-live="polite"></div>
 </section>

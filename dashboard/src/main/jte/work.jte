@@ -8,7 +8,7 @@
 <div id="now" hx-get="/work?refresh" hx-trigger="news, every 30s" hx-select="#now" hx-swap="outerHTML">
 <h1>${work.headline()}</h1>
 @for(var obstacle : work.obstacles())
-<p class="alarm"><strong>${Words.sentence(obstacle.subject())}</strong> ${obstacle.message()}. Moves wait for it and go on by themselves.</p>
+<p class="alarm"><strong>${Words.sentence(obstacle.subject())}</strong> ${obstacle.message()}. Moves wait for it and resume automatically.</p>
 @endfor
 @if(!work.moves().isEmpty())
 <section>
@@ -29,7 +29,7 @@
 <p>No policy yet: nothing moves by itself. <a href="/editor">Write the first one</a></p>
 @else
 <table>
-<thead><tr><th scope="col">Policy</th><th scope="col">Last run</th><th scope="col">Found</th><th scope="col">Runs next</th><th scope="col" class="wide"><span class="unseen">Deeds</span></th></tr></thead>
+<thead><tr><th scope="col">Policy</th><th scope="col">Last run</th><th scope="col">Found</th><th scope="col">Runs next</th><th scope="col" class="wide"><span class="unseen">Actions</span></th></tr></thead>
 <tbody>
 @for(var policy : work.policies())
 <tr><td><a href="/policies/${policy.policy()}">${policy.policy()}</a></td><td>@if(policy.last() == null)none yet@else@template.part.time(at = policy.last().asked()), ${policy.last().state()}@endif</td><td>@if(policy.last() != null)${PolicyPages.found(policy.last())}@endif</td><td>@if(policy.state().equals("in force"))@template.part.time(at = policy.next())@else${policy.state()}@endif</td><td class="wide">@if(visit.may("author"))<button class="quiet" hx-post="/policies/${policy.policy()}/${policy.state().equals("paused") ? "resume" : "pause"}" hx-target="#answer">${policy.state().equals("paused") ? "Resume" : "Pause"}<span class="unseen"> ${policy.policy()}</span></button>@endif</td></tr>
@@ -39,7 +39,7 @@
 @endif
 </section>
 <section>
-<h2>Backups of the metadata</h2>
+<h2>Metadata backups</h2>
 @if(work.status().targets().isEmpty())
 <p>There is no target to back up to. <a href="/targets">Add one</a></p>
 @else

@@ -10,7 +10,7 @@
 <p class="muted" role="status" hx-get="/editor/bills/${bill.simulation()}" hx-trigger="load delay:500ms" hx-target="closest .bill" hx-swap="outerHTML">@if(forecast.isKnown())Estimated from a sample. Counting: ${Words.count(bill.looked())} of about ${Words.count(bill.objects(), "object")}.@else Counting: ${Words.count(bill.looked(), "object")} so far.@endif</p>
 @endif
 @if(bill.problem() != null)
-<p class="alarm">The bill ended early: ${bill.problem()}</p>
+<p class="alarm">The cost estimate ended early: ${bill.problem()}</p>
 @elseif(forecast.isKnown())
 <h2>What it would move and cost</h2>
 @if(bill.rules().isEmpty())

@@ -4,12 +4,12 @@
 @param Visit visit
 @param CheckAnswer check
 @if(check.accepted())
-<p><strong>The text is in order.</strong> ${Words.count(check.rules().size(), "rule")}: ${Words.list(check.rules())}.</p>
+<p><strong>The policy is valid.</strong> ${Words.count(check.rules().size(), "rule")}: ${Words.list(check.rules())}.</p>
 @if(visit.may("author"))
 <span hx-post="/editor/bill" hx-include="closest form" hx-trigger="load delay:400ms" hx-target="#bill"></span>
 <span hx-post="/editor/plan" hx-include="closest form" hx-trigger="load delay:700ms" hx-target="#plan"></span>
 @else
-<p class="muted">What it would do is planned for authors of policies. Your role is ${visit.role()}.</p>
+<p class="muted">Planning needs the author role. Your role is ${visit.role()}.</p>
 @endif
 @else
 <p class="alarm"><strong>${check.problems().size() == 1 ? "One mistake." : check.problems().size() + " mistakes."}</strong></p>

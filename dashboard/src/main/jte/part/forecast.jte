@@ -4,10 +4,10 @@
 <div id="forecast">
 @if(forecast.bill().problem() != null)
 <section><h2>What moves next</h2>
-<p class="alarm">Nobody can tell: ${forecast.bill().problem()}</p></section>
+<p class="alarm">No forecast: ${forecast.bill().problem()}</p></section>
 @elseif(!forecast.isKnown())
 <section><h2>What moves next</h2>
-<p class="muted" role="status" hx-get="/forecast" hx-trigger="load delay:1s" hx-target="#forecast" hx-swap="outerHTML">Looking at every object: ${Words.count(forecast.bill().looked())} so far.</p></section>
+<p class="muted" role="status" hx-get="/forecast" hx-trigger="load delay:1s" hx-target="#forecast" hx-swap="outerHTML">Scanning objects: ${Words.count(forecast.bill().looked())} so far.</p></section>
 @else
 <section>
 <div class="title"><h2>What moves next</h2><p>as of @template.part.time(at = forecast.bill().from())@if(forecast.isRunning()), estimated@endif</p></div>
@@ -23,7 +23,7 @@
 <p>${forecast.costs()}</p>
 <p class="muted">Prices: ${Words.list(forecast.bill().prices())}, without tax. Objects count in full; compressed, they cost less.</p>
 @else
-<p>No prices are known for these targets, so nobody can tell. Targets at AWS and Backblaze have them; for others give them in a file that <code>prices.contract</code> names.</p>
+<p>No prices are known for these targets, so there is no estimate. Targets at AWS and Backblaze have them; for others give them in a file that <code>prices.contract</code> names.</p>
 @endif
 </section>
 @endif

@@ -15,7 +15,7 @@
 @elseif(plan.next() != null && plan.next().equals(plan.version()))
 <p>This text is in force already, as version ${plan.version().toString()}.</p>
 @else
-<h2>${plan.next() == null ? "If it ends" : "If you put this in force"}</h2>
+<h2>${plan.next() == null ? "If you remove it" : "If you apply this"}</h2>
 <ul>
 @if(plan.next() != null && plan.version() != null)
 <li>It replaces version ${plan.version().toString()} of ${plan.policy()}, which is in force</li>
@@ -38,7 +38,7 @@
 <li><strong>Holds end</strong> of ${Words.count(plan.holdsEnding().objects(), "object")}, ${Words.size(plan.holdsEnding().bytes())}</li>
 @endif
 @if(plan.movesEnding().objects() > 0)
-<li>${Words.count(plan.movesEnding().objects(), "move")} under way are given up</li>
+<li>${Words.count(plan.movesEnding().objects(), "move")} in progress will be cancelled</li>
 @endif
 @for(var warning : plan.warnings())
 <li>${Words.sentence(warning)}.</li>

@@ -4,13 +4,13 @@
 @param Administrators administrators
 @template.layout(visit = visit, title = "Administrators", command = "spillway admin-key list", content = @`
 @template.settings.menu(visit = visit, here = "administrators")
-<p>These keys open the pages and the administration API. The token of the data directory works beside them.</p>
+<p>These keys give access to the dashboard and the admin API. The token in the data directory also works.</p>
 <div class="answer" id="answer" aria-live="polite"></div>
 @if(administrators.keys().isEmpty())
-<p>There is none yet. Make one for each person, so that the log of changes names them.</p>
+<p>There is none yet. Make one for each person, so that the audit log names them.</p>
 @else
 <table>
-<thead><tr><th scope="col">Name</th><th scope="col">Role</th><th scope="col" class="wide">Made</th><th scope="col"><span class="unseen">Deeds</span></th></tr></thead>
+<thead><tr><th scope="col">Name</th><th scope="col">Role</th><th scope="col" class="wide">Made</th><th scope="col"><span class="unseen">Actions</span></th></tr></thead>
 <tbody>
 @for(var key : administrators.keys())
 <tr><td>${key.name()}</td><td>${key.role()}</td><td class="wide">@template.part.time(at = key.created())</td><td><details class="more"><summary>Delete…<span class="unseen"> ${key.name()}</span></summary><button class="quiet" hx-post="/settings/administrators/${key.name()}/delete" hx-target="#answer">Log ${key.name()} out and delete the key</button></details></td></tr>
@@ -22,7 +22,7 @@
 <h2>Make a key</h2>
 <form class="fields" hx-post="/settings/administrators" hx-target="#answer" hx-disabled-elt="find button">
 <label>Name <input name="name" required autocomplete="off" placeholder="anna"></label>
-<label>Role <select name="role"><option value="viewer">viewer: looks at everything</option><option value="author">author: writes and runs policies, recalls objects</option><option value="operator">operator: does everything</option></select></label>
+<label>Role <select name="role"><option value="viewer">viewer: read-only access</option><option value="author">author: writes and runs policies, recalls objects</option><option value="operator">operator: full access</option></select></label>
 <div>@template.part.deed(visit = visit, needs = "operator", label = "Make the key", look = "main")</div>
 </form>
 </section>

@@ -5,9 +5,9 @@
 @template.layout(visit = visit, title = "Changes", command = "tail audit.log", content = @`
 @template.settings.menu(visit = visit, here = "changes")
 @if(audit.changes().isEmpty())
-<p>Nobody has changed anything yet.</p>
+<p>No changes yet.</p>
 @else
-<p>The last ${audit.changes().size()} changes that somebody asked for, newest first. The log itself keeps more.</p>
+<p>The last ${audit.changes().size()} requested changes, newest first. The log itself keeps more.</p>
 <table>
 <thead><tr><th scope="col">At</th><th scope="col">Who</th><th scope="col" class="wide">Asked for</th><th scope="col">On</th><th scope="col">Result</th></tr></thead>
 <tbody>

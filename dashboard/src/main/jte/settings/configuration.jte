@@ -4,7 +4,7 @@
 @param ConfigurationAnswer configuration
 @template.layout(visit = visit, title = "Configuration", command = "spillway serve --config FILE --set KEY=VALUE", content = @`
 @template.settings.menu(visit = visit, here = "configuration")
-<p>The appliance reads these when it starts. What was changed stands first.</p>
+<p>The appliance reads these when it starts. Changed settings are listed first.</p>
 <table>
 <thead><tr><th scope="col">Key</th><th scope="col">Value</th><th scope="col" class="wide">Set by</th><th scope="col" class="wide">What it does</th></tr></thead>
 <tbody>

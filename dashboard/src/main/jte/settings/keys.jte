@@ -5,11 +5,11 @@
 @template.layout(visit = visit, title = "S3 keys", command = "spillway key list", content = @`
 @template.settings.menu(visit = visit, here = "keys")
 @if(keys.keys().size() == 1)
-<p>Only the first key exists. Make one for each client, so that you can take back one without the others.</p>
+<p>Only the root key exists. Create one for each client, so that you can revoke them separately.</p>
 @endif
 <div class="answer" id="answer" aria-live="polite"></div>
 <table>
-<thead><tr><th scope="col">Key</th><th scope="col" class="wide">Account</th><th scope="col">May</th><th scope="col" class="wide">Ends</th><th scope="col">State</th><th scope="col"><span class="unseen">Deeds</span></th></tr></thead>
+<thead><tr><th scope="col">Key</th><th scope="col" class="wide">Account</th><th scope="col">May</th><th scope="col" class="wide">Ends</th><th scope="col">State</th><th scope="col"><span class="unseen">Actions</span></th></tr></thead>
 <tbody>
 @for(var key : keys.keys())
 <tr><td><code>${key.accessKeyId()}</code></td><td class="wide">${key.account()}</td><td>${key.rights()}</td><td class="wide">${key.ends() == null ? "never" : key.ends()}</td><td>${key.works() ? "works" : "off"}</td><td>
@@ -22,7 +22,7 @@
 @else
 <button class="quiet" hx-post="/settings/keys/${key.accessKeyId()}/enable" hx-target="#answer">Turn on</button>
 @endif
-<button class="quiet" hx-post="/settings/keys/${key.accessKeyId()}/delete" hx-target="#answer">Delete for good</button>
+<button class="quiet" hx-post="/settings/keys/${key.accessKeyId()}/delete" hx-target="#answer">Delete permanently</button>
 </div></details>
 @endif
 </td></tr>
@@ -34,10 +34,10 @@
 <form class="fields" hx-post="/settings/keys" hx-target="#answer" hx-disabled-elt="find button">
 <label>Account <input name="account" required autocomplete="off" placeholder="research"></label>
 <label>Only this bucket <input name="bucket" autocomplete="off" placeholder="any"></label>
-<label>Only keys that begin with <input name="prefix" autocomplete="off" placeholder="any"></label>
+<label>Only this prefix <input name="prefix" autocomplete="off" placeholder="any"></label>
 <label>Works for <input name="expires" autocomplete="off" placeholder="ever, or 90d"></label>
 <label class="check"><input type="checkbox" name="readOnly" value="yes"> Reads only</label>
-<label class="check"><input type="checkbox" name="bypassGovernance" value="yes"> May bypass governance retention and take legal holds away</label>
+<label class="check"><input type="checkbox" name="bypassGovernance" value="yes"> May bypass governance retention and remove legal holds</label>
 <div>@template.part.deed(visit = visit, needs = "operator", label = "Make the key", look = "main")</div>
 </form>
 </section>

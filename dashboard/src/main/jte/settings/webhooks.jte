@@ -5,7 +5,7 @@
 @param Webhooks webhooks
 @template.layout(visit = visit, title = "Webhooks", command = "spillway webhook list", content = @`
 @template.settings.menu(visit = visit, here = "webhooks")
-<p>A webhook is a program that is told what happens in buckets. The owner of a bucket says of what, in its S3 notification configuration, and names the webhook by its ARN.</p>
+<p>A webhook is an HTTP endpoint that receives bucket events. The owner of a bucket selects the events in its S3 notification configuration, and names the webhook by its ARN.</p>
 @if(webhooks.rows().isEmpty())
 <p>There is none yet.</p>
 @endif
@@ -14,19 +14,19 @@
 <section class="thing">
 <h2>${webhook.name()}</h2>
 @if(webhook.problem() != null)
-<p class="alarm"><strong>It takes no events:</strong> ${webhook.problem()}.</p>
-<p>They wait, the oldest for ${row.behind().isEmpty() ? "a moment" : row.behind()}, and are sent as soon as it takes them.</p>
+<p class="alarm"><strong>Delivery is failing:</strong> ${webhook.problem()}.</p>
+<p>Events are queued, the oldest for ${row.behind().isEmpty() ? "a moment" : row.behind()}, and are sent when it recovers.</p>
 @elseif(!row.behind().isEmpty())
 <p>It is ${row.behind()} behind.</p>
 @else
-<p>It has taken everything.</p>
+<p>All events are delivered.</p>
 @endif
 <dl class="facts">
 <div><dt>Address</dt><dd>${webhook.url()}${webhook.inside() ? ", which may be inside the network" : ""}</dd></div>
 <div><dt>For buckets of</dt><dd>${webhook.account().equals("*") ? "all accounts" : webhook.account()}</dd></div>
 <div><dt>ARN</dt><dd><code>${webhook.arn()}</code></dd></div>
 <div><dt>Token</dt><dd>${webhook.token() ? "sent with each event" : "none"}</dd></div>
-<div><dt>Taken since the start</dt><dd>${Words.count(webhook.delivered(), "event")}</dd></div>
+<div><dt>Delivered since startup</dt><dd>${Words.count(webhook.delivered(), "event")}</dd></div>
 </dl>
 @if(!row.missed().isEmpty())
 <details>
@@ -44,7 +44,7 @@
 <div class="deeds">
 <form hx-post="/settings/webhooks/${webhook.name()}/test" hx-target="next .answer" hx-disabled-elt="find button">@template.part.deed(visit = visit, needs = "operator", label = "Send a test event")</form>
 @if(visit.may("operator"))
-<details class="more"><summary>Remove…<span class="unseen"> ${webhook.name()}</span></summary><button class="quiet" hx-post="/settings/webhooks/${webhook.name()}/remove" hx-target="next .answer">Tell ${webhook.name()} nothing more</button></details>
+<details class="more"><summary>Remove…<span class="unseen"> ${webhook.name()}</span></summary><button class="quiet" hx-post="/settings/webhooks/${webhook.name()}/remove" hx-target="next .answer">Stop sending events to ${webhook.name()}</button></details>
 @endif
 </div>
 <div class="answer" aria-live="polite"></div>

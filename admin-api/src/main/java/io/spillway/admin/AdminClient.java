@@ -156,7 +156,7 @@ public final class AdminClient implements AutoCloseable {
             throw gone(e);
         } catch (HttpTimeoutException e) {
             throw new UnreachableException("no answer came from " + address + " within " + PATIENCE.toMinutes()
-                    + " minutes; what was asked may still be done: look again", e);
+                    + " minutes; the request may still complete, so check before retrying", e);
         } catch (SSLException e) {
             throw new UnreachableException("no trusted connection to " + address + " (" + e.getMessage()
                     + "); name the file of its certificate with --certificate, or use http:// if it speaks no TLS", e);

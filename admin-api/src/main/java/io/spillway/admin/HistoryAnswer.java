@@ -68,7 +68,7 @@ public record HistoryAnswer(@Nullable Transition last, @Nullable Proof proof, @N
             if (failed == null || failedSince == null) {
                 return passed;
             }
-            return "FAILED: the copy in the target is %s. That was found %s. The last good proof was %s"
+            return "FAILED: the copy in the target is %s. That was found %s. The last successful verification was %s"
                     .formatted(failed.equals("archived") ? "in an archive class" : failed, when.apply(failedSince),
                             passed);
         }

@@ -61,7 +61,7 @@ final class PinnedCertificate extends X509ExtendedTrustManager {
         } catch (IOException e) {
             throw new CertificateException("the certificate " + file + " cannot be read again: " + e.getMessage(), e);
         }
-        throw new CertificateException("the appliance shows another certificate than the one in " + file);
+        throw new CertificateException("the appliance presents a different TLS certificate from the one in " + file);
     }
 
     @Override

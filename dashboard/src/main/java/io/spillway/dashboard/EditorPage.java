@@ -221,11 +221,11 @@ public class EditorPage {
     /** What the button does that puts a plan in force. */
     public static String deed(PlanAnswer plan, String price) {
         if (plan.next() == null) {
-            return "End this policy";
+            return "Remove this policy";
         }
         List<String> moves = Stream.of(now(plan, "delete", true), now(plan, "move", false),
                 price.isEmpty() ? "" : "for " + price + " within a year").filter(part -> !part.isEmpty()).toList();
-        return moves.isEmpty() ? "Put it in force" : "Put it in force: " + String.join(", ", moves);
+        return moves.isEmpty() ? "Apply policy" : "Apply policy: " + String.join(", ", moves);
     }
 
     private static String now(PlanAnswer plan, String deed, boolean expires) {

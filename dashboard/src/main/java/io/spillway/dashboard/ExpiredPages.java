@@ -51,10 +51,11 @@ public class ExpiredPages {
         wanted.put("key", key);
         BroughtBack back = PageAccess.visit(request).call(ObjectCalls.restoreExpired(bucket, wanted));
         if (!back.taken().isEmpty()) {
-            throw new RefusedException("A newer object stands at " + key + ". Rename or delete that one first.", 409);
+            throw new RefusedException("A newer object exists at " + key + ". Rename or delete that one first.", 409);
         }
         if (!back.lost().isEmpty()) {
-            throw new RefusedException("The bytes of " + key + " went with a former node. Put the object again.", 409);
+            throw new RefusedException("The data of " + key + " was lost with a former node. Upload the object again.",
+                    409);
         }
         return Visit.again();
     }

@@ -169,10 +169,10 @@ public record Forecast(BillAnswer bill, Places places) {
         long back = bill.weeks().stream().filter(Forecast::isBack).mapToLong(Week::bytes).sum();
         long expected = bill.weeks().stream().mapToLong(Week::expected).sum();
         List<String> parts = Stream.of(out > 0 ? Words.size(out) + " leave these disks" : "",
-                back > 0 ? Words.size(back) + " come back" : "",
+                back > 0 ? Words.size(back) + " are recalled" : "",
                 deletes() ? Words.size(deleted) + " are deleted" : "",
                 expected > 0
-                        ? Words.size(expected) + " more would follow if data goes on to come as it did lately"
+                        ? Words.size(expected) + " more would follow at the current growth rate"
                         : "")
                 .filter(part -> !part.isEmpty()).toList();
         return parts.isEmpty()
@@ -212,11 +212,10 @@ public record Forecast(BillAnswer bill, Places places) {
     public String costs() {
         String now = Words.money(standing(), bill.currency(),
                 bill.targets().stream().allMatch(one -> one.month() != null));
-        return "What is in targets costs " + now + " a month. In a year it is "
+        return "Tiered data costs " + now + " a month. In a year it is "
                 + Words.money(month(bill.total().months().size() - 1), bill.currency(), isComplete())
                 + " a month, and moving costs "
-                + Words.money(bill.total().oneOff(), bill.currency(), bill.total().complete())
-                + " until then.";
+                + Words.money(bill.total().oneOff(), bill.currency(), bill.total().complete()) + " until then.";
     }
 
     /** When the disks are full. */
@@ -228,11 +227,11 @@ public record Forecast(BillAnswer bill, Places places) {
         String moving = room.moving() == null ? "not in these 13 weeks" : "on " + day(room.moving());
         if (room.staying() == null) {
             return room.moving() == null
-                    ? "The disks do not fill within a year, if data goes on to come as it did lately."
-                    : "What comes back fills the disks " + moving + ".";
+                    ? "At the current growth rate, capacity lasts more than a year."
+                    : "Recalled data fills the disks " + moving + ".";
         }
         return movesNothing()
-                ? "The disks are full on " + day(room.staying()) + ", if data goes on to come as it did lately."
+                ? "The disks are full on " + day(room.staying()) + " at the current growth rate."
                 : "Without moves the disks are full on " + day(room.staying()) + "; with them " + moving + ".";
     }
 }

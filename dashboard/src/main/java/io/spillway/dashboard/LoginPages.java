@@ -65,7 +65,7 @@ class LoginPages {
         return token.isPresent()
                 ? open(request, token.get())
                 : page(HttpStatus.UNAUTHORIZED,
-                        "This link was used already, or is older than a quarter of an hour. Log in with a token.");
+                        "This link was used already, or is older than 15 minutes. Log in with a token.");
     }
 
     @Post(PageAccess.LOGIN)
@@ -101,11 +101,11 @@ class LoginPages {
             AdminKeyAnswer key = api.client(token, client).call(AccessCalls.self());
             brake.succeeded(client);
             Session session = sessions.open(token, key.name(), key.role());
-            LOG.info("{} logged in to the pages from {}", key.name(), client.getHostAddress());
+            LOG.info("{} logged in to the dashboard from {}", key.name(), client.getHostAddress());
             return toPages().cookie(access.cookie(session.id()));
         } catch (RefusedException _) {
             brake.failed(client);
-            LOG.warn("a login to the pages from {} was refused", client.getHostAddress());
+            LOG.warn("a login to the dashboard from {} was refused", client.getHostAddress());
             return page(HttpStatus.UNAUTHORIZED,
                     "No key has this token. Look for spaces or missing letters at its ends.");
         }

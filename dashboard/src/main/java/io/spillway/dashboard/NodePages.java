@@ -87,10 +87,11 @@ public class NodePages {
             int all = Math.max(1, cluster.nodes().size());
             long more = (all - 1) / 2 - cluster.nodes().stream().filter(node -> !node.answers()).count();
             if (all == 1) {
-                return "If it is lost, clients stand still until it is restored. With three nodes, each may fail.";
+                return "If it is lost, service stops until it is restored. Three nodes tolerate the failure of one.";
             }
             return more > 0
-                    ? "If " + (more == 1 ? "one more fails" : more + " more fail") + ", clients notice nothing."
+                    ? "If " + (more == 1 ? "one more fails" : more + " more fail")
+                            + ", service continues after a brief pause."
                     : more == 0
                             ? "If one more fails, nothing can be written or read until it is back."
                             : "Nothing can be written or read until more of them are back.";
@@ -106,7 +107,7 @@ public class NodePages {
 
         public String role(NodeService node) {
             return cluster.nodes().stream().filter(one -> one.node().equals(node.node())).findFirst()
-                    .map(one -> one.leads() ? "leads, " + node.why() : node.why()).orElse(node.why());
+                    .map(one -> one.leads() ? "leader, " + node.why() : node.why()).orElse(node.why());
         }
 
         public String address(NodeService node) {
@@ -119,10 +120,10 @@ public class NodePages {
         }
 
         public String result(JobAnswer job, NodeRun run) {
-            String made = Words.count(run.count("made") + run.count("replaced")) + " made anew";
+            String made = Words.count(run.count("made") + run.count("replaced")) + " rebuilt";
             long waiting = run.count("waiting") + run.count("leaving");
             long lost = run.count("lost") + run.count("damaged");
-            return Words.count(run.count("examined")) + " looked at, " + made
+            return Words.count(run.count("examined")) + " checked, " + made
                     + (waiting > 0 ? ", " + Words.count(waiting) + " waiting" : "")
                     + (lost > 0 ? ", " + Words.count(lost) + " lost" : "");
         }

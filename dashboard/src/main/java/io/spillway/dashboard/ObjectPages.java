@@ -237,27 +237,27 @@ public class ObjectPages {
         /** Where its bytes are, in a sentence. */
         public String where() {
             if (isLost()) {
-                return "Its bytes are lost: they went with the former node. Put the object again, or delete it.";
+                return "Its data was lost with the former node. Upload the object again, or delete it.";
             }
             if (targets().isEmpty()) {
-                return "Its bytes are on these disks.";
+                return "Its data is on local volumes.";
             }
             String there = Words.list(targets());
             HistoryAnswer.Proof proof = history.proof();
             if (proof != null && proof.failed() != null) {
-                return "Its copy in " + there + " has failed its last proof: it is " + proof.failed() + "."
-                        + (isHere() ? " Its bytes are still on these disks." : "");
+                return "Its copy in " + there + " has failed its last verification: it is " + proof.failed() + "."
+                        + (isHere() ? " Its data is still on local volumes." : "");
             }
             // One target of a pair is enough.
             Optional<String> trouble = pointers().stream().map(Places::members).filter(troubles.keySet()::containsAll)
                     .map(List::getFirst).findFirst();
             if (trouble.isPresent() && !isHere()) {
-                return "Its bytes are in " + there + " only, and cannot be read now: " + trouble.get() + " is "
+                return "Its data is in " + there + " only, and cannot be read now: " + trouble.get() + " is "
                         + troubles.get(trouble.get()) + ".";
             }
             return isHere()
-                    ? "Its bytes are in " + there + ", and still on these disks."
-                    : "Its bytes are in " + there + " only. A read fetches them from there.";
+                    ? "Its data is in " + there + ", and still on local volumes."
+                    : "Its data is in " + there + " only. A read fetches it from there.";
         }
 
         /** Why they are there. */
@@ -267,14 +267,14 @@ public class ObjectPages {
                 return "It has never been moved.";
             }
             String cause = last.rule() == null
-                    ? "somebody asked for it"
+                    ? "it was requested"
                     : "of rule \"%s\" of policy %s, version %d".formatted(last.rule(), last.policy(), last.version());
             String move = last.movement().equals("recall")
                     ? "It was to come back"
                     : "It was to go to "
                             + Words.list(Places.members(last.movement().substring("tier to ".length())));
             return switch (last.state()) {
-                case "abandoned" -> move + " because " + cause + ". That was given up: " + last.reason() + ".";
+                case "abandoned" -> move + " because " + cause + ". The move was abandoned: " + last.reason() + ".";
                 case "recalled" -> "It came back because " + cause + ", at " + Words.when(last.proven() == null
                         ? last.planned()
                         : last.proven()) + ".";
@@ -287,7 +287,7 @@ public class ObjectPages {
         /** What comes next, and what holds it up. */
         public String next() {
             if (history.staysForGood()) {
-                return "It was recalled for good, so no rule moves it out or deletes it. A recall with --stay 0s ends that.";
+                return "It was recalled indefinitely, so no rule moves it out or deletes it. A recall with --stay 0s ends that.";
             }
             HistoryAnswer.Outlook outlook = history.outlook();
             if (outlook == null) {
@@ -302,7 +302,7 @@ public class ObjectPages {
             if (outlook.there()) {
                 return outlook.changesStoragePolicy()
                         ? "Nothing: it has the storage policy that rule \"" + outlook.nextRule() + "\" wants."
-                        : "Nothing: its bytes are where rule \"" + outlook.nextRule() + "\" wants them.";
+                        : "Nothing: its data is where rule \"" + outlook.nextRule() + "\" wants it.";
             }
             String due = outlook.nextAt() == null || !outlook.nextAt().isAfter(Instant.now())
                     ? "Now due"

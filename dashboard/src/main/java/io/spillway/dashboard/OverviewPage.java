@@ -71,7 +71,7 @@ public class OverviewPage {
         public String headline() {
             int troubles = troubles().size();
             if (troubles > 0) {
-                return troubles == 1 ? "One thing needs you." : troubles + " things need you.";
+                return troubles == 1 ? "One alarm needs attention." : troubles + " alarms need attention.";
             }
             return isEmpty() ? "Nothing is stored here yet." : "All is well.";
         }
@@ -84,9 +84,9 @@ public class OverviewPage {
         public String checked() {
             String disks = Words.count(status.volumes().size(), "disk");
             String looked = status.targets().isEmpty()
-                    ? disks + (status.volumes().size() == 1 ? " was" : " were") + " looked at just now."
+                    ? disks + (status.volumes().size() == 1 ? " was" : " were") + " checked just now."
                     : disks + " just now, and " + Words.count(status.targets().size(), "target")
-                            + " in the last 5 minutes, were looked at.";
+                            + " in the last 5 minutes, were checked.";
             return status.targets().isEmpty() ? looked : looked + " " + backups();
         }
 

@@ -97,13 +97,13 @@ public final class PageAccess implements Ordered {
         }
         String proof = request.getHeaders().get(PROOF);
         if (change && (proof == null || !Sessions.same(session.get().proof(), proof))) {
-            return refusal("the request lacks the proof that it comes from this page; load the page again");
+            return refusal("the request has no valid CSRF token; reload the page");
         }
         Visit visit = new Visit(session.get(), request.getPath(), request.getRemoteAddress().getAddress(), api);
         request.setAttribute(VISIT, visit);
         return isLost(request)
                 ? Visit.show(HttpStatus.NOT_FOUND, out -> JteproblemGenerated.render(out, null, visit,
-                        "there is no page at " + request.getPath() + "; the menu leads to all of them"))
+                        "there is no page at " + request.getPath() + "; use the menu"))
                 : null;
     }
 

@@ -117,10 +117,10 @@ public class PolicyPages {
         long bytes = run.rules().stream().mapToLong(RunAnswer.Rule::dueBytes).sum();
         long givenUp = run.rules().stream().mapToLong(RunAnswer.Rule::givenUp).sum();
         String found = run.isOpen()
-                ? "looked at " + Words.count(run.looked(), "object") + " so far"
+                ? "scanned " + Words.count(run.looked(), "object") + " so far"
                 : due == 0 ? "nothing to move" : Words.count(due, "object") + " to move, " + Words.size(bytes);
         List<String> reasons = Stream.concat(run.problems().stream(), run.waitsFor().stream()).toList();
-        return found + (givenUp == 0 ? "" : "; " + Words.count(givenUp, "move") + " given up")
+        return found + (givenUp == 0 ? "" : "; " + Words.count(givenUp, "move") + " abandoned")
                 + (reasons.isEmpty() ? "" : ". " + Words.sentence(String.join(". ", reasons)));
     }
 }

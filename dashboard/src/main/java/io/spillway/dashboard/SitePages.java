@@ -102,28 +102,29 @@ public class SitePages {
 
         public String headline() {
             return switch (site.role()) {
-                case "WRITES" -> "Site " + site.name() + " follows this one.";
-                case "HANDS_OVER" -> "The writes are going to site " + site.name() + ".";
-                case "RESTORED" -> "This site was restored from a backup, and site " + site.name() + " may have more.";
-                default -> "This site follows site " + site.name() + ".";
+                case "WRITES" -> "This site is the primary; site " + site.name() + " is the secondary.";
+                case "HANDS_OVER" -> "Failover to site " + site.name() + " is in progress.";
+                case "RESTORED" -> "This site was restored from a backup, and site " + site.name()
+                        + " may have newer data.";
+                default -> "This site is the secondary of site " + site.name() + ".";
             };
         }
 
         /** What clients do at this site and at the other one. */
         public String here() {
             return switch (site.role()) {
-                case "WRITES" -> "takes the writes";
-                case "HANDS_OVER" -> "takes no writes for a moment";
-                case "RESTORED" -> "takes no writes until you choose";
-                default -> "follows, and can be read";
+                case "WRITES" -> "primary";
+                case "HANDS_OVER" -> "writes paused for failover";
+                case "RESTORED" -> "read-only until you choose a primary";
+                default -> "secondary, read-only";
             };
         }
 
         public String there() {
             return switch (site.role()) {
-                case "FOLLOWS" -> "takes the writes";
-                case "RESTORED" -> "may have more than this one";
-                default -> "follows, and can be read";
+                case "FOLLOWS" -> "primary";
+                case "RESTORED" -> "may have newer data";
+                default -> "secondary, read-only";
             };
         }
 
@@ -170,10 +171,10 @@ public class SitePages {
     /** What a drill found: the first thing that is wrong, if any. */
     public static String result(DrillAnswer drill) {
         return drill.ready()
-                ? "could take the writes"
+                ? "ready for failover"
                 : drill.buckets().stream().flatMap(bucket -> bucket.problems().stream()
                         .map(problem -> bucket.name() + ": " + problem)).findFirst()
-                        .orElse("could not take all writes");
+                        .orElse("not ready for failover");
     }
 
     public static long read(DrillAnswer drill) {
@@ -253,15 +254,15 @@ public class SitePages {
             List<String> unfinished = site.buckets().stream()
                     .filter(bucket -> !bucket.whole() && "FOLLOWS".equals(site.role())).map(BucketAnswer::name)
                     .toList();
-            return Stream.of("What site " + site.name() + " took after " + Words.second(site.complete())
-                    + " is missing here.",
+            return Stream.of("Writes that site " + site.name() + " accepted after " + Words.second(site.complete())
+                    + " are missing here.",
                     late == 0
                             ? null
                             : Words.count(late, "object") + (late == 1 ? " has" : " have")
-                                    + " not come whole, and cannot be read.",
+                                    + " not been fully replicated, and cannot be read.",
                     unfinished.isEmpty()
                             ? null
-                            : "These buckets had not come whole, and can only be read until the other site is back: "
+                            : "These buckets were not fully replicated, and are read-only until the other site is back: "
                                     + Words.list(unfinished) + ".")
                     .filter(Objects::nonNull).toList();
         }

@@ -87,7 +87,7 @@ public class TargetPages {
             throws UnreachableException, RefusedException {
         PageAccess.visit(request).execute(TargetCalls.startBackup(name));
         return Visit
-                .show(out -> JtenoteGenerated.render(out, null, "The backup has begun.", "/work", "See how it goes"));
+                .show(out -> JtenoteGenerated.render(out, null, "The backup has begun.", "/work", "Show progress"));
     }
 
     @Post("/{name}/audit")
@@ -95,7 +95,7 @@ public class TargetPages {
             throws UnreachableException, RefusedException {
         PageAccess.visit(request).execute(TargetCalls.startAudit(name));
         return Visit.show(out -> JtenoteGenerated.render(out, null,
-                "The audit has begun. What it finds wrong becomes an alarm.", "/", "See the alarms"));
+                "The audit has begun. Any problem raises an alarm.", "/", "See the alarms"));
     }
 
     /** A target, and what it holds. */

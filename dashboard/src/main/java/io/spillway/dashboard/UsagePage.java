@@ -80,7 +80,7 @@ public class UsagePage {
             try {
                 limits.put("bytes", Long.toString(DataSize.parse(bytes).bytes()));
             } catch (IllegalArgumentException e) {
-                throw new RefusedException("\"" + bytes + "\" is no size: " + e.getMessage(), 400);
+                throw new RefusedException("\"" + bytes + "\" is not a size: " + e.getMessage(), 400);
             }
         }
         if (limits.isEmpty()) {

@@ -58,7 +58,7 @@ public class WebhookPages {
             throws UnreachableException, RefusedException {
         PageAccess.visit(request).execute(WebhookCalls.test(name));
         return Visit.show(out -> JtenoteGenerated.render(out, null,
-                "It took a test event, and alarms about it have ended.", "/settings/webhooks", "See how it does"));
+                "It accepted a test event, and its alarms are cleared.", "/settings/webhooks", "Show its status"));
     }
 
     @Post("/{name}/remove")

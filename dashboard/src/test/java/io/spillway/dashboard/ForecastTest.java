@@ -62,15 +62,15 @@ class ForecastTest {
     @Test
     void thePictureIsASentenceToo() {
         assertThat(forecast(null, week(2, "tier to cold", 2 * GIB, GIB), week(3, "recall", GIB, 0)).sentence())
-                .contains("2 GiB leave these disks, 1 GiB come back and 1 GiB more would follow");
+                .contains("2 GiB leave these disks, 1 GiB are recalled and 1 GiB more would follow");
         assertThat(forecast(null).sentence()).isEqualTo("No rule moves anything in the next 13 weeks.");
     }
 
     @Test
     void moneyIsWhatLiesThereAndWhatComes() {
         assertThat(forecast(new Room(0, null, null), week(2, "tier to cold", GIB, 0)).costs())
-                .isEqualTo("What is in targets costs $4 a month."
-                        + " In a year it is $24 a month, and moving costs $2 until then.");
+                .isEqualTo(
+                        "Tiered data costs $4 a month. In a year it is $24 a month, and moving costs $2 until then.");
     }
 
     @Test

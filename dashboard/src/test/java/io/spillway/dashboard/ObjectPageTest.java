@@ -39,6 +39,6 @@ class ObjectPageTest {
 
     @Test
     void aStayForGoodIsSaidInWords() {
-        assertThat(page(null, Instant.parse("9999-12-31T23:59:59.999Z"))).contains("It was recalled for good");
+        assertThat(page(null, Instant.parse("9999-12-31T23:59:59.999Z"))).contains("It was recalled indefinitely");
     }
 }

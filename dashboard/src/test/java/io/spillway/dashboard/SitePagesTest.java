@@ -45,8 +45,8 @@ class SitePagesTest {
                 new BucketAnswer("photos", true, 0, 0, List.of())), NOW);
 
         assertThat(silent.isLost()).isTrue();
-        assertThat(silent.missing()).hasSize(3).first().asString().contains("What site paris took after");
-        assertThat(silent.missing().get(1)).isEqualTo("3 objects have not come whole, and cannot be read.");
+        assertThat(silent.missing()).hasSize(3).first().asString().contains("Writes that site paris accepted after");
+        assertThat(silent.missing().get(1)).isEqualTo("3 objects have not been fully replicated, and cannot be read.");
         assertThat(silent.missing().get(2)).endsWith("until the other site is back: raw.");
         assertThat(new Promotion(site(NOW.minusSeconds(1)), NOW).isLost()).isFalse();
     }
@@ -58,7 +58,8 @@ class SitePagesTest {
                     List.of(), null, left);
             String page = HostileNamesTest.page(out -> JtesitesGenerated.render(out, null, HostileNamesTest.VISIT,
                     new Sites(site, new SiteHistoryAnswer(List.of(), List.of(), List.of()), NOW)));
-            assertThat(page.contains("3 objects of a lost site never came to the other one")).isEqualTo(left == 3);
+            assertThat(page.contains("3 objects of the former primary did not replicate before the failover"))
+                    .isEqualTo(left == 3);
         }
     }
 

@@ -128,7 +128,7 @@ public final class WebhookClient implements AutoCloseable {
             for (InetAddress address : addresses) {
                 if (!inside && isInside(address)) {
                     throw new InsideException(host + " is " + address.getHostAddress()
-                            + ", an address inside the network; if it may be told, add the webhook with --inside");
+                            + ", an address inside the network; to allow it, add the webhook with --inside");
                 }
             }
             return addresses;

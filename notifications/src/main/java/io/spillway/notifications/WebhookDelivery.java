@@ -191,7 +191,7 @@ public final class WebhookDelivery implements AutoCloseable {
                 try {
                     pause = directory.leads() && new Round().serveAll() ? Duration.ZERO : LOOK_EVERY;
                 } catch (ObjectStoreException | RuntimeException e) {
-                    LOG.warn("webhook {} is told of nothing for now; it is tried again", webhook.name(), e);
+                    LOG.warn("delivery to webhook {} failed; retrying", webhook.name(), e);
                     pause = patience.longest;
                 }
             }
@@ -269,7 +269,7 @@ public final class WebhookDelivery implements AutoCloseable {
                 }
             } catch (ObjectStoreException e) {
                 // The others go on.
-                LOG.warn("webhook {} is not told of bucket {} for now: {}", webhook.name(), container, e.getMessage());
+                LOG.warn("delivery to webhook {} failed for bucket {}: {}", webhook.name(), container, e.getMessage());
             }
             backlog.first().map(Change::time).ifPresent(since -> waits(container, since));
             if (backlog.open.isEmpty()) {

@@ -132,7 +132,8 @@ public final class Webhooks implements AutoCloseable {
     private synchronized Standing keep(Webhook webhook) {
         webhook.account().filter(account -> !account.equals(AccountName.DEFAULT)
                 && !directory.accounts().contains(account)).ifPresent(account -> {
-                    throw new IllegalArgumentException("there is no account " + account + "; its first key makes it");
+                    throw new IllegalArgumentException("there is no account " + account
+                            + "; create it with spillway key create");
                 });
         records.find(webhook.name()).filter(known -> !known.account().equals(webhook.account())).ifPresent(known -> {
             String owner = known.account().map(AccountName::value).orElse("*");
@@ -157,7 +158,7 @@ public final class Webhooks implements AutoCloseable {
             }
         }
         if (!buckets.isEmpty()) {
-            throw new WebhookException("buckets tell webhook " + name + " of events: " + String.join(", ", buckets)
+            throw new WebhookException("buckets send events to webhook " + name + ": " + String.join(", ", buckets)
                     + "; remove it from their notification configurations first");
         }
         end(name);
@@ -216,7 +217,7 @@ public final class Webhooks implements AutoCloseable {
             Failures now = failures.merge(webhook.name(), new Failures(1, reason),
                     (before, _) -> new Failures(before.count + 1, reason));
             if (now.count >= FAILURES_BEFORE_ALARM) {
-                alarms.raise("webhook " + webhook.name(), "takes no events: " + reason
+                alarms.raise("webhook " + webhook.name(), "accepts no events: " + reason
                         + ". They wait, and are sent when it does; try: spillway webhook test " + webhook.name());
             }
         }
@@ -237,7 +238,7 @@ public final class Webhooks implements AutoCloseable {
                 }
             } else if (late.add(webhook.name())) {
                 alarms.raise(subject, "events have waited for more than " + LATE.toMinutes()
-                        + " minutes: it is away, slow, or takes those of some buckets only; see spillway webhook list");
+                        + " minutes: it is unreachable, slow, or accepts those of some buckets only; see spillway webhook list");
             }
         }
 

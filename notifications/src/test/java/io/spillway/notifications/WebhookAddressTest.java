@@ -52,6 +52,6 @@ class WebhookAddressTest {
         }
         assertThatThrownBy(
                 () -> new Webhook("a b", Optional.empty(), URI.create("https://host/"), false, Optional.empty()))
-                .hasMessageContaining("is no name of a webhook");
+                .hasMessageContaining("is not a valid webhook name");
     }
 }

@@ -77,13 +77,13 @@ final class PeerOutageAlarm {
         String since = "has not answered since " + SiteRoles.second(last()) + reason.map(why -> ": " + why).orElse("");
         return switch (site.role()) {
             case WRITES ->
-                since + ". Clients write here as before, and what changes waits for it. See whether it runs and "
+                since + ". Clients write here as before, and changes are queued for it. Check whether it runs and "
                         + (!site.endpoints().isEmpty()
                                 ? "can be called from here; if its address has changed: spillway site move URL"
                                 : "can call this one")
-                        + ". If it is gone for good: spillway site remove";
-            case FOLLOWS -> since + ". See whether it runs. If it is lost, have this site take the writes:"
-                    + " spillway site promote --lost";
+                        + ". If it is permanently lost: spillway site remove";
+            case FOLLOWS ->
+                since + ". Check whether it runs. If it is lost, fail over to this site: spillway site promote --lost";
             // The reason says what to do once that is sure.
             case HANDS_OVER, RESTORED -> since;
         };

@@ -149,8 +149,8 @@ final class ReplicationSession implements AutoCloseable {
                 pause = Intervals.RETRY;
             } catch (RuntimeException e) {
                 if (!threads.isShutdown() && members.node().directory().leads()) {
-                    LOG.error("the work for the other site has met a defect; it is tried again", e);
-                    problem = "a defect, see the appliance's log: " + e;
+                    LOG.error("replication failed because of an internal error; retrying", e);
+                    problem = "an internal error, see the appliance's log: " + e;
                 }
                 pause = Intervals.RETRY;
             }
@@ -205,7 +205,7 @@ final class ReplicationSession implements AutoCloseable {
     /** Answers a call of a site that calls this one. It is sealed, and has not come before. */
     ByteBuffer[] answer(String path, ByteBuffer message) throws IOException {
         if (roles.site().role() == Role.RESTORED) {
-            throw new IOException("the other site was restored from a backup, and waits for a person");
+            throw new IOException("the other site was restored from a backup, and waits for an operator");
         }
         roles.hearNow();
         return switch (path) {
@@ -254,7 +254,7 @@ final class ReplicationSession implements AutoCloseable {
                 case Message.Beat beat -> roles.hear(beat);
                 case Message.Offer offer -> roles.hear(offer);
                 case Said _ when roles.site().role() != Role.FOLLOWS -> new Message.Failed(
-                        "the other site takes writes itself, in epoch " + roles.site().epoch());
+                        "the other site is also a primary, in epoch " + roles.site().epoch());
                 case Message.Accounts accounts -> take(accounts);
                 case Message.Where(ContainerRef container) -> receiver.where(container);
                 case Message.Take(ContainerRef container, var section, var targets) ->
@@ -281,7 +281,7 @@ final class ReplicationSession implements AutoCloseable {
                 case Message.DropLeft wanted -> leftBehind.answer(wanted);
             };
         } catch (IOException | ObjectStoreException | RuntimeException e) {
-            LOG.warn("what the other site said could not be done", e);
+            LOG.warn("a request of the other site failed", e);
             return new Message.Failed(String.valueOf(e.getMessage()));
         }
     }
@@ -362,9 +362,9 @@ final class ReplicationSession implements AutoCloseable {
         Site site = roles.site();
         if (site.role() != Role.WRITES) {
             throw new IOException(site.role() == Role.FOLLOWS
-                    ? "clients write at site " + site.name() + ", so compare there: spillway site verify"
+                    ? "site " + site.name() + " is the primary, so compare there: spillway site verify"
                             + silence.now(site).map(silent -> ". But it " + silent).orElse("")
-                    : "it is not settled yet whether clients write here; spillway site status tells more");
+                    : "the site roles are not settled yet; see spillway site status");
         }
         Optional<String> split = roles.split();
         if (split.isPresent()) {
@@ -419,9 +419,9 @@ final class ReplicationSession implements AutoCloseable {
                 if (site.role() == Role.WRITES && !stream.isWriting(container.ref())
                         && !stream.standing(container.ref()).whole()) {
                     troubles.add("bucket " + name
-                            + ": it had not come here whole when this site was chosen, so it takes"
-                            + " no writes. When the other site is back, run there: spillway site promote. If that is gone"
-                            + " for good, run here: spillway site remove");
+                            + ": it was not fully replicated when this site was promoted, so it is read-only. When the"
+                            + " other site is back, run there: spillway site promote. If it is permanently lost, run"
+                            + " here: spillway site remove");
                 }
                 if (progress.isPresent()) {
                     buckets.put(name, progress.get());

@@ -80,7 +80,7 @@ final class RetainedCopies {
 
     private Optional<String> obstacle(Site site, ContainerEntry container) throws ObjectStoreException {
         if (site.role() != Role.WRITES) {
-            return Optional.of("clients write at site " + site.name() + " now, so its copies may change");
+            return Optional.of("site " + site.name() + " is the primary now, so its copies may change");
         }
         if (replicator.chosen().isSent(site, container)) {
             return Optional.of("bucket " + container.name() + " is still replicated to site " + site.name()

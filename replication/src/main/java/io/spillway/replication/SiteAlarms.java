@@ -90,8 +90,8 @@ final class SiteAlarms {
             alarms.raise(subject(site), silent.get());
         } else if (roles.complete().isBefore(late)) {
             alarms.raise(subject(site), (roles.complete().equals(Instant.EPOCH)
-                    ? "the site that follows has not got everything yet"
-                    : "the site that follows is complete up to " + SiteRoles.second(roles.complete()) + " only")
+                    ? "the secondary has not received everything yet"
+                    : "the secondary is complete up to " + SiteRoles.second(roles.complete()) + " only")
                     + "; spillway site status tells why");
         } else {
             alarms.clear(subject(site));
@@ -114,8 +114,9 @@ final class SiteAlarms {
         if (names.isEmpty()) {
             alarms.clear(ofTargets(site));
         } else {
-            alarms.raise(ofTargets(site), "this site takes the writes and only reads " + String.join(", ", names)
-                    + ", so nothing moves there and what is deleted stays. Take over each with: spillway target take-over "
+            alarms.raise(ofTargets(site), "this site is the primary but has read-only access to "
+                    + String.join(", ", names)
+                    + ", so nothing moves there and deleted objects are not removed. Take over each with: spillway target take-over "
                     + names.getFirst());
         }
     }
@@ -126,7 +127,7 @@ final class SiteAlarms {
         if (here + there > 0) {
             alarms.raise(ofLeft(site), here + there + " objects were written "
                     + (there == 0 ? "here alone before the other site" : "at the other site alone before this one")
-                    + " was chosen; see them with: spillway site left-behind list, then take or drop them");
+                    + " was promoted; see them with: spillway site left-behind list, then take or drop them");
         } else {
             alarms.clear(ofLeft(site));
         }

@@ -61,7 +61,7 @@ public final class SitePair implements AutoCloseable {
     private static final Duration NO_DOUBT = Duration.ofMillis(1);
     /** Another node leads, and has heard the other site, in less. */
     private static final Duration TAKING_OVER = Duration.ofSeconds(4);
-    private static final String TAKES_OVER = "another node has begun to lead this site, and takes over; try again in a moment";
+    private static final String TAKES_OVER = "this site's leader has just changed; try again in a moment";
     private static final Logger LOG = LoggerFactory.getLogger(SitePair.class);
 
     private final SiteContext members;
@@ -220,7 +220,7 @@ public final class SitePair implements AutoCloseable {
         } catch (IOException e) {
             throw calledItself
                     ? new IOException(
-                            endpoints.getFirst() + " is the address of this very site; give that of the other one", e)
+                            endpoints.getFirst() + " is this site's own address; give that of the other one", e)
                     : e;
         } finally {
             invitation = former;
@@ -478,7 +478,7 @@ public final class SitePair implements AutoCloseable {
         if (theirs.id().equals(members.self())) {
             calledItself = true;
             throw new IOException(
-                    "this address leads to the appliance itself that calls it; give that of the other site");
+                    "this address points to the calling appliance itself; give that of the other site");
         }
         return theirs;
     }

@@ -77,7 +77,7 @@ class ChangeOverTest extends TwoSites {
         Random random = new Random(9);
         change(a, random, 50);
         b.pair().promote(false);
-        assertThatThrownBy(() -> b.pair().promote(false)).hasMessage("clients write here already");
+        assertThatThrownBy(() -> b.pair().promote(false)).hasMessage("this site is already the primary");
         await("a follows", () -> a.pair().status().orElseThrow().site().role() == Role.FOLLOWS);
         assertThatThrownBy(() -> a.put(BUCKET, "k", bytes(1, 1))).isInstanceOf(ObjectStoreException.class);
         change(b, random, 50);
@@ -93,7 +93,7 @@ class ChangeOverTest extends TwoSites {
         change(a, random, 50);
         awaitEqual(a, b, BUCKET);
         awaitEqual(a, b, "second");
-        assertThatThrownBy(a.pair()::failBack).hasMessageContaining("write here already");
+        assertThatThrownBy(a.pair()::failBack).hasMessageContaining("is already the primary");
     }
 
     /** The site that has just handed the writes over does not know yet that the other one has taken them. */
@@ -244,7 +244,7 @@ class ChangeOverTest extends TwoSites {
         b.stop();
         a.skip(Duration.ofMinutes(2));
         await("a says what to do", () -> a.pair().status().orElseThrow().problem().orElse("")
-                .contains("If it is lost, take them back with"));
+                .contains("If it is lost, make this site the primary again with"));
         assertThat(a.pair().isPrimary()).isFalse();
         a.pair().promote(true);
         a.put(BUCKET, "k", text("a"));

@@ -223,7 +223,7 @@ class DivergentWritesTest extends TwoSites {
         b.pair().promote(true);
         b.fail(SiteOnDisk.Fault.NONE);
         await("b names it", () -> b.pair().status().orElseThrow().problem().orElse("")
-                .contains("bucket solo: only the site that follows has it, where 2 objects were left behind"));
+                .contains("bucket solo: only the secondary has it, where 2 objects were left behind"));
         assertThat(a.pair().lag().orElseThrow().left()).as("what the alarm tells of").isEqualTo(2);
         assertThat(b.pair().verify().equal()).isFalse();
 

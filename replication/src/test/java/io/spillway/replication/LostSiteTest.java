@@ -81,7 +81,7 @@ class LostSiteTest extends TwoSites {
 
         DivergentWrites here = a.pair().leftBehind();
         assertThatThrownBy(() -> here.take(ALL_LEFT, Optional.empty(), Optional.empty()))
-                .hasMessageContaining("clients write at site b");
+                .hasMessageContaining("site b is the primary");
         DivergentWrites there = b.pair().leftBehind();
         assertThat(there.list(ALL_LEFT, Optional.empty()).objects()).extracting(left -> left.key() + " " + left.here())
                 .containsExactly("alone false", "both false");
@@ -215,7 +215,7 @@ class LostSiteTest extends TwoSites {
         b.cutOff();
         b.pair().promote(true);
         assertThat(b.pair().status().orElseThrow().problem().orElse("")).contains(
-                "bucket photos: it had not come here whole",
+                "bucket photos: it was not fully replicated",
                 "run there: spillway site promote");
 
         b.fail(SiteOnDisk.Fault.NONE);
@@ -328,10 +328,10 @@ class LostSiteTest extends TwoSites {
         a.pair().promote(true);
         b.open();
         await("a says that it cannot know", () -> a.pair().status().orElseThrow().problem().orElse("")
-                .contains("both sites take writes"));
+                .contains("both sites are primary"));
         await("so does b", () -> b.pair().status().orElseThrow().problem().orElse("")
-                .contains("both sites take writes"));
-        assertThatThrownBy(() -> b.pair().verify()).hasMessageContaining("both sites take writes");
+                .contains("both sites are primary"));
+        assertThatThrownBy(() -> b.pair().verify()).hasMessageContaining("both sites are primary");
         a.pair().promote(true);
         awaitEqual(a, b, BUCKET);
         assertThat(b.read(BUCKET, "k")).isEqualTo(text("a"));

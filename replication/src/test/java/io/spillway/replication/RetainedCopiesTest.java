@@ -397,7 +397,7 @@ class RetainedCopiesTest extends TwoSites {
                 policy("a", "container == \"photos\""));
         assertThat(b.contents(BUCKET)).isEqualTo(copy);
         assertThat(problems(run(a))).containsExactly(
-                waiting(1, "clients write at site b now, so its copies may change"));
+                waiting(1, "site b is the primary now, so its copies may change"));
 
         // The other way round: site b relies on a copy here.
         b.pair().replicate(List.of("none"), List.of());

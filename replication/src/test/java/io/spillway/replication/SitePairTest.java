@@ -212,7 +212,7 @@ class SitePairTest extends TwoSites {
         await("the bad one is named", () -> List.of(a, b).stream().allMatch(
                 site -> lateObjects(site).stream().map(late -> late.key() + " " + late.reason()).toList().toString()
                         .startsWith("[bad it cannot be read")));
-        assertThatThrownBy(b.pair()::failBack).hasMessageContaining("not all objects have come whole");
+        assertThatThrownBy(b.pair()::failBack).hasMessageContaining("not all objects are fully replicated");
         assertThat(a.pair().isPrimary()).isTrue();
 
         Files.write(chunk, sound);
@@ -495,7 +495,7 @@ class SitePairTest extends TwoSites {
         assertThatThrownBy(() -> a.pair().drill()).hasMessageStartingWith("site b has not answered since 20");
 
         assertThat(problem(b)).startsWith("site a has not answered since 20").endsWith("spillway site promote --lost");
-        assertThatThrownBy(() -> b.pair().verify()).hasMessageStartingWith("clients write at site a, so compare there")
+        assertThatThrownBy(() -> b.pair().verify()).hasMessageStartingWith("site a is the primary, so compare there")
                 .hasMessageEndingWith("spillway site promote --lost");
 
         b.fail(SiteOnDisk.Fault.NONE);
@@ -544,14 +544,14 @@ class SitePairTest extends TwoSites {
         assertThatThrownBy(() -> a.pair().add("b", List.of(a.endpoint()), token, "a")).isInstanceOf(IOException.class);
         String ofOther = b.pair().invite(Optional.empty());
         assertThatThrownBy(() -> a.pair().add("b", List.of(a.endpoint()), ofOther, "a")).isInstanceOf(IOException.class)
-                .hasMessageContaining("is the address of this very site");
+                .hasMessageContaining("is this site's own address");
         assertThat(a.pair().site()).isEmpty();
 
         a.create(BUCKET);
         a.pairWith(b, "*");
         a.pair().move(List.of(a.endpoint()));
         await("it is told", () -> a.pair().status().orElseThrow().problem()
-                .filter(problem -> problem.contains("leads to this appliance itself")).isPresent());
+                .filter(problem -> problem.contains("points to this appliance itself")).isPresent());
         a.pair().move(List.of(b.endpoint()));
         a.put(BUCKET, "k", bytes(10, 1));
         awaitEqual(a, b, BUCKET);

@@ -203,7 +203,7 @@ final class ThreeNodes implements AutoCloseable {
         Instant begun = Instant.now();
         join("replace", lost);
         RepairAnswer repair = awaitCopies(Instant.now());
-        narration.line("node 4 has taken its place, and %,d copies were made anew, in %.1f s".formatted(repair.made(),
+        narration.line("node 4 has taken its place, and %,d copies were rebuilt, in %.1f s".formatted(repair.made(),
                 Duration.between(begun, Instant.now()).toMillis() / 1e3));
         return repair;
     }

@@ -124,7 +124,7 @@ final class Tour {
         if (!check.accepted()) {
             throw new DemoException("the demo's own policy is refused: " + check.problems());
         }
-        narration.line("policy %s is in order; its rules: %s".formatted(check.policy(),
+        narration.line("policy %s is valid; its rules: %s".formatted(check.policy(),
                 String.join(", ", check.rules())));
         return target;
     }

@@ -55,7 +55,7 @@ public class BackupController {
     @Needs(Role.VIEWER)
     BackupAnswer find(@PathVariable String id) {
         return answer(runs.find(id).orElseThrow(() -> new HttpStatusException(HttpStatus.NOT_FOUND,
-                "no backup " + id + " is known; they are forgotten when the appliance stops, their copies are not")));
+                "no backup " + id + " is known; a restart clears the list of backup jobs, but not the backups")));
     }
 
     private static BackupAnswer answer(BackupRun run) {

@@ -51,7 +51,7 @@ final class Certificates<T> {
             }
             PrivateFile.write(file, text.toString());
         } catch (IOException e) {
-            LOG.warn("the certificate cannot be kept in {}; it is gone after a restart: {}", file, e.toString());
+            LOG.warn("the site report cannot be saved in {} and will be lost at a restart: {}", file, e.toString());
         }
     }
 
@@ -70,7 +70,7 @@ final class Certificates<T> {
         } catch (NoSuchFileException _) {
             // There is none yet.
         } catch (IOException e) {
-            LOG.warn("the certificates in {} cannot be read: {}", file, e.toString());
+            LOG.warn("the site reports in {} cannot be read: {}", file, e.toString());
         }
         return List.copyOf(found);
     }

@@ -46,7 +46,8 @@ public class EvacuationController {
     @Needs(Role.OPERATOR)
     EvacuationAnswer set(@Body Wanted wanted) throws TierException, ObjectStoreException {
         if (wanted.target() == null || wanted.to() == null) {
-            throw new HttpStatusException(HttpStatus.BAD_REQUEST, "say which target, and which one it is emptied into");
+            throw new HttpStatusException(HttpStatus.BAD_REQUEST,
+                    "name the target to evacuate and the destination target");
         }
         return answer(evacuations.set(wanted.target(),
                 new Evacuation(wanted.to(), Boolean.TRUE.equals(wanted.paused()))), null);

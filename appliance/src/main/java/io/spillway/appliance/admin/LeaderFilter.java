@@ -60,8 +60,7 @@ final class LeaderFilter implements Ordered {
                     body == null ? new byte[0] : body)).map(LeaderFilter::answer).orElse(null);
         } catch (IOException e) {
             return HttpResponse.status(HttpStatus.SERVICE_UNAVAILABLE).body(new ErrorAnswer(
-                    "the node that leads the others does not answer (" + e.getMessage()
-                            + "); try again in some seconds"));
+                    "the leader does not answer (" + e.getMessage() + "); try again in a few seconds"));
         }
     }
 

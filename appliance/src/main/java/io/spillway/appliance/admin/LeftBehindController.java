@@ -99,7 +99,7 @@ public class LeftBehindController {
     private static DivergenceCursor read(String text) {
         String[] parts = text.split("/", 4);
         if (parts.length != 4) {
-            throw new IllegalArgumentException("\"" + text + "\" is no place that a page has ended at");
+            throw new IllegalArgumentException("\"" + text + "\" is not a valid page cursor");
         }
         return new DivergenceCursor(parts[0].equals("here"), new ContainerName(parts[1]),
                 new Position(new ObjectKey(parts[3]), new VersionId(parts[2])));

@@ -102,7 +102,7 @@ public class LostController {
 
     private static HttpStatusException noPlace(String from) {
         return new HttpStatusException(HttpStatus.BAD_REQUEST,
-                "\"" + from + "\" is no place in this list; give what the page before has as next");
+                "\"" + from + "\" is not a valid cursor; use the field next of the previous page");
     }
 
     private LostAnswer withFormerNode(String from) throws ObjectStoreException {

@@ -43,7 +43,7 @@ public class NodeController {
         LogConfiguration log = facts.configuration().log();
         if (log.audit() != Destination.FILE) {
             throw new HttpStatusException(HttpStatus.NOT_FOUND,
-                    "log.audit is stderr, so the changes stand where the output of the appliance goes, such as journalctl");
+                    "log.audit is stderr, so the audit log is in the appliance's output, for example in journalctl");
         }
         return new AuditAnswer(AuditLog.last(log.folder(), CHANGES));
     }

@@ -58,6 +58,7 @@ public final class Parameter {
             // Told below, like an instant that is out of bounds.
         }
         throw new HttpStatusException(HttpStatus.BAD_REQUEST,
-                "\"" + text + "\" is no instant of the years 1970 to 9999; write it like 2026-12-24T18:00:00Z");
+                "\"" + text
+                        + "\" is not a valid instant of the years 1970 to 9999; write it like 2026-12-24T18:00:00Z");
     }
 }

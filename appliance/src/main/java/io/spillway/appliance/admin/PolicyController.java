@@ -211,7 +211,7 @@ public class PolicyController {
     @Needs(Role.AUTHOR)
     AskedAnswer run(@PathVariable String policy, @Body NewRun request) throws TierException {
         PolicyScheduler.Asked asked = runs.ask(policy, Parameter.instant(request.at()));
-        String note = asked.behind().map(before -> "run " + before.number() + " of the policy goes on; run "
+        String note = asked.behind().map(before -> "run " + before.number() + " of the policy is still running; run "
                 + asked.run().number() + " follows it").orElse(asked.joined()
                         ? "run " + asked.run().number() + " was waiting already and is taken"
                         : null);
@@ -339,7 +339,7 @@ public class PolicyController {
                                             + " yet; look whether both names are right, or create it later"))
                     .toList();
         } catch (ObjectStoreException e) {
-            return List.of("nobody knows whether its buckets exist: " + e.getMessage());
+            return List.of("cannot check whether its buckets exist: " + e.getMessage());
         }
     }
 

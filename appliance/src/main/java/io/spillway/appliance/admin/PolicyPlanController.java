@@ -80,8 +80,8 @@ public class PolicyPlanController {
     public static Policy accepted(CheckResult checked) throws TierException {
         return switch (checked) {
             case CheckResult.Rejected(List<Problem> problems) -> throw new TierException(
-                    "the policy is not in order, beginning with line " + problems.getFirst().line() + ": "
-                            + problems.getFirst().message() + "; look at it with: spillway policy check FILE");
+                    "the policy is invalid, beginning with line " + problems.getFirst().line() + ": "
+                            + problems.getFirst().message() + "; check it with: spillway policy check FILE");
             case CheckResult.Accepted(Policy policy) -> policy;
         };
     }
@@ -115,8 +115,7 @@ public class PolicyPlanController {
         Planned planned = find(plan);
         if (seen != null && seen.text() != null && !planned.change().text().equals(Optional.of(seen.text()))) {
             throw new TierException(
-                    "nothing was changed, because the text is another one since it was planned; wait until"
-                            + " it is planned again");
+                    "nothing was changed, because the text was edited after it was planned; wait until it is planned again");
         }
         Set<ContainerRef> replicated = site.map(SitePair::chosen).orElse(Set.of());
         plans.apply(planned);
@@ -124,8 +123,10 @@ public class PolicyPlanController {
             try {
                 site.get().chooseAgain(replicated);
             } catch (IOException e) {
-                throw new TierException("the policy is in force, but which buckets the other site gets could not be"
-                        + " changed: " + e.getMessage() + "; say it with: spillway site replicate --buckets", e);
+                throw new TierException(
+                        "the policy is in force, but the selection of replicated buckets could not be changed: "
+                                + e.getMessage() + "; set it with: spillway site replicate --buckets",
+                        e);
             }
         }
         return answer(planned);

@@ -132,7 +132,7 @@ public class QuotaController {
             return Limit.valueOf(name.toUpperCase(Locale.ROOT));
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(
-                    "\"" + name + "\" is no limit; there are buckets, objects, bytes, uploads", e);
+                    "\"" + name + "\" is not a valid limit; there are buckets, objects, bytes, uploads", e);
         }
     }
 
@@ -141,7 +141,8 @@ public class QuotaController {
             return Long.MAX_VALUE;
         }
         if (!text.matches("\\d{1,18}")) {
-            throw new IllegalArgumentException("\"" + text + "\" is no limit; write a number, none or default");
+            throw new IllegalArgumentException(
+                    "\"" + text + "\" is not a valid limit; write a number, none or default");
         }
         return Long.parseLong(text);
     }

@@ -76,7 +76,8 @@ public class RecallJobController {
 
     private static Speed parse(String text) {
         return Arrays.stream(Speed.values()).filter(speed -> name(speed).equals(text)).findFirst().orElseThrow(
-                () -> new IllegalArgumentException("\"" + text + "\" is no speed; write bulk, standard or expedited"));
+                () -> new IllegalArgumentException("\"" + text
+                        + "\" is not a valid speed; write bulk, standard or expedited"));
     }
 
     private static String name(Enum<?> value) {

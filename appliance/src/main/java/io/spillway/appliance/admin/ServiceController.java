@@ -111,7 +111,7 @@ class ServiceController {
     ServicesAnswer unmark(@PathVariable("id") String name) throws ObjectStoreException {
         String id = isId(name) ? name : known(nodes.cluster().conscience(), name);
         if (nodes.cluster().conscience().mark(id).isEmpty()) {
-            throw refused("nobody has locked, drained or given up " + id + "; \"spillway services\" shows it");
+            throw refused(id + " is not locked, draining or declared lost; see \"spillway services\"");
         }
         nodes.cluster().mark(id, Optional.empty());
         return services();

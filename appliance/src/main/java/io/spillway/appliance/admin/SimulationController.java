@@ -118,7 +118,7 @@ public class SimulationController {
         private static double share(String name, @Nullable Double value) {
             if (value != null && !(value >= 0 && value <= 10)) {
                 throw new HttpStatusException(HttpStatus.BAD_REQUEST,
-                        "\"" + name + "\" is " + value + "; write a part of 1, as in 0.05 for 5 %");
+                        "\"" + name + "\" is " + value + "; write a fraction, as in 0.05 for 5 %");
             }
             return value == null ? 0 : value;
         }

@@ -83,7 +83,7 @@ public class SiteController {
     private static String name(String text) {
         if (!text.matches("[A-Za-z0-9][A-Za-z0-9_-]{0,62}")) {
             throw new IllegalArgumentException("\"" + text
-                    + "\" is no name of a site; write 1 to 63 letters, digits, - and _, a letter or digit first");
+                    + "\" is not a valid site name; write 1 to 63 letters, digits, - and _, a letter or digit first");
         }
         return text;
     }
@@ -95,13 +95,13 @@ public class SiteController {
 
     private static URI endpoint(String text) {
         if (!text.contains("://")) {
-            throw new IllegalArgumentException("\"" + text + "\" does not say how to call it; write http://" + text
+            throw new IllegalArgumentException("\"" + text + "\" has no URL scheme; write http://" + text
                     + ", or https:// if its S3 port has a certificate");
         }
         URI endpoint = URI.create(text.contains(" ") ? "" : text);
         if (endpoint.getHost() == null || !List.of("http", "https").contains(String.valueOf(endpoint.getScheme()))) {
             throw new IllegalArgumentException("\"" + text
-                    + "\" is no address of a site; write that of its S3 port, such as https://b.example.com:9320");
+                    + "\" is not a valid site address; write that of its S3 port, such as https://b.example.com:9320");
         }
         return endpoint;
     }
@@ -151,8 +151,9 @@ public class SiteController {
 
     private static String pattern(String option, String text) {
         if (!text.matches("[a-z0-9.*-]+")) {
-            throw new IllegalArgumentException(option + " \"" + text + "\" is no name of buckets, which has a-z 0-9 . -"
-                    + " and * for any text; for several, give " + option + " several times");
+            throw new IllegalArgumentException(option + " \"" + text
+                    + "\" is not a bucket pattern; use a-z 0-9 . - and * for any text; for several, give " + option
+                    + " several times");
         }
         return text;
     }

@@ -109,15 +109,16 @@ public class StatusController {
     private Stream<StatusAnswer.Warning> unconfirmed() {
         return keys.recovery().filter(recovery -> recovery.confirmed().isEmpty()).stream()
                 .map(recovery -> new StatusAnswer.Warning("recovery key",
-                        "Nobody has confirmed it. If this node is lost, its encrypted objects are lost without it. Confirm it:"
-                                + " spillway recovery check. If nobody wrote it down: spillway recovery renew",
+                        "It has not been confirmed. If this node is lost, its encrypted objects are lost"
+                                + " without it. Confirm it: spillway recovery check. If you have no copy: spillway recovery renew",
                         recovery.made(), 1));
     }
 
     private static StatusAnswer.Warning lost(TierStatistics.Count count) {
         return new StatusAnswer.Warning("lost objects",
-                "the bytes of %,d objects (%s) went with the former node; %s in the data directory names them. Put them again, or delete them"
-                        .formatted(count.lostObjects(), new DataSize(count.lostBytes()), LostObjectList.NAME),
+                ("the bytes of %,d objects (%s) were lost with the former node; %s in the data directory"
+                        + " names them. Put them again, or delete them")
+                                .formatted(count.lostObjects(), new DataSize(count.lostBytes()), LostObjectList.NAME),
                 count.at(), 1);
     }
 

@@ -103,9 +103,8 @@ public class TargetController {
     TargetAnswer takeOver(@Body TargetName target) throws TierException, ObjectStoreException {
         Optional<Site> writes = pair.flatMap(SitePair::site).filter(site -> site.role() == SealedSite.Role.FOLLOWS);
         if (writes.isPresent()) {
-            throw new TierException("clients write at site " + writes.get().name() + ", which moves objects to "
-                    + target.given()
-                    + " and removes them there. Have this one take the writes first: spillway site promote");
+            throw new TierException("site " + writes.get().name() + " is the primary and owns target " + target.given()
+                    + ". Fail over to this site first: spillway site promote");
         }
         Described taken = targets.takeOver(target.given());
         engine.lookAtTargets();

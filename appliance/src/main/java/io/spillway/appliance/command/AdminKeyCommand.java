@@ -12,13 +12,13 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "admin-key", description = {
-        "Makes, lists and deletes keys for administration.",
+        "Creates, lists and deletes admin keys.",
         "They are for people and programs that should not use the appliance's own token. The audit log names the key of"
                 + " each change.",
         "Roles:",
-        "  viewer    sees everything and changes nothing",
+        "  viewer    read-only access",
         "  author    also writes and runs policies, and recalls objects",
-        "  operator  does everything"}, synopsisSubcommandLabel = "(create | list | delete)", footer = {"%nExamples:",
+        "  operator  full access"}, synopsisSubcommandLabel = "(create | list | delete)", footer = {"%nExamples:",
                 "  spillway admin-key create alice --role operator", "  spillway admin-key list",
                 "  spillway admin-key delete alice"})
 final class AdminKeyCommand {
@@ -29,11 +29,11 @@ final class AdminKeyCommand {
         this.out = out;
     }
 
-    @Command(name = "create", description = {"Makes an administration key. Its token is printed this once.",
+    @Command(name = "create", description = {"Creates an admin key. Its token is printed only once.",
             "Commands take it from the variable SPILLWAY_ADMIN_TOKEN."}, footer = {"%nExample:",
                     "  spillway admin-key create alice --role operator"})
     int create(
-            @Parameters(paramLabel = "NAME", description = "Whose key it is: 1 to 64 of a-z 0-9 . _ @ -") String name,
+            @Parameters(paramLabel = "NAME", description = "The key's name: 1 to 64 of a-z 0-9 . _ @ -") String name,
             @Option(names = "--role", required = true, paramLabel = "ROLE", description = "viewer, author or operator") String role,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         try (AdminClient client = appliance.connect()) {
@@ -42,7 +42,7 @@ final class AdminKeyCommand {
         return ExitCode.DONE;
     }
 
-    @Command(name = "list", description = "Lists the administration keys, without their tokens.", footer = {
+    @Command(name = "list", description = "Lists the admin keys, without their tokens.", footer = {
             "%nExample:",
             "  spillway admin-key list"})
     int list(@Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
@@ -52,7 +52,7 @@ final class AdminKeyCommand {
         return ExitCode.DONE;
     }
 
-    @Command(name = "delete", description = "Deletes an administration key. Its token opens nothing from then on.", footer = {
+    @Command(name = "delete", description = "Deletes an admin key and revokes its token.", footer = {
             "%nExample:", "  spillway admin-key delete alice"})
     int delete(@Parameters(paramLabel = "NAME", description = "As admin-key list shows it.") String name,
             @Mixin ApplianceOptions appliance) throws Exception {

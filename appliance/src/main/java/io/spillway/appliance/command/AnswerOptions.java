@@ -13,7 +13,7 @@ import picocli.CommandLine.Option;
 
 /** Whether an answer is printed for people or for programs. */
 final class AnswerOptions {
-    @Option(names = "--json", description = "Print the answer as JSON.")
+    @Option(names = "--json", description = "Print the result as JSON.")
     private boolean json;
 
     /** For an answer that is printed while it comes. */

@@ -18,13 +18,13 @@ import picocli.CommandLine.Option;
 final class ApplianceOptions {
     private static final String TOKEN_VARIABLE = "SPILLWAY_ADMIN_TOKEN";
 
-    @Option(names = "--data", paramLabel = "DIR", defaultValue = "${env:SPILLWAY_DATA:-spillway-data}", description = "The appliance's data directory (default: ${DEFAULT-VALUE}); it holds address and token.")
+    @Option(names = "--data", paramLabel = "DIR", defaultValue = "${env:SPILLWAY_DATA:-spillway-data}", description = "The appliance's data directory (default: ${DEFAULT-VALUE}); it holds the admin address and token.")
     private Path data = Path.of("");
 
-    @Option(names = "--admin", paramLabel = "URL", description = "The address of the administration API, instead of --data, such as http://127.0.0.1:9321.")
+    @Option(names = "--admin", paramLabel = "URL", description = "The URL of the admin API, instead of --data, such as http://127.0.0.1:9321.")
     private Optional<URI> admin = Optional.empty();
 
-    @Option(names = "--token", paramLabel = "TOKEN", description = "The administration token; better given in the variable "
+    @Option(names = "--token", paramLabel = "TOKEN", description = "The admin token. Prefer the environment variable "
             + TOKEN_VARIABLE + ".")
     private Optional<String> token = Optional.empty();
 

@@ -18,8 +18,8 @@ import picocli.CommandLine.Spec;
 import static io.spillway.cluster.api.text.Plural.count;
 
 @Command(name = "backup", description = {
-        "Copies the metadata of every bucket, and of the namespace, to a target, from which a lost node is restored.",
-        "No object's bytes are part of it, on volumes or in the directory. Buckets that have not changed are not sent again."}, footer = {
+        "Backs up all metadata to a target, for disaster recovery with \"spillway restore\".",
+        "A backup contains no object data, not even that of inline objects. Unchanged buckets are skipped."}, footer = {
                 "%nExamples:", "  spillway backup --to archive"})
 final class BackupCommand implements Callable<Integer> {
     /** The appliance ends every backup, also one of a target that does not answer. */

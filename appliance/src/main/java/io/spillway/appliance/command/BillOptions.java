@@ -58,38 +58,39 @@ final class BillOptions {
     private static final int BATCH = 5_000;
     private static final int BATCHES = 8;
 
-    @Option(names = "--inventory", paramLabel = "FILE", description = "Ask no appliance: take the objects of another system, from a table with the columns key,size,modified, an S3 inventory or its manifest.json, or what aws s3 ls, list-objects-v2, rclone, mc or find prints.")
+    @Option(names = "--inventory", paramLabel = "FILE", description = "Work offline from another system's listing: a table with the columns key,size,modified, an S3 inventory"
+            + " or its manifest.json, or the output of aws s3 ls, list-objects-v2, rclone, mc or find.")
     private Optional<Path> inventory = Optional.empty();
 
-    @Option(names = "--encoding", paramLabel = "NAME", description = "Of the inventory, if it is neither Unicode nor Windows-1252, such as Shift_JIS.")
+    @Option(names = "--encoding", paramLabel = "NAME", description = "The inventory's encoding, if it is neither Unicode nor Windows-1252, such as Shift_JIS.")
     private Optional<Charset> encoding = Optional.empty();
 
     @Option(names = "--date-order", paramLabel = "dmy|mdy|ymd", converter = OrderConverter.class, description = "Whether 3/4/2019 in the inventory has the day or the month first, if no row shows it.")
     private Optional<DateOrder> dateOrder = Optional.empty();
 
-    @Option(names = "--strip-prefix", paramLabel = "FOLDER", description = "The folder of the inventory's paths that will be the top of the bucket, such as /mnt/share.")
+    @Option(names = "--strip-prefix", paramLabel = "FOLDER", description = "The folder of the inventory's paths that will be the root of the bucket, such as /mnt/share.")
     private Optional<String> prefix = Optional.empty();
 
-    @Option(names = "--target", paramLabel = "NAME=PLACE", description = "Where a target of the policy is, if it is not there yet: PROVIDER:REGION:CLASS, such as cold=aws:us-east-1:GLACIER_IR.")
+    @Option(names = "--target", paramLabel = "NAME=PLACE", description = "The location of a target that has not been added yet: PROVIDER:REGION:CLASS, such as cold=aws:us-east-1:GLACIER_IR.")
     private Map<String, String> targets = new HashMap<>();
 
-    @Option(names = "--staying", paramLabel = "PRICE", description = "What the objects cost where they are: an amount for a TiB and a month, or a place as in --target.")
+    @Option(names = "--staying", paramLabel = "PRICE", description = "The cost of the current storage: an amount per TiB-month, or a location as in --target.")
     private Optional<String> staying = Optional.empty();
 
-    @Option(names = "--read-rate", paramLabel = "PERCENT", defaultValue = "0%", converter = ShareConverter.class, description = "How much of the tiered bytes is read and sent home each month.")
+    @Option(names = "--read-rate", paramLabel = "PERCENT", defaultValue = "0%", converter = ShareConverter.class, description = "The share of tiered data that is downloaded each month.")
     private double readRate;
 
-    @Option(names = "--growth", paramLabel = "PERCENT", defaultValue = "0%", converter = ShareConverter.class, description = "How much more data there is each month.")
+    @Option(names = "--growth", paramLabel = "PERCENT", defaultValue = "0%", converter = ShareConverter.class, description = "The monthly data growth.")
     private double growth;
 
     @Option(names = "--until", paramLabel = "INSTANT", converter = InstantConverter.class, description = "When the objects are deleted: "
             + InstantConverter.FORMS + ".")
     private Optional<Instant> until = Optional.empty();
 
-    @Option(names = "--speed", paramLabel = "SIZE", converter = SizeConverter.class, description = "How many bytes a second moves may take, such as 50MB.")
+    @Option(names = "--speed", paramLabel = "SIZE", converter = SizeConverter.class, description = "The bandwidth for moves, in bytes per second, such as 50MB.")
     private Optional<DataSize> speed = Optional.empty();
 
-    @Option(names = "--prices", paramLabel = "FILE", description = "A price book that adds prices or changes some.")
+    @Option(names = "--prices", paramLabel = "FILE", description = "A price book that adds or overrides prices.")
     private Optional<Path> prices = Optional.empty();
 
     @Mixin
@@ -116,8 +117,8 @@ final class BillOptions {
                     now -> "looked at %,d objects".formatted(now.looked()), err);
             if (!bill.state().equals("done")) {
                 throw new RefusedException(bill.problem() == null
-                        ? "the bill was not made within " + LONGEST.toHours() + " hours; is a disk slow?"
-                        : "the bill ended early: " + bill.problem());
+                        ? "the cost estimate did not finish within " + LONGEST.toHours() + " hours; is a disk slow?"
+                        : "the cost estimate ended early: " + bill.problem());
             }
             return bill;
         }
@@ -146,13 +147,14 @@ final class BillOptions {
         List<String> warnings = new ArrayList<>();
         if (left.unread() > 0) {
             err.println(Plural.count(left.unread(), "row", "could not be read and is", "could not be read and are")
-                    + " not in the bill:");
+                    + " not in the estimate:");
             left.reasons().forEach(reason -> err.println("  " + reason));
-            left.reasons().forEach(reason -> warnings.add("a row could not be read and is not in the bill: " + reason));
+            left.reasons()
+                    .forEach(reason -> warnings.add("a row could not be read and is not in the estimate: " + reason));
         }
         if (left.older() > 0) {
             warnings.add(Plural.count(left.older(), "older version", "or delete marker is", "and delete markers are")
-                    + " not in the bill");
+                    + " not in the estimate");
             err.println(warnings.getLast());
         }
         err.flush();
@@ -242,7 +244,7 @@ final class BillOptions {
         @Override
         public Double convert(String text) {
             if (!text.matches("[0-9]{1,4}([.][0-9]{1,4})?%")) {
-                throw new TypeConversionException("\"" + text + "\" is no part of the whole; write it as in 5%");
+                throw new TypeConversionException("\"" + text + "\" is not a percentage; write it as in 5%");
             }
             return Double.parseDouble(text.substring(0, text.length() - 1)) / 100;
         }
@@ -253,7 +255,7 @@ final class BillOptions {
         public DateOrder convert(String text) {
             return Stream.of(DateOrder.values()).filter(order -> order.name().equalsIgnoreCase(text)).findFirst()
                     .orElseThrow(() -> new TypeConversionException(
-                            "\"" + text + "\" is no order of a date; write dmy, mdy or ymd"));
+                            "\"" + text + "\" is not a date order; write dmy, mdy or ymd"));
         }
     }
 

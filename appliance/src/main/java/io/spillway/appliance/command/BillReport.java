@@ -77,8 +77,8 @@ record BillReport(BillAnswer bill) {
             return "";
         }
         return unread.rows() == 0
-                ? " The bill is incomplete: some buckets could not be read."
-                : " The bill is incomplete: %,d row%s of the inventory could not be read.".formatted(unread.rows(),
+                ? " The estimate is incomplete: some buckets could not be read."
+                : " The estimate is incomplete: %,d row%s of the inventory could not be read.".formatted(unread.rows(),
                         unread.rows() == 1 ? "" : "s");
     }
 

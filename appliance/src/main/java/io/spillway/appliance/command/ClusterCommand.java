@@ -18,8 +18,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "cluster", description = {
-        "Makes several nodes one appliance. With three, each may fail, and clients notice nothing.",
-        "Invite a node on one that runs, and join with the token on the other machine. Clients may write meanwhile."}, synopsisSubcommandLabel = "(invite | status | replace | remove)", footer = {
+        "Manages the nodes of a cluster. Three nodes tolerate the failure of one; during failover, requests"
+                + " may pause or fail, and clients must retry.",
+        "Create an invitation on a running node, then join with its token on the new machine. Clients can keep writing."}, synopsisSubcommandLabel = "(invite | status | replace | remove)", footer = {
                 "%nExamples:", "  spillway cluster invite", "  spillway serve --join TOKEN",
                 "  spillway cluster status"})
 final class ClusterCommand {
@@ -30,19 +31,20 @@ final class ClusterCommand {
         this.out = out;
     }
 
-    @Command(name = "invite", description = {"Prints a token by which one node can join, within an hour.",
-            "With two nodes, reads and writes stop while either is away. Join a third one soon."}, footer = {
+    @Command(name = "invite", description = {"Prints a join token for one node, valid for an hour.",
+            "With two nodes, reads and writes stop while either is down. Add a third node soon."}, footer = {
                     "%nExamples:",
                     "  spillway cluster invite", "  spillway cluster invite --address 10.0.0.1:9322"})
     int invite(
-            @Option(names = "--address", paramLabel = "HOST:PORT", description = "Where others reach this node; they use the next port too. Only the first invitation needs it, and without it cluster.address counts, or this machine's first address.") @Nullable String address,
+            @Option(names = "--address", paramLabel = "HOST:PORT", description = "The address at which other nodes reach this node; they also use the next port. Only the first"
+                    + " invitation uses it (default: cluster.address, or this machine's first address).") @Nullable String address,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         return invitation(address, null, appliance, answer);
     }
 
-    @Command(name = "replace", description = {"Prints a token by which a new node takes the place of one that is lost.",
-            "What it had is copied from the others; objects with one copy go with it.",
-            "If only its data directory is lost, name its volumes when it joins. Then it keeps them, and nothing is lost."}, footer = {
+    @Command(name = "replace", description = {"Prints a join token for a new node that replaces a lost one.",
+            "Its replicas are rebuilt from the other nodes. Objects whose only replica was on it are lost.",
+            "If only its data directory is lost, configure the new node with the same volumes. No data is lost then."}, footer = {
                     "%nExample:",
                     "  spillway cluster replace 6f1f8c1e-8f0e-4a57-9b58-3a3f1d1f6b11"})
     int replace(
@@ -68,7 +70,7 @@ final class ClusterCommand {
         return ExitCode.DONE;
     }
 
-    @Command(name = "status", description = "Shows the nodes, which of them leads, and which do not answer.", footer = {
+    @Command(name = "status", description = "Shows the nodes, the leader, and which nodes are unreachable.", footer = {
             "%nExample:", "  spillway cluster status"})
     int status(@Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         try (AdminClient client = appliance.connect()) {
@@ -84,7 +86,7 @@ final class ClusterCommand {
         TextTable table = new TextTable("NODE", "ADDRESS", "STATE", "BEHIND", "VOLUMES");
         for (NodeAnswer node : cluster.nodes()) {
             table.add(node.node(), node.address(),
-                    !node.answers() ? "away" : node.leads() ? "leads" : "follows",
+                    !node.answers() ? "away" : node.leads() ? "leader" : "follower",
                     String.valueOf(node.behind()), String.valueOf(node.volumes()));
         }
         long away = cluster.nodes().stream().filter(node -> !node.answers()).count();
@@ -92,18 +94,19 @@ final class ClusterCommand {
         return table + "%n%s%n%s%n".formatted(cluster.nodes().size() == 1
                 ? "There is one node. \"spillway cluster invite\" lets another one join."
                 : more >= 0 && cluster.nodes().stream().noneMatch(NodeAnswer::leads)
-                        ? "No node leads now, as far as this one knows. If it was removed or decommissioned, stop it for good."
+                        ? "This node knows of no leader. If it was removed or decommissioned, shut it down."
                         : more > 0
-                                ? "Clients go on if " + more + (more == 1 ? " more node fails." : " more nodes fail.")
+                                ? "Service continues if " + more
+                                        + (more == 1 ? " more node fails." : " more nodes fail.")
                                 : more == 0
                                         ? "If one more node fails, reads and writes stop until it is back."
-                                        : "Too many nodes are away, so nothing can be read or written. Start them.",
+                                        : "Too many nodes are down for a quorum, so nothing can be read or written. Start them.",
                 (cluster.repairPaused()
                         ? "Repair is paused: copies are neither counted nor made until \"spillway jobs resume repair\"."
                         : text(cluster.repair()))
                         + (away == 0
                                 ? ""
-                                : "%nThis counts on what a node has for ten minutes after it went. Then it is copied anew."
+                                : "%nReplicas on an unreachable node still count for ten minutes. Then they are rebuilt."
                                         .formatted()));
     }
 
@@ -117,7 +120,7 @@ final class ClusterCommand {
                         : repair.single() + " parts of objects with " + new DataSize(repair.singleBytes()))
                 + (repair.waiting() == 0
                         ? ""
-                        : "; copies still to be made, as far as there are nodes and room: " + repair.waiting())
+                        : "; copies still to be made, as nodes and free space allow: " + repair.waiting())
                 + (repair.lost() == 0 ? "" : "; lost: " + repair.lost() + ", which \"spillway lost\" names") + "."
                 + (repair.running() && repair.waiting() > 0 ? " Missing copies are being made." : "")
                 + (repair.unread() == 0
@@ -126,13 +129,14 @@ final class ClusterCommand {
                                 + ". No node is decommissioned meanwhile.");
     }
 
-    @Command(name = "remove", description = {"Takes a node out, which may be lost already.",
-            "What only that node had is lost. It asks before that."}, footer = {"%nExample:",
+    @Command(name = "remove", description = {"Removes a running or lost node from the cluster.",
+            "Data stored only on that node is lost. Asks for confirmation."}, footer = {"%nExample:",
                     "  spillway cluster remove 6f1f8c1e-8f0e-4a57-9b58-3a3f1d1f6b11"})
     int remove(@Parameters(paramLabel = "NODE", description = "The node, as \"cluster status\" names it.") String node,
             @Mixin Confirmation confirmation, @Mixin ApplianceOptions appliance) throws Exception {
         try (AdminClient client = appliance.connect()) {
-            confirmation.require("Node " + node + " goes, and objects that only it holds can no longer be read.");
+            confirmation.require("Node " + node
+                    + " will be removed, and objects that only it holds can no longer be read.");
             client.execute(ClusterCalls.removeNode(node));
         }
         out.println("node " + node + " is removed");

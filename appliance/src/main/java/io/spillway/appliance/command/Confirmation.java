@@ -9,7 +9,7 @@ import picocli.CommandLine.Option;
 
 /** Asks before a command does what cannot be undone by itself. */
 final class Confirmation {
-    @Option(names = "--yes", description = "Do it without asking.")
+    @Option(names = "--yes", description = "Do not ask for confirmation.")
     private boolean yes;
 
     /**
@@ -22,7 +22,7 @@ final class Confirmation {
         if (yes) {
             return;
         }
-        String answer = ask(consequences, "Go on? [y/N] ");
+        String answer = ask(consequences, "Continue? [y/N] ");
         if (!answer.equalsIgnoreCase("y") && !answer.equalsIgnoreCase("yes")) {
             throw new RefusedException("nothing was done");
         }

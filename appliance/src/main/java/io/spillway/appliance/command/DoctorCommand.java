@@ -30,10 +30,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 @Command(name = "doctor", description = {
-        "Looks for what is wrong or soon will be, and says what to do about it.",
-        "It looks at the configuration, clock, disks, certificates, private and open files, and at the alarms of the"
-                + " appliance if it runs. Run it on the appliance's own machine, with the configuration that serve gets.",
-        "Exit code: 0 all is well, 4 something needs care soon, 1 something is broken."}, footer = {"%nExamples:",
+        "Checks the installation for problems and suggests remedies.",
+        "Checks the configuration, clock, disks, certificates, file permissions, open-file limit, and the"
+                + " alarms of a running appliance. Run it on the node itself, with the same configuration as serve.",
+        "Exit code: 0 healthy, 4 warnings, 1 failures."}, footer = {"%nExamples:",
                 "  spillway doctor", "  spillway doctor --config /etc/spillway/spillway.yaml --json"})
 final class DoctorCommand implements Callable<Integer> {
     @Mixin

@@ -29,8 +29,8 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "expired", description = {"Shows what the rules of policies have expired, and brings it back.",
-        "What expired can be brought back for 7 days, also in buckets without versions."}, synopsisSubcommandLabel = "(list | restore | drop | allow)", footer = {
+@Command(name = "expired", description = {"Lists and restores objects that policy rules have expired.",
+        "Expired objects can be restored for 7 days, even in unversioned buckets."}, synopsisSubcommandLabel = "(list | restore | drop | allow)", footer = {
                 "%nExamples:", "  spillway expired list videos", "  spillway expired restore videos raw/a.mov",
                 "  spillway expired allow videos"})
 final class ExpiredCommand {
@@ -46,7 +46,7 @@ final class ExpiredCommand {
     }
 
     private static String text(Expired gone) {
-        return "%s (%s, version %s)%n    expired %s by rule \"%s\" of policy %s; can be back until %s%n".formatted(
+        return "%s (%s, version %s)%n    expired %s by rule \"%s\" of policy %s; restorable until %s%n".formatted(
                 PrintableWriter.line(gone.key()), new DataSize(gone.bytes()), gone.version(), TIME.format(gone.at()),
                 gone.rule(),
                 gone.policy(),
@@ -55,22 +55,23 @@ final class ExpiredCommand {
 
     private static String text(Aside[] buckets) {
         if (buckets.length == 0) {
-            return "nothing that rules have deleted takes room\n";
+            return "no expired objects use space\n";
         }
         TextTable table = new TextTable("BUCKET", "DELETED OBJECTS", "BYTES");
         for (Aside bucket : buckets) {
             table.add(bucket.bucket(), bucket.objects(), new DataSize(bucket.bytes()));
         }
-        return table + "\n" + Paragraph.of("They take room for 7 days, here or in targets. To free it sooner: spillway"
-                + " expired drop BUCKET --all");
+        return table + "\n" + Paragraph.of(
+                "They use space for 7 days, here or in targets. To free it sooner: spillway expired drop BUCKET --all");
     }
 
-    @Command(description = {"Names what can be brought back, and until when.",
-            "It also says whether the brake holds a policy in this bucket. Without a bucket it says in which ones deleted"
-                    + " objects take room."}, footer = {"%nExamples:", "  spillway expired list",
+    @Command(description = {"Lists the expired objects that can be restored, and until when.",
+            "Also shows whether the brake (the limit on mass deletion) blocks a policy in this bucket."
+                    + " Without a bucket, lists the buckets in which deleted objects use space."}, footer = {
+                            "%nExamples:", "  spillway expired list",
                             "  spillway expired list videos --prefix raw/"})
     int list(@Parameters(arity = "0..1", paramLabel = "BUCKET", description = "The bucket.") @Nullable String bucket,
-            @Option(names = "--prefix", paramLabel = "TEXT", description = "Only keys that begin so.") String prefix,
+            @Option(names = "--prefix", paramLabel = "TEXT", description = "Only keys with this prefix.") String prefix,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         if (bucket == null) {
             try (AdminClient client = appliance.connect()) {
@@ -87,25 +88,25 @@ final class ExpiredCommand {
             });
         }
         if (!answer.json()) {
-            held.forEach(each -> out.print(Paragraph.of("The brake holds policy " + each.policy()
-                    + " in this bucket since "
-                    + TIME.format(each.since()) + ". If what it expires is right: spillway expired allow " + bucket)));
+            held.forEach(each -> out.print(Paragraph.of("The brake has blocked policy " + each.policy()
+                    + " in this bucket since " + TIME.format(each.since())
+                    + ". If the deletions are intended: spillway expired allow " + bucket)));
             out.flush();
         }
         return ExitCode.DONE;
     }
 
-    @Command(description = {"Brings expired objects back as they were; rules leave them alone for 30 days.",
+    @Command(description = {"Restores expired objects, and exempts them from rules for 30 days.",
             "A newer object at the same key stays, and the exit code is 4: delete or rename that one first."}, footer = {
                     "%nExamples:", "  spillway expired restore videos raw/a.mov",
                     "  spillway expired restore videos --prefix raw/",
                     "  spillway expired restore videos --all --rule \"old exports\""})
     int restore(@Parameters(index = "0", paramLabel = "BUCKET", description = "The bucket.") String bucket,
             @Parameters(index = "1", arity = "0..1", paramLabel = "KEY", description = "One object.") String key,
-            @Option(names = "--prefix", paramLabel = "TEXT", description = "All whose keys begin so.") String prefix,
-            @Option(names = "--rule", paramLabel = "NAME", description = "Only what this rule has expired.") String rule,
-            @Option(names = "--version-id", paramLabel = "ID", description = "Of the KEY's old versions only this one.") String version,
-            @Option(names = "--all", description = "All of the bucket.") boolean all,
+            @Option(names = "--prefix", paramLabel = "TEXT", description = "All objects with this key prefix.") String prefix,
+            @Option(names = "--rule", paramLabel = "NAME", description = "Only objects that this rule expired.") String rule,
+            @Option(names = "--version-id", paramLabel = "ID", description = "Only this noncurrent version of KEY.") String version,
+            @Option(names = "--all", description = "All such objects in the bucket.") boolean all,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         Map<String, String> wanted = wanted(key, prefix, rule, version, all);
         long objects = 0;
@@ -135,7 +136,7 @@ final class ExpiredCommand {
             @Nullable String version, boolean all) throws RefusedException {
         if ((key == null ? 0 : 1) + (prefix == null ? 0 : 1) + (all ? 1 : 0) != 1 && (rule == null || key != null
                 || prefix != null || all)) {
-            throw new RefusedException("say what is meant: a KEY, --prefix, --rule or --all");
+            throw new RefusedException("select the objects: a KEY, --prefix, --rule or --all");
         }
         if (version != null && key == null) {
             throw new RefusedException("--version-id needs the KEY too");
@@ -152,19 +153,20 @@ final class ExpiredCommand {
     }
 
     @Command(description = {
-            "Removes expired objects for good before their 7 days are over, to make room.",
-            "In a bucket with versions, an object behind a delete marker stays: delete that version by its id, with any S3"
-                    + " client."}, footer = {"%nExamples:", "  spillway expired drop videos raw/a.mov",
-                            "  spillway expired drop videos --all --rule \"old exports\""})
+            "Permanently deletes expired objects before their 7 days are over, to free space.",
+            "In a versioned bucket, an object behind a delete marker stays: delete that version by its id, with any S3 client."}, footer = {
+                    "%nExamples:", "  spillway expired drop videos raw/a.mov",
+                    "  spillway expired drop videos --all --rule \"old exports\""})
     int drop(@Parameters(index = "0", paramLabel = "BUCKET", description = "The bucket.") String bucket,
             @Parameters(index = "1", arity = "0..1", paramLabel = "KEY", description = "One object.") String key,
-            @Option(names = "--prefix", paramLabel = "TEXT", description = "All whose keys begin so.") String prefix,
-            @Option(names = "--rule", paramLabel = "NAME", description = "Only what this rule has expired.") String rule,
-            @Option(names = "--version-id", paramLabel = "ID", description = "Of the KEY's old versions only this one.") String version,
-            @Option(names = "--all", description = "All of the bucket.") boolean all, @Mixin Confirmation confirmation,
+            @Option(names = "--prefix", paramLabel = "TEXT", description = "All objects with this key prefix.") String prefix,
+            @Option(names = "--rule", paramLabel = "NAME", description = "Only objects that this rule expired.") String rule,
+            @Option(names = "--version-id", paramLabel = "ID", description = "Only this noncurrent version of KEY.") String version,
+            @Option(names = "--all", description = "All such objects in the bucket.") boolean all,
+            @Mixin Confirmation confirmation,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         Map<String, String> wanted = wanted(key, prefix, rule, version, all);
-        confirmation.require("Nobody can bring these objects back then.");
+        confirmation.require("These objects cannot be restored afterwards.");
         long objects = 0;
         long bytes = 0;
         long marked = 0;
@@ -193,27 +195,30 @@ final class ExpiredCommand {
 
     private static String text(String bucket, BroughtBack back) {
         StringBuilder text = new StringBuilder(back.objects() == 0 && back.taken().isEmpty() && back.lost().isEmpty()
-                ? "nothing is back: no such object has expired; see what has with: spillway expired list %s%n"
+                ? "nothing was restored: no such object has expired; see what has with: spillway expired list %s%n"
                         .formatted(bucket)
                 : "back: %,d, with %s%n".formatted(back.objects(), new DataSize(back.bytes())));
-        back.taken().forEach(key -> text.append("not back, since a newer object stands there: %s%n".formatted(key)));
+        back.taken()
+                .forEach(key -> text.append("not restored, because a newer object has the key: %s%n".formatted(key)));
         back.lost()
-                .forEach(key -> text.append("not back, since its bytes went with a former node: %s%n".formatted(key)));
+                .forEach(key -> text
+                        .append("not restored, because its data was lost with a former node: %s%n".formatted(key)));
         return text.toString();
     }
 
     @Command(description = {
-            "Lets expire what the brake holds: more than the policy's share of the bucket within 24 hours.",
-            "Look first: \"spillway explain BUCKET/KEY\" tells why a rule expires an object."}, footer = {"%nExamples:",
+            "Releases the brake, so that rules may expire more than the policy's share of the bucket within 24 hours.",
+            "Check first: \"spillway explain BUCKET/KEY\" shows why a rule expires an object."}, footer = {
+                    "%nExamples:",
                     "  spillway expired allow videos", "  spillway expired allow videos --for 7d"})
     int allow(@Parameters(paramLabel = "BUCKET", description = "The bucket.") String bucket,
-            @Option(names = "--for", paramLabel = "DURATION", description = "How long; without it for a day, and past the policy's next run.") String duration,
+            @Option(names = "--for", paramLabel = "DURATION", description = "For how long (default: one day, and at least until after the policy's next run).") String duration,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         Map<String, String> time = duration == null ? Map.of() : Map.of("time", duration);
         try (AdminClient client = appliance.connect()) {
             answer.print(out, client, ObjectCalls.allowExpiry(bucket, time), letGo -> letGo.held().isEmpty()
                     ? "the brake holds nothing in bucket %s%n".formatted(bucket)
-                    : "let go until %s; it expires when the policy runs next, or now with: spillway policy run %s%n"
+                    : "allowed until %s; the objects expire when the policy runs next, or now with: spillway policy run %s%n"
                             .formatted(TIME.format(letGo.until()),
                                     letGo.held().getFirst().policy().split(":")[0]));
         }

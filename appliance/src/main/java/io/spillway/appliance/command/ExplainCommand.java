@@ -36,14 +36,14 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.TypeConversionException;
 
 @Command(name = "explain", description = {
-        "Shows where the bytes of an object are, why, and what comes next.",
+        "Shows where an object's data is stored, why, and what happens to it next.",
         "It names the storage policy, and the rule and version that moved the object or will move it.",
-        "Of an object that is not there it says who deleted it, and how long and by which command it can come back."}, footer = {
+        "For a deleted object, shows who deleted it, and how and until when it can be restored."}, footer = {
                 "%nExamples:", "  spillway explain photos/2026/07/beach.jpg", "  spillway explain photos/a.jpg --json"})
 final class ExplainCommand implements Callable<Integer> {
     private static final int NOT_FOUND = 404;
 
-    @Parameters(paramLabel = "BUCKET/KEY", converter = ObjectPath.Converter.class, description = "The object: its bucket, a slash, its key.")
+    @Parameters(paramLabel = "BUCKET/KEY", converter = ObjectPath.Converter.class, description = "The object's bucket and key.")
     private ObjectPath object = new ObjectPath("", "");
 
     @Option(names = "--version-id", paramLabel = "ID", description = "This version, instead of the current one.")
@@ -147,13 +147,13 @@ final class ExplainCommand implements Callable<Integer> {
         }
         HistoryAnswer.Proof proof = history.proof();
         if (proof != null) {
-            text.append(line("last proof", proof.text(ExplainCommand::ago)));
+            text.append(line("last verified", proof.text(ExplainCommand::ago)));
             text.append(line("last listed", proof.listing(ExplainCommand::ago)));
         }
         if (history.staysForGood()) {
-            text.append(line("stays", "for good, because somebody brought it back; a recall with --stay 0s ends that"));
+            text.append(line("stays", "indefinitely, because it was recalled; a recall with --stay 0s ends that"));
         } else if (history.stays() != null) {
-            text.append(line("stays until", history.stays() + ", because somebody brought it back"));
+            text.append(line("stays until", history.stays() + ", because it was recalled"));
         }
         HistoryAnswer.Cost reading = history.reading();
         text.append(line("a read costs", reading == null
@@ -288,8 +288,8 @@ final class ExplainCommand implements Callable<Integer> {
     private static String shredded(PlacementAnswer placement) {
         return placement.metachunks().stream().map(PlacementAnswer.Metachunk::remote)
                 .filter(remote -> remote != null && remote.shredded()).findFirst()
-                .map(remote -> Paragraph.of("Nobody can read its bytes in target " + remote.target()
-                        + ": the encryption key of account " + placement.account() + " was destroyed."))
+                .map(remote -> Paragraph.of("Its data in target " + remote.target()
+                        + " is unreadable: the encryption key of account " + placement.account() + " was destroyed."))
                 .orElse("");
     }
 

@@ -22,9 +22,10 @@ import picocli.CommandLine.Spec;
 @Command(name = "import", description = {
         "Copies a folder, or a bucket of another S3 service, into a bucket. Objects keep their age.",
         "Files keep their owner, mode and times as metadata. From S3, all versions come with their delete markers, ETags, metadata, tags and locks.",
-        "The plan comes first, with what the rules in force would move or expire on arrival. The appliance then copies in the"
-                + " background, also after a restart, and compares the copy with the source; see \"spillway transfers\"."
-                + " A second run copies only changes. The source is never changed."}, footer = {"%nExamples:",
+        "The plan comes first, with what the active rules would move or expire on arrival. The appliance"
+                + " then copies in the background, also after a restart, and compares the copy with the source; see"
+                + " \"spillway transfers\". A second run copies only changes. The source is never changed."}, footer = {
+                        "%nExamples:",
                         "  spillway import /mnt/share archive/share --plan",
                         "  spillway import /mnt/share archive/share --rate 50MB --wait",
                         "  spillway import s3://old new --endpoint https://minio:9000 --credentials keys"})
@@ -47,7 +48,7 @@ final class ImportCommand implements Callable<Integer> {
     @Option(names = "--region", paramLabel = "REGION", description = "The region of an S3 source (default: the credentials file's, or us-east-1).")
     private Optional<String> region = Optional.empty();
 
-    @Option(names = "--credentials", paramLabel = "FILE", description = "A file in AWS's form with a key that may read the S3 source.")
+    @Option(names = "--credentials", paramLabel = "FILE", description = "An AWS credentials file with read access to the S3 source.")
     private Optional<Path> credentials = Optional.empty();
 
     @Option(names = "--source-ca", paramLabel = "FILE", description = "PEM file with the private CA of an S3 source.")

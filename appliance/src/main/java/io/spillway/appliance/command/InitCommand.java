@@ -11,8 +11,8 @@ import io.spillway.appliance.node.NodeFolders;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-@Command(name = "init", description = {"Makes the data directory and the volumes that the configuration names.",
-        "What is there already stays as it is, so that a disk can be added later."}, footer = {"%nExamples:",
+@Command(name = "init", description = {"Creates the data directory and the configured volumes.",
+        "Existing ones are left unchanged, so you can run it again to add a disk."}, footer = {"%nExamples:",
                 "  spillway init --config spillway.yaml",
                 "  spillway init --data /srv/spillway --set volumes=/mnt/a/spillway,/mnt/b/spillway"})
 final class InitCommand implements Callable<Integer> {

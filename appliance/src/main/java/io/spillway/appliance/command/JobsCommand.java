@@ -17,9 +17,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "jobs", description = {"Shows the work that goes through all files with bytes of objects.",
-        "\"repair\" makes copies that are missing, and moves those that are in the wrong place.",
-        "\"verify\" reads each file once a month, and replaces what is damaged."}, synopsisSubcommandLabel = "[pause | resume | pace]", footer = {
+@Command(name = "jobs", description = {"Shows and controls the background repair and scrub jobs.",
+        "\"repair\" rebuilds missing replicas and moves misplaced ones.",
+        "\"verify\" scrubs every chunk, by default monthly, and replaces damaged ones."}, synopsisSubcommandLabel = "[pause | resume | pace]", footer = {
                 "%nExamples:", "  spillway jobs", "  spillway jobs pause repair", "  spillway jobs pace repair 20MiB"})
 final class JobsCommand implements Callable<Integer> {
     /** Enough to tell nodes apart. */
@@ -63,21 +63,21 @@ final class JobsCommand implements Callable<Integer> {
         return table.toString();
     }
 
-    @Command(name = "pause", description = "Has a job rest on all nodes, until \"resume\".", footer = {"%nExample:",
+    @Command(name = "pause", description = "Pauses a job on all nodes.", footer = {"%nExample:",
             "  spillway jobs pause repair"})
     int pause(@Parameters(paramLabel = "JOB", description = "repair or verify") String job,
             @Mixin ApplianceOptions appliance) throws Exception {
         return order(job, Map.of("paused", true), appliance, job + " rests until: spillway jobs resume " + job);
     }
 
-    @Command(name = "resume", description = "Lets a job go on where it was.", footer = {"%nExample:",
+    @Command(name = "resume", description = "Resumes a paused job.", footer = {"%nExample:",
             "  spillway jobs resume repair"})
     int resume(@Parameters(paramLabel = "JOB", description = "repair or verify") String job,
             @Mixin ApplianceOptions appliance) throws Exception {
-        return order(job, Map.of("paused", false), appliance, job + " goes on");
+        return order(job, Map.of("paused", false), appliance, job + " is resumed");
     }
 
-    @Command(name = "pace", description = "Says how many bytes a job may read in a second, on each node.", footer = {
+    @Command(name = "pace", description = "Sets a job's read rate limit, in bytes per second on each node.", footer = {
             "%nExample:", "  spillway jobs pace repair 20MiB"})
     int pace(@Parameters(paramLabel = "JOB", description = "repair or verify") String job,
             @Parameters(paramLabel = "BYTES", converter = BillOptions.SizeConverter.class, description = "Such as 20MiB; 0B for no limit.") DataSize pace,

@@ -15,8 +15,8 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "key", description = {"Makes, lists and changes access keys.",
-        "A change is in force from the next request on."}, synopsisSubcommandLabel = "(create | list | disable | enable | rotate | delete)", footer = {
+@Command(name = "key", description = {"Creates, lists and changes S3 access keys.",
+        "Changes take effect with the next request."}, synopsisSubcommandLabel = "(create | list | disable | enable | rotate | delete)", footer = {
                 "%nExamples:", "  spillway key create --account research", "  spillway key list"})
 final class KeyCommand {
     private final PrintWriter out;
@@ -25,16 +25,16 @@ final class KeyCommand {
         this.out = out;
     }
 
-    @Command(name = "create", description = {"Makes an access key of an account, and the account if it is new.",
-            "The secret is printed this once."}, footer = {"%nExamples:", "  spillway key create --account research",
+    @Command(name = "create", description = {"Creates an access key, and its account if that does not exist.",
+            "The secret is printed only once."}, footer = {"%nExamples:", "  spillway key create --account research",
                     "  spillway key create --account research >> ~/.aws/credentials",
                     "  spillway key create --account research --read-only --bucket results --prefix 2026/ --expires 90d"})
     int create(
             @Option(names = "--account", required = true, paramLabel = "NAME", description = "1 to 64 of a-z 0-9 . _ -") String account,
-            @Option(names = "--read-only", description = "The key can read and list, and change nothing.") boolean readOnly,
-            @Option(names = "--bypass-governance", description = "The key can also shorten governance retention, delete what is under it, and take legal holds away.") boolean bypassGovernance,
-            @Option(names = "--bucket", paramLabel = "NAME", defaultValue = "", description = "The only bucket that the key can touch.") String bucket,
-            @Option(names = "--prefix", paramLabel = "TEXT", defaultValue = "", description = "With --bucket: the key can touch only what begins so.") String prefix,
+            @Option(names = "--read-only", description = "Allow only reading and listing.") boolean readOnly,
+            @Option(names = "--bypass-governance", description = "Also allow bypassing governance retention and removing legal holds.") boolean bypassGovernance,
+            @Option(names = "--bucket", paramLabel = "NAME", defaultValue = "", description = "Restrict the key to this bucket.") String bucket,
+            @Option(names = "--prefix", paramLabel = "TEXT", defaultValue = "", description = "With --bucket: restrict the key to this prefix.") String prefix,
             @Option(names = "--expires", paramLabel = "DURATION", defaultValue = "", description = "The key stops working after this time, such as 90d.") String expires,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         Map<String, Object> request = new HashMap<>(
@@ -58,14 +58,14 @@ final class KeyCommand {
         return ExitCode.DONE;
     }
 
-    @Command(name = "disable", description = "Refuses a key until it is enabled again.", footer = {"%nExample:",
+    @Command(name = "disable", description = "Disables a key until it is enabled again.", footer = {"%nExample:",
             "  spillway key disable SPWYABCDEFGHIJKLMNOP"})
     int disable(@Parameters(paramLabel = "KEY", description = "The key's id.") String id,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         return change(AccessCalls.disableKey(id), appliance, answer);
     }
 
-    @Command(name = "enable", description = "Lets a key work again that was disabled or replaced. An expired one stays off.", footer = {
+    @Command(name = "enable", description = "Enables a disabled or rotated key. An expired key stays invalid.", footer = {
             "%nExample:", "  spillway key enable SPWYABCDEFGHIJKLMNOP"})
     int enable(@Parameters(paramLabel = "KEY", description = "The key's id.") String id,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
@@ -82,8 +82,8 @@ final class KeyCommand {
     }
 
     @Command(name = "rotate", description = {
-            "Makes a new key with the rights and the expiry of an old one, and prints it this once.",
-            "The old key works beside it for a time, so that clients can change over."}, footer = {"%nExamples:",
+            "Creates a new key with the permissions and expiry of an old one, and prints it once.",
+            "The old key stays valid during the overlap, so that clients can switch."}, footer = {"%nExamples:",
                     "  spillway key rotate SPWYABCDEFGHIJKLMNOP",
                     "  spillway key rotate SPWYABCDEFGHIJKLMNOP --overlap 1h"})
     int rotate(@Parameters(paramLabel = "KEY", description = "The old key's id.") String id,
@@ -95,7 +95,7 @@ final class KeyCommand {
         return ExitCode.DONE;
     }
 
-    @Command(name = "delete", description = "Deletes a key for good. To stop one for a time, disable it.", footer = {
+    @Command(name = "delete", description = "Deletes a key permanently. To suspend a key, disable it.", footer = {
             "%nExample:", "  spillway key delete SPWYABCDEFGHIJKLMNOP"})
     int delete(@Parameters(paramLabel = "KEY", description = "The key's id.") String id,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
@@ -116,7 +116,7 @@ final class KeyCommand {
     }
 
     private static String text(KeyAnswer[] keys) {
-        TextTable table = new TextTable("ACCOUNT", "ACCESS KEY", "STATE", "RIGHTS");
+        TextTable table = new TextTable("ACCOUNT", "ACCESS KEY", "STATE", "PERMISSIONS");
         for (KeyAnswer key : keys) {
             table.add(key.account(), key.accessKeyId(), state(key), key.rights());
         }

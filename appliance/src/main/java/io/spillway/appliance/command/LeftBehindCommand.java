@@ -26,8 +26,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "left-behind", description = {
-        "Decides what happens to objects that only a lost site had when the other one was chosen.",
-        "Nothing of it is removed until you say so."}, synopsisSubcommandLabel = "(list | take | drop)", footer = {
+        "Resolves divergent writes: objects that only the former primary had at a failover.",
+        "They are kept until you take or drop them."}, synopsisSubcommandLabel = "(list | take | drop)", footer = {
                 "%nExamples:", "  spillway site left-behind list", "  spillway site left-behind take photos --all",
                 "  spillway site left-behind drop photos a.jpg"})
 final class LeftBehindCommand {
@@ -46,12 +46,12 @@ final class LeftBehindCommand {
                 TIME.format(left.since()));
     }
 
-    @Command(description = {"Names what was left behind.",
-            "The site that clients write to names what either site has; the other one only its own."}, footer = {
+    @Command(description = {"Lists the divergent writes.",
+            "The primary lists those of both sites; the secondary lists only its own."}, footer = {
                     "%nExample:", "  spillway site left-behind list photos --prefix 2026/"})
     int list(
-            @Parameters(arity = "0..1", paramLabel = "BUCKET", description = "Only of this bucket.") @Nullable String bucket,
-            @Option(names = "--prefix", paramLabel = "TEXT", description = "Only keys that begin so.") @Nullable String prefix,
+            @Parameters(arity = "0..1", paramLabel = "BUCKET", description = "Only this bucket.") @Nullable String bucket,
+            @Option(names = "--prefix", paramLabel = "TEXT", description = "Only keys with this prefix.") @Nullable String prefix,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         try (AdminClient client = appliance.connect()) {
             Map<String, String> query = given("bucket", bucket, "prefix", prefix);
@@ -90,13 +90,13 @@ final class LeftBehindCommand {
         @Parameters(index = "1", arity = "0..1", paramLabel = "KEY", description = "One object.")
         private @Nullable String key;
 
-        @Option(names = "--version-id", paramLabel = "ID", description = "Of the KEY's versions only this one.")
+        @Option(names = "--version-id", paramLabel = "ID", description = "Only this version of KEY.")
         private @Nullable String version;
 
-        @Option(names = "--prefix", paramLabel = "TEXT", description = "All whose keys begin so.")
+        @Option(names = "--prefix", paramLabel = "TEXT", description = "All objects with this key prefix.")
         private @Nullable String prefix;
 
-        @Option(names = "--all", description = "All of the bucket.")
+        @Option(names = "--all", description = "All such objects in the bucket.")
         private boolean all;
 
         private Map<String, String> query() throws RefusedException {
@@ -110,13 +110,13 @@ final class LeftBehindCommand {
         }
     }
 
-    @Command(description = {"Puts them into their bucket as new objects. Run it at the site that clients write to.",
-            "What clients have written again or deleted since the other site was lost stays as it is, and is named with the reason; the exit code is 4 then.",
-            "A KEY brings back one that was deleted. --as puts one beside a newer one."}, footer = {
+    @Command(description = {"Restores divergent writes to their bucket as new objects. Run it on the primary.",
+            "Keys that clients have overwritten or deleted since the failover are skipped and listed, with exit code 4.",
+            "Name a KEY to restore a deleted object. Use --as to restore an object beside a newer one."}, footer = {
                     "%nExamples:", "  spillway site left-behind take photos --all",
                     "  spillway site left-behind take photos a.jpg --as a-from-the-old-site.jpg"})
     int take(@Mixin Chosen chosen,
-            @Option(names = "--as", paramLabel = "KEY", description = "The key that a single object gets instead of its own.") @Nullable String as,
+            @Option(names = "--as", paramLabel = "KEY", description = "Restore a single object under this key.") @Nullable String as,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         Map<String, String> query = chosen.query();
         if (as != null && chosen.key == null) {
@@ -126,7 +126,7 @@ final class LeftBehindCommand {
         return decide(SiteCalls::takeLeftBehind, query, "taken", appliance, answer);
     }
 
-    @Command(description = "Removes them for good.", footer = {"%nExample:",
+    @Command(description = "Deletes divergent writes permanently.", footer = {"%nExample:",
             "  spillway site left-behind drop photos --prefix tmp/"})
     int drop(@Mixin Chosen chosen, @Mixin Confirmation confirmation, @Mixin ApplianceOptions appliance,
             @Mixin AnswerOptions answer) throws Exception {

@@ -16,11 +16,12 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 @Command(name = "lost", description = {
-        "Names the objects that are listed and cannot be read: their bytes are gone from a target, or from all volumes that had them.",
-        "Of a damaged pack, all objects are named, and most of them can still be read: recall them.",
-        "Spillway keeps their names, in case that the bytes can be put back. Delete or put again only what a GET refuses.",
-        "What targets have lost is known from their last audit (spillway target audit). The exit code is 4 if any object is lost."}, footer = {
-                "%nExamples:", "  spillway lost", "  spillway lost --json"})
+        "Lists lost objects: those whose data is missing from a target, or from all volumes that held it.",
+        "All objects of a damaged pack are listed, but most are still readable: recall them.",
+        "Their metadata is kept in case the data can be recovered. Delete or re-upload only objects whose GET fails.",
+        "Losses in a target are those found by its last audit (spillway target audit). The exit code is 4 if"
+                + " any object is lost."}, footer = {
+                        "%nExamples:", "  spillway lost", "  spillway lost --json"})
 final class LostCommand implements Callable<Integer> {
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm")
             .withZone(ZoneId.systemDefault());

@@ -10,9 +10,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 @Command(name = "master-key", description = {
-        "Renews the key in the file master.key, which seals access keys, credentials of targets and encryption keys on this"
-                + " node."}, synopsisSubcommandLabel = "(renew)", footer = {"%nExample:",
-                        "  spillway master-key renew"})
+        "Rotates master.key, which encrypts access keys, target credentials and encryption keys on this node."}, synopsisSubcommandLabel = "(renew)", footer = {
+                "%nExample:",
+                "  spillway master-key renew"})
 final class MasterKeyCommand {
     private final PrintWriter out;
 
@@ -21,8 +21,8 @@ final class MasterKeyCommand {
     }
 
     @Command(description = {
-            "Makes another master key and seals everything on this node with it. The former one opens nothing here any more.",
-            "Nothing has to be restarted, and no data is written again. A backup to each target follows."}, footer = {
+            "Creates a new master key and re-encrypts the stored secrets with it. The old key no longer decrypts them.",
+            "No restart is needed, and no object data is rewritten. A backup to each target follows."}, footer = {
                     "%nExamples:", "  spillway master-key renew"})
     int renew(@Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         try (AdminClient client = appliance.connect()) {
@@ -30,8 +30,8 @@ final class MasterKeyCommand {
             MasterKeyAnswer renewed = AdminClient.read(answered, MasterKeyAnswer.class);
             answer.print(out, answered, () -> "the master key is renewed\n"
                     + Paragraph.of(
-                            "If you keep a copy of it, copy " + renewed.file() + " again. Backups that were made before"
-                                    + " still want the former copy; new ones have begun.")
+                            "If you keep a copy of it, copy " + renewed.file()
+                                    + " again. Backups that were made before still need the former copy; new ones have begun.")
                     + renewed.left().stream().map(Paragraph::of).reduce("", String::concat));
             return renewed.left().isEmpty() ? ExitCode.DONE : ExitCode.PARTLY;
         }

@@ -23,8 +23,8 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
 @Command(name = "outlook", description = {
-        "Shows what the policies in force will move in the next 13 weeks, what that costs, and when the disks are full.",
-        "Every object is looked at, at most once in a quarter of an hour."}, footer = {"%nExamples:",
+        "Forecasts what the active policies will move in the next 13 weeks, the cost, and when the disks will be full.",
+        "Scans all objects, at most once every 15 minutes."}, footer = {"%nExamples:",
                 "  spillway outlook", "  spillway outlook --json"})
 final class OutlookCommand implements Callable<Integer> {
     private static final Duration LONGEST = Duration.ofHours(1);
@@ -83,9 +83,9 @@ final class OutlookCommand implements Callable<Integer> {
 
     private static String room(BillAnswer.@Nullable Room room) {
         if (room == null || (room.weekly() == 0 && room.moving() == null)) {
-            return "The last 28 days show no steady growth, so there is no day on which the disks are full. A bulk import is no trend.";
+            return "The last 28 days show no steady growth, so there is no capacity forecast. A bulk import does not count as growth.";
         }
-        return "%s come in a week. Without moves the disks are full %s; with them %s.".formatted(
+        return "Data grows by %s a week. Without moves the disks are full %s; with them %s.".formatted(
                 new DataSize(room.weekly()), day(room.staying(), "not within a year"),
                 day(room.moving(), "not in the next 13 weeks"));
     }

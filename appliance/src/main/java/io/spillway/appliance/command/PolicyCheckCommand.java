@@ -24,14 +24,14 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "check", description = {
-        "Checks a policy: its form, names, types and targets; each problem with line, column and remedy.",
+        "Validates a policy's syntax, names, types and targets. Reports each problem with line, column and remedy.",
         "Nothing is registered and nothing moves."}, footer = {"%nExamples:", "  spillway policy check archive.yaml",
-                "  spillway policy check archive.yaml --targets cold,archive   (asks no appliance)"})
+                "  spillway policy check archive.yaml --targets cold,archive   (offline)"})
 final class PolicyCheckCommand implements Callable<Integer> {
     @Parameters(paramLabel = "FILE", description = "The policy.")
     private Path file = Path.of("");
 
-    @Option(names = "--targets", paramLabel = "NAME,...", description = "The targets that there are; with it no appliance is asked.")
+    @Option(names = "--targets", paramLabel = "NAME,...", description = "The target names to check against, instead of asking an appliance.")
     private Optional<String> targets = Optional.empty();
 
     @Mixin
@@ -78,7 +78,7 @@ final class PolicyCheckCommand implements Callable<Integer> {
 
     private static String text(PolicyFile policy, CheckAnswer found) {
         if (found.accepted()) {
-            return "%s: policy %s is in order; its rules: %s%n".formatted(policy.path(), found.policy(),
+            return "%s: policy %s is valid; its rules: %s%n".formatted(policy.path(), found.policy(),
                     String.join(", ", found.rules()))
                     + found.problems().stream().map(warning -> "warning: " + warning.message() + "\n")
                             .collect(Collectors.joining());

@@ -31,8 +31,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-@Command(name = "policy", description = {"Policies: the rules that move and delete objects, and when they run.",
-        "docs/policy-guide.md tells how they are written."}, footer = {"%nExamples:",
+@Command(name = "policy", description = {
+        "Manages policies: the rules that move and delete objects, and their schedules.",
+        "See docs/policy-guide.md for the policy language."}, footer = {"%nExamples:",
                 "  spillway policy plan archive.yaml", "  spillway policy apply archive.yaml",
                 "  spillway policy history archive"})
 final class PolicyCommand {
@@ -53,8 +54,8 @@ final class PolicyCommand {
         this.out = out;
     }
 
-    @Command(description = {"Puts a policy in force, after it has shown what that changes and has asked.",
-            "From then on the policy runs by itself, at the times that it names."}, footer = {"%nExamples:",
+    @Command(description = {"Activates a policy, after showing the changes and asking for confirmation.",
+            "The policy then runs on its schedule."}, footer = {"%nExamples:",
                     "  spillway policy apply archive.yaml", "  spillway policy apply archive.yaml --yes"})
     int apply(@Parameters(paramLabel = "FILE", description = "The policy.") Path file,
             @Mixin Confirmation confirmation, @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer)
@@ -70,7 +71,7 @@ final class PolicyCommand {
         }
     }
 
-    @Command(description = {"Ends a policy, after it has shown which holds and moves end with it, and has asked.",
+    @Command(description = {"Removes a policy, after showing the holds and moves that end and asking for confirmation.",
             "Objects stay where they are."}, footer = {"%nExamples:", "  spillway policy remove archive"})
     int remove(@Parameters(paramLabel = "NAME", description = NAME) String name, @Mixin Confirmation confirmation,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
@@ -93,7 +94,7 @@ final class PolicyCommand {
         return plan;
     }
 
-    @Command(description = "Lists the policies in force, when each runs next, and how its last run ended.", footer = {
+    @Command(description = "Lists the active policies, with the next run and last result of each.", footer = {
             "%nExamples:", "  spillway policy list"})
     int list(@Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         try (AdminClient client = appliance.connect()) {
@@ -102,8 +103,8 @@ final class PolicyCommand {
         }
     }
 
-    @Command(description = {"Lists the buckets to which S3 clients gave lifecycle rules, and what those do.",
-            "They run each midnight UTC, beside the bucket's policy, under the name s3-lifecycle."}, footer = {
+    @Command(description = {"Lists the buckets that have S3 lifecycle rules, and what the rules do.",
+            "They run daily at midnight UTC, in addition to the bucket's policy, under the name s3-lifecycle."}, footer = {
                     "%nExamples:", "  spillway policy lifecycles", "  spillway policy run s3-lifecycle",
                     "  spillway policy history s3-lifecycle", "  spillway policy pause s3-lifecycle:logs"})
     int lifecycles(@Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
@@ -155,7 +156,7 @@ final class PolicyCommand {
         return instant == null ? "-" : instant.truncatedTo(ChronoUnit.SECONDS).toString();
     }
 
-    @Command(description = "Shows a policy in force: its text, when it runs, and when its moves may begin.", footer = {
+    @Command(description = "Shows an active policy's text, schedule and time window for moves.", footer = {
             "%nExamples:", "  spillway policy show archive"})
     int show(@Parameters(paramLabel = "NAME", description = NAME) String name, @Mixin ApplianceOptions appliance,
             @Mixin AnswerOptions answer) throws Exception {
@@ -177,9 +178,9 @@ final class PolicyCommand {
         }
     }
 
-    @Command(description = {"Stops the runs of a policy until it is resumed.",
-            "Its holds stay, and moves that are planned go on.",
-            "The lifecycle rules that S3 clients gave to buckets are paused by the name s3-lifecycle."}, footer = {
+    @Command(description = {"Pauses a policy's runs until it is resumed.",
+            "Its holds remain, and planned moves continue.",
+            "To pause S3 lifecycle rules, use the name s3-lifecycle."}, footer = {
                     "%nExamples:", "  spillway policy pause archive", "  spillway policy pause s3-lifecycle",
                     "  spillway policy pause s3-lifecycle:logs",
                     "  spillway policy pause s3-lifecycle --account research"})
@@ -189,7 +190,7 @@ final class PolicyCommand {
         return turn(name, account, PolicyCalls::pause, PolicyCalls::pauseLifecycles, appliance, answer);
     }
 
-    @Command(description = "Lets a paused policy run again, from its next time on.", footer = {"%nExamples:",
+    @Command(description = "Resumes a paused policy from its next scheduled run.", footer = {"%nExamples:",
             "  spillway policy resume archive", "  spillway policy resume s3-lifecycle:logs"})
     int resume(@Parameters(paramLabel = "NAME", description = PAUSED) String name,
             @Option(names = "--account", paramLabel = "ACCOUNT", description = OF_ACCOUNT) @Nullable String account,
@@ -234,7 +235,7 @@ final class PolicyCommand {
         return policy.next() == null ? "it does not run" : "its next run is at " + time(policy.next());
     }
 
-    @Command(description = "Lists the last runs of a policy, newest first, and what they found.", footer = {
+    @Command(description = "Lists a policy's recent runs and their results, newest first.", footer = {
             "%nExamples:", "  spillway policy history archive"})
     int history(@Parameters(paramLabel = "NAME", description = NAME) String name, @Mixin ApplianceOptions appliance,
             @Mixin AnswerOptions answer) throws Exception {

@@ -14,8 +14,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "convert", description = {
-        "Writes a policy that moves and deletes objects as an S3 lifecycle configuration does; nothing is put in force.",
-        "What policies cannot do is named in it."}, footer = {"%nExamples:",
+        "Converts an S3 lifecycle configuration to a policy and prints it, without applying it.",
+        "The output notes any rules that cannot be converted."}, footer = {"%nExamples:",
                 "  spillway policy convert lifecycle.xml --buckets logs > logs.yaml",
                 "  spillway policy plan logs.yaml"})
 final class PolicyConvertCommand implements Callable<Integer> {
@@ -25,7 +25,7 @@ final class PolicyConvertCommand implements Callable<Integer> {
     @Option(names = "--name", paramLabel = "NAME", defaultValue = "lifecycle", description = "The policy's name (default: ${DEFAULT-VALUE}).")
     private String name = "";
 
-    @Option(names = "--buckets", paramLabel = "NAME", split = ",", defaultValue = "*", description = "The buckets that it is for (default: all).")
+    @Option(names = "--buckets", paramLabel = "NAME", split = ",", defaultValue = "*", description = "The buckets that it applies to (default: all).")
     private List<String> buckets = List.of();
 
     @Mixin

@@ -27,15 +27,15 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 @Command(name = "diff", description = {
-        "Compares two texts of a policy: what each moves in twelve months, and what that costs.",
-        "Changes nothing. \"spillway policy plan\" shows what a change does to the policy in force."}, footer = {
+        "Compares two versions of a policy: what each moves in twelve months, and what that costs.",
+        "Changes nothing. \"spillway policy plan\" shows what a change does to the active policy."}, footer = {
                 "%nExamples:", "  spillway policy diff archive.yaml archive-new.yaml",
                 "  spillway policy diff old.yaml new.yaml --inventory objects.csv --target cold=b2:us-west:standard"})
 final class PolicyDiffCommand implements Callable<Integer> {
-    @Parameters(index = "0", paramLabel = "OLD", description = "The policy as it is.")
+    @Parameters(index = "0", paramLabel = "OLD", description = "The current policy file.")
     private Path old = Path.of("");
 
-    @Parameters(index = "1", paramLabel = "NEW", description = "The policy as it would be.")
+    @Parameters(index = "1", paramLabel = "NEW", description = "The proposed policy file.")
     private Path next = Path.of("");
 
     @Mixin

@@ -37,7 +37,7 @@ import picocli.CommandLine.TypeConversionException;
 @Command(name = "plan", description = {"Shows what a policy would change, and changes nothing.",
         "It names the buckets that the policy gains and loses, the holds and moves that end, and the objects that move now"
                 + " and within 30 days.",
-        "It also says where the brake will wait for a person, and what has to be restored from an archive first."}, footer = {
+        "Also shows where the brake will need an operator's approval, and what must first be restored from an archive class."}, footer = {
                 "%nExamples:", "  spillway policy plan archive.yaml",
                 "  spillway policy plan archive.yaml --objects",
                 "  spillway policy plan archive.yaml --at 2027-08-01T00:00:00Z"})
@@ -49,10 +49,10 @@ final class PolicyPlanCommand implements Callable<Integer> {
     @Parameters(paramLabel = "FILE", description = "The policy.")
     private Path file = Path.of("");
 
-    @Option(names = "--objects", description = "List every object that the change concerns.")
+    @Option(names = "--objects", description = "List every affected object.")
     private boolean objects;
 
-    @Option(names = "--at", paramLabel = "INSTANT", converter = InstantConverter.class, description = "Decide as if it were then: "
+    @Option(names = "--at", paramLabel = "INSTANT", converter = InstantConverter.class, description = "Evaluate the rules as of this time: "
             + InstantConverter.FORMS + ".")
     private Optional<Instant> at = Optional.empty();
 
@@ -138,7 +138,7 @@ final class PolicyPlanCommand implements Callable<Integer> {
         } else if (plan.version() == null) {
             text.append("policy %s is new; it would run %s%n".formatted(plan.policy(), plan.runs()));
         } else {
-            text.append("policy %s: version %d would follow version %d and run %s%n".formatted(plan.policy(),
+            text.append("policy %s: version %d would replace version %d and run %s%n".formatted(plan.policy(),
                     plan.next(), plan.version(), plan.runs()));
         }
         text.append(buckets("it gains", plan.gained())).append(buckets("it LOSES", plan.lost()))

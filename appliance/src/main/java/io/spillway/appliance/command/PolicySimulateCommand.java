@@ -15,8 +15,8 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 @Command(name = "simulate", description = {
-        "Shows what a policy would cost in the next twelve months, and changes nothing.",
-        "Every object is looked at, here or in another system's inventory. Traps in the prices are named with their amounts."}, footer = {
+        "Estimates a policy's cost over the next twelve months, without changing anything.",
+        "Scans all objects, here or in another system's inventory, and itemizes easily overlooked charges."}, footer = {
                 "%nExamples:", "  spillway policy simulate archive.yaml --staying 20",
                 "  spillway policy simulate archive.yaml --target cold=aws:us-east-1:GLACIER_IR --read-rate 5%%",
                 "  spillway policy simulate archive.yaml --inventory objects.csv --target cold=b2:us-west:standard",
@@ -28,7 +28,7 @@ final class PolicySimulateCommand implements Callable<Integer> {
     @Mixin
     private final BillOptions options = new BillOptions();
 
-    @Option(names = "--html", description = "Print the bill as one page that can be mailed.")
+    @Option(names = "--html", description = "Print the estimate as a self-contained HTML page.")
     private boolean html;
 
     @Mixin

@@ -33,20 +33,20 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "test", description = {
-        "Tries a policy on cases that stand beside it, and tells which rules and conditions no case tries.",
-        "The cases of archive.yaml are in archive.cases.yaml. No appliance is asked."}, footer = {"%nExamples:",
+        "Runs a policy's test cases, and reports the rules and conditions that they do not cover.",
+        "The cases of archive.yaml are in archive.cases.yaml. Works offline."}, footer = {"%nExamples:",
                 "  spillway policy test archive.yaml", "  spillway policy test archive.yaml --cases more.yaml"})
 final class PolicyTestCommand implements Callable<Integer> {
     @Parameters(paramLabel = "FILE", description = "The policy.")
     private Path file = Path.of("");
 
-    @Option(names = "--cases", paramLabel = "FILE", description = "The file of the cases, if it has another name.")
+    @Option(names = "--cases", paramLabel = "FILE", description = "The file of test cases, if it has another name.")
     private Optional<Path> cases = Optional.empty();
 
-    @Option(names = "--target", paramLabel = "NAME=PLACE", description = "Where a target is, for conditions that ask whether a move is worthwhile: PROVIDER:REGION:CLASS.")
+    @Option(names = "--target", paramLabel = "NAME=PLACE", description = "A target's location, for conditions that ask whether a move is worthwhile: PROVIDER:REGION:CLASS.")
     private Map<String, String> targets = Map.of();
 
-    @Option(names = "--staying", paramLabel = "PRICE", description = "What a TiB here costs a month, for the same.")
+    @Option(names = "--staying", paramLabel = "PRICE", description = "The local storage cost per TiB-month, for those conditions.")
     private Optional<String> staying = Optional.empty();
 
     @Mixin

@@ -24,8 +24,8 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "prices", description = {"What clouds charge, by provider, region and storage class.",
-        "Bills are made with these prices. They come with Spillway; a price book of your own changes or adds some."}, footer = {
+@Command(name = "prices", description = {"Shows cloud prices by provider, region and storage class.",
+        "Cost estimates use these built-in prices. Your own price book can add or override prices."}, footer = {
                 "%nExamples:", "  spillway prices list", "  spillway prices show aws:us-east-1:GLACIER_IR",
                 "  spillway prices check contract.yaml"})
 final class PricesCommand {
@@ -38,7 +38,7 @@ final class PricesCommand {
     @Command(description = "Lists the storage classes that have prices.", footer = {"%nExamples:",
             "  spillway prices list", "  spillway prices list --prices contract.yaml"})
     int list(
-            @Option(names = "--prices", paramLabel = "FILE", description = "A price book that adds prices or changes some.") Optional<Path> file,
+            @Option(names = "--prices", paramLabel = "FILE", description = "A price book that adds or overrides prices.") Optional<Path> file,
             @Mixin AnswerOptions answer) throws Exception {
         List<Prices> all = books(file).all().stream().map(Prices::of).toList();
         answer.print(out, AdminClient.write(all), () -> {
@@ -53,7 +53,7 @@ final class PricesCommand {
     @Command(description = "Shows all prices of one storage class, and where they come from.", footer = {"%nExamples:",
             "  spillway prices show aws:us-east-1:DEEP_ARCHIVE"})
     int show(@Parameters(paramLabel = "PLACE", description = "PROVIDER:REGION:CLASS") String written,
-            @Option(names = "--prices", paramLabel = "FILE", description = "A price book that adds prices or changes some.") Optional<Path> file,
+            @Option(names = "--prices", paramLabel = "FILE", description = "A price book that adds or overrides prices.") Optional<Path> file,
             @Mixin AnswerOptions answer) throws Exception {
         Place place = Place.parse(written).orElseThrow(() -> new RefusedException("\"" + written + "\" names no place; "
                 + Place.REMEDY));
@@ -64,7 +64,7 @@ final class PricesCommand {
         return ExitCode.DONE;
     }
 
-    @Command(description = "Checks a price book: its form, names and numbers; each problem with line, column and remedy.", footer = {
+    @Command(description = "Validates a price book's syntax, names and numbers. Reports each problem with line, column and remedy.", footer = {
             "%nExamples:", "  spillway prices check contract.yaml"})
     int check(@Parameters(paramLabel = "FILE", description = "The price book.") Path file) throws RefusedException {
         String text = text(file);
@@ -76,7 +76,7 @@ final class PricesCommand {
                     out.flush();
                     return ExitCode.FAILED;
                 }
-                out.println(file + " is in order; it has prices for " + classes.size() + " storage class"
+                out.println(file + " is valid; it has prices for " + classes.size() + " storage class"
                         + (classes.size() == 1 ? "" : "es"));
                 out.flush();
                 return ExitCode.DONE;

@@ -26,7 +26,7 @@ import picocli.CommandLine.Spec;
 final class QuotaCommands {
     private QuotaCommands() {}
 
-    @Command(name = "account", description = "Shows accounts, sets their limits, shreds what they have in targets, and removes them.", synopsisSubcommandLabel = "(list | quota | shred | remove)", footer = {
+    @Command(name = "account", description = "Lists and removes accounts, sets their quotas, and crypto-shreds their tiered data.", synopsisSubcommandLabel = "(list | quota | shred | remove)", footer = {
             "%nExamples:", "  spillway account list", "  spillway account quota research --bytes 5TiB"})
     static final class AccountCommand {
         private final PrintWriter out;
@@ -37,8 +37,8 @@ final class QuotaCommands {
             this.out = out;
         }
 
-        @Command(name = "list", description = {"Lists accounts: what they hold, and behind a slash what they may hold.",
-                "An account is made with its first key: see \"spillway key create\"."}, footer = {"%nExamples:",
+        @Command(name = "list", description = {"Lists accounts, as usage / quota.",
+                "To create an account, create a key for it: see \"spillway key create\"."}, footer = {"%nExamples:",
                         "  spillway account list", "  spillway account list --json"})
         int list(@Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
             try (AdminClient client = appliance.connect()) {
@@ -47,8 +47,8 @@ final class QuotaCommands {
             return ExitCode.DONE;
         }
 
-        @Command(name = "quota", description = {"Sets what an account may hold. What it holds already stays.",
-                "A limit is a number, \"none\", or \"default\" for the one of the configuration."}, footer = {
+        @Command(name = "quota", description = {"Sets an account's quotas. Existing data is not affected.",
+                "A limit is a number, \"none\", or \"default\" for the configured value."}, footer = {
                         "%nExamples:", "  spillway account quota research --bytes 5TiB --objects 1000000",
                         "  spillway account quota research --buckets none"})
         int quota(@Parameters(paramLabel = "ACCOUNT", description = "The account's name.") String account,
@@ -75,13 +75,13 @@ final class QuotaCommands {
         }
 
         @Command(name = "remove", description = {"Removes an account that has no buckets, with all its access keys.",
-                "It asks before that."}, footer = {"%nExamples:", "  spillway account remove research"})
+                "Asks for confirmation."}, footer = {"%nExamples:", "  spillway account remove research"})
         int remove(@Parameters(paramLabel = "ACCOUNT", description = "The account's name.") String account,
                 @Mixin Confirmation confirmation, @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer)
                 throws Exception {
             try (AdminClient client = appliance.connect()) {
                 confirmation.require("Account " + account
-                        + " goes, and its access keys stop working. An account with buckets stays as it is.");
+                        + " will be removed, and its access keys stop working. An account with buckets stays as it is.");
                 answer.print(out, client, AccountCalls.remove(account),
                         removed -> "account %s is removed, and its access keys: %d%n"
                                 .formatted(removed.account(), removed.keys()));
@@ -90,18 +90,18 @@ final class QuotaCommands {
         }
 
         @Command(name = "shred", description = {
-                "Destroys an account's encryption key: its objects in encrypted targets, and the backups of its buckets there,"
-                        + " can never be read again, by anybody.",
-                "Its access keys, its names and what is on the volumes here stay. It asks before that.",
+                "Destroys an account's encryption key: its objects in encrypted targets, and the backups of"
+                        + " its buckets there, become permanently unreadable.",
+                "Its access keys, object names and local data remain. Asks for confirmation.",
                 "It is refused while an object of the account is locked (S3 object lock)."}, footer = {
                         "%nExamples:", "  spillway account shred research"})
         int shred(@Parameters(paramLabel = "ACCOUNT", description = "The account's name.") String account,
                 @Mixin Confirmation confirmation, @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer)
                 throws Exception {
             try (AdminClient client = appliance.connect()) {
-                confirmation.requireWord("Every object of account " + account
-                        + " that is in an encrypted target only is lost for ever. Nothing brings it back: no backup, no"
-                        + " recovery key, nobody.", account);
+                confirmation.requireWord("All objects of account " + account
+                        + " that are stored only in encrypted targets will be lost permanently. No backup or recovery"
+                        + " key can restore them.", account);
                 String answered = client.json(AccountCalls.shred(account));
                 ShredAnswer shredded = AdminClient.read(answered, ShredAnswer.class);
                 answer.print(out, answered, () -> text(shredded));
@@ -132,7 +132,7 @@ final class QuotaCommands {
         }
     }
 
-    @Command(name = "bucket", description = "Shows and sets what a bucket may hold.", synopsisSubcommandLabel = "quota", footer = {
+    @Command(name = "bucket", description = "Shows and sets bucket quotas.", synopsisSubcommandLabel = "quota", footer = {
             "%nExample:", "  spillway bucket quota results --bytes 500GiB"})
     static final class BucketCommand {
         private final PrintWriter out;
@@ -143,8 +143,8 @@ final class QuotaCommands {
             this.out = out;
         }
 
-        @Command(name = "quota", description = {"Shows what a bucket holds and may hold. With a limit, sets it.",
-                "A limit is a number, or \"none\". What the bucket holds already stays."}, footer = {"%nExamples:",
+        @Command(name = "quota", description = {"Shows a bucket's usage and quota, or sets the quota.",
+                "A limit is a number, or \"none\". Existing data is not affected."}, footer = {"%nExamples:",
                         "  spillway bucket quota results", "  spillway bucket quota results --bytes 500GiB",
                         "  spillway bucket quota results --bytes none"})
         int quota(@Parameters(paramLabel = "BUCKET", description = "The bucket's name.") String bucket,

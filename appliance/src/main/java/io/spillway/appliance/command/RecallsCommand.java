@@ -14,7 +14,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "recalls", description = "Shows recalls of many objects, and pauses, resumes or cancels them.", synopsisSubcommandLabel = "(list | pause | resume | cancel)", footer = {
+@Command(name = "recalls", description = "Shows bulk recalls, and pauses, resumes or cancels them.", synopsisSubcommandLabel = "(list | pause | resume | cancel)", footer = {
         "%nExamples:", "  spillway recalls list", "  spillway recalls pause 01a29a3997b489705affba78c1d0782d"})
 final class RecallsCommand {
     private static final String RECALL = "The recall, as \"spillway recalls list\" shows it.";
@@ -25,7 +25,7 @@ final class RecallsCommand {
         this.out = out;
     }
 
-    @Command(description = "Shows the recalls that are not over, and the last that are.", footer = {"%nExamples:",
+    @Command(description = "Lists the open recalls and the last finished ones.", footer = {"%nExamples:",
             "  spillway recalls list", "  spillway recalls list --json"})
     int list(@Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         try (AdminClient client = appliance.connect()) {
@@ -34,22 +34,22 @@ final class RecallsCommand {
         return ExitCode.DONE;
     }
 
-    @Command(description = "Begins nothing more of a recall. What is on its way still arrives.", footer = {
+    @Command(description = "Pauses a recall. Running transfers finish.", footer = {
             "%nExamples:", "  spillway recalls pause 01a29a3997b489705affba78c1d0782d"})
     int pause(@Parameters(paramLabel = "RECALL", description = RECALL) String recall,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         return change(RecallCalls.pause(recall), appliance, answer);
     }
 
-    @Command(description = "Lets a recall go on after a pause, or begin after it was counted.", footer = {
+    @Command(description = "Resumes a paused recall, or starts one whose estimate is ready.", footer = {
             "%nExamples:", "  spillway recalls resume 01a29a3997b489705affba78c1d0782d"})
     int resume(@Parameters(paramLabel = "RECALL", description = RECALL) String recall,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         return change(RecallCalls.resume(recall), appliance, answer);
     }
 
-    @Command(description = {"Gives up what is not here yet. What is here stays.",
-            "Restores from an archive class that were asked for are paid all the same."}, footer = {"%nExamples:",
+    @Command(description = {"Cancels a recall. Objects already recalled stay local.",
+            "Archive retrievals that were already requested are still charged."}, footer = {"%nExamples:",
                     "  spillway recalls cancel 01a29a3997b489705affba78c1d0782d"})
     int cancel(@Parameters(paramLabel = "RECALL", description = RECALL) String recall,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {

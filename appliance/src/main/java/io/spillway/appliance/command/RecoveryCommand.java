@@ -19,8 +19,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(name = "recovery", description = {
-        "Checks and renews the recovery key. With it and a target alone, \"spillway restore\" brings a lost node back; without"
-                + " it nobody can read encrypted backups.",
+        "Checks and rotates the recovery key, which \"spillway restore\" needs to read encrypted backups.",
         "It is shown once, when the first encrypted target is added. Keep it on paper or in a vault, never on the node."}, synopsisSubcommandLabel = "(check | renew)", footer = {
                 "%nExamples:", "  spillway recovery check", "  spillway recovery renew"})
 final class RecoveryCommand {
@@ -31,7 +30,7 @@ final class RecoveryCommand {
     }
 
     @Command(description = {
-            "Tells whether a recovery key is the right one. It asks for the key, or reads it from standard input.",
+            "Checks a recovery key. Prompts for the key, or reads it from standard input.",
             "The key itself is not sent to the appliance. \"spillway status\" reminds you until this has succeeded once."}, footer = {
                     "%nExamples:", "  spillway recovery check",
                     "  spillway recovery check --recovery-key /mnt/usb/key"})
@@ -48,15 +47,14 @@ final class RecoveryCommand {
     }
 
     @Command(description = {
-            "Makes another recovery key and shows it once. When you have confirmed it, the former one opens nothing any more.",
-            "Keys are wrapped again in every target; no data is written again."}, footer = {"%nExamples:",
+            "Creates a new recovery key and shows it once. The old key stops working when you confirm the new one.",
+            "Keys are re-wrapped in every target; no object data is rewritten."}, footer = {"%nExamples:",
                     "  spillway recovery renew"})
     int renew(@Mixin Confirmation confirmation, @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer)
             throws Exception {
         try (AdminClient client = appliance.connect()) {
             confirmation.require(
-                    "The recovery key that you have now will open nothing any more, once you have confirmed the"
-                            + " new one.");
+                    "The current recovery key stops working once you confirm the new one.");
             String answered = client.json(AccessCalls.rotateRecoveryKey());
             RecoveryAnswer renewed = AdminClient.read(answered, RecoveryAnswer.class);
             answer.print(out, answered, () -> shown(String.valueOf(renewed.recoveryKey()))
@@ -68,9 +66,10 @@ final class RecoveryCommand {
     /** A new recovery key, for people. */
     static String shown(String key) {
         return "%n    %s%n%n".formatted(key)
-                + Paragraph.of("This is the recovery key. It is shown only now. Write it down"
-                        + " and keep it away from this node: if the node is lost, nobody can read its encrypted backups and objects"
-                        + " without it. Then check what you wrote: spillway recovery check");
+                + Paragraph.of(
+                        "This is the recovery key. It is shown only now. Write it down and keep it away from this node: if"
+                                + " the node is lost, its encrypted backups and objects cannot be read without it. Then check what you"
+                                + " wrote: spillway recovery check");
     }
 
     /** Reads a key that was kept in a file. */

@@ -42,13 +42,13 @@ final class RentedSiteCommands {
 
     /** Which site, and where its machine is. */
     static final class Rented {
-        @Parameters(paramLabel = "NAME", description = "What the site is called here: 1 to 63 letters, digits, - and _")
+        @Parameters(paramLabel = "NAME", description = "The site's name: 1 to 63 letters, digits, - and _")
         private String name = "";
 
-        @Option(names = "--provider", paramLabel = "CLOUD", defaultValue = "ec2", description = "The cloud that has the machine: ec2, which is Amazon's.")
+        @Option(names = "--provider", paramLabel = "CLOUD", defaultValue = "ec2", description = "The cloud provider: ec2 (Amazon EC2).")
         private String provider = "";
 
-        @Option(names = "--region", paramLabel = "REGION", description = "The cloud's region, such as eu-west-1; without it, that of the cloud's own tools.")
+        @Option(names = "--region", paramLabel = "REGION", description = "The region, such as eu-west-1 (default: the one configured for the provider's tools).")
         private Optional<String> region = Optional.empty();
 
         @Mixin
@@ -65,8 +65,8 @@ final class RentedSiteCommands {
         private int run(Work work) throws Exception {
             if (!name.matches("[A-Za-z0-9][A-Za-z0-9_-]{0,62}")) {
                 throw new RefusedException(
-                        "\"" + name + "\" is no name of a site; write 1 to 63 letters, digits, - and _,"
-                                + " a letter or digit first");
+                        "\"" + name
+                                + "\" is not a valid site name; write 1 to 63 letters, digits, - and _, a letter or digit first");
             }
             try (AdminClient client = appliance.connect();
                     Progress progress = new Progress(spec.commandLine().getErr());
@@ -87,30 +87,31 @@ final class RentedSiteCommands {
     }
 
     @Command(name = "launch", description = {
-            "Starts a machine in a cloud that installs this very build and follows this site.",
-            "It says first what that costs, and asks. If it breaks, run it again: it goes on from there.",
-            "It needs your credentials of the cloud, as its own tools find them. This site makes all connections between the two."}, footer = {
+            "Launches a cloud instance that runs this build as the secondary site.",
+            "Shows the cost and asks for confirmation. After a failure, run it again to resume.",
+            "Uses the cloud credentials configured for the provider's tools. This site opens all connections between the sites."}, footer = {
                     "%nExample:",
-                    "  spillway site launch cloud --provider ec2 --region eu-west-1 --type t3.large --volume 200GB --buckets 'raw-*'"})
+                    "  spillway site launch cloud --provider ec2 --region eu-west-1 --type t3.large \\",
+                    "      --volume 200GB --buckets 'raw-*'"})
     static final class LaunchCommand implements Callable<Integer> {
         private final PrintWriter out;
 
         @Mixin
         private Rented rented = new Rented();
 
-        @Option(names = "--type", required = true, paramLabel = "TYPE", description = "The cloud's name of the machine's size, such as t3.large.")
+        @Option(names = "--type", required = true, paramLabel = "TYPE", description = "The instance type, such as t3.large.")
         private String type = "";
 
-        @Option(names = "--volume", required = true, paramLabel = "SIZE", description = "The machine's disk, such as 200GB. It holds all that is replicated, and the system.")
+        @Option(names = "--volume", required = true, paramLabel = "SIZE", description = "The disk size, such as 200GB, for the replicated data and the operating system.")
         private String volume = "";
 
-        @Option(names = "--buckets", paramLabel = "PATTERN", description = "Which buckets it gets, as with \"spillway site replicate\".")
+        @Option(names = "--buckets", paramLabel = "PATTERN", description = "The buckets to replicate, as with \"spillway site replicate\".")
         private List<String> patterns = List.of();
 
-        @Option(names = "--from", paramLabel = "ADDRESS", description = "From where this site's calls come, such as 203.0.113.7/32. Nobody else reaches the machine. Without it, the cloud is asked.")
+        @Option(names = "--from", paramLabel = "ADDRESS", description = "This site's source addresses, such as 203.0.113.7/32; all others are blocked (default: detected through the provider).")
         private Optional<String> from = Optional.empty();
 
-        @Option(names = "--package", paramLabel = "FILE", description = "A package of Spillway, such as one for another kind of processor; without it, this very build.")
+        @Option(names = "--package", paramLabel = "FILE", description = "The Spillway package to install, such as one for another CPU architecture (default: this build).")
         private Optional<Path> file = Optional.empty();
 
         @Mixin
@@ -129,7 +130,7 @@ final class RentedSiteCommands {
             SiteAnswer now = site(appliance);
             if (now.name() != null && !now.name().equals(rented.name)) {
                 throw new RefusedException("this site has a second one already, " + now.name()
-                        + "; first part them with: spillway site remove");
+                        + "; first unpair them with: spillway site remove");
             }
             boolean exists = instance.exists();
             if (now.name() != null && !exists) {
@@ -174,9 +175,9 @@ final class RentedSiteCommands {
                 now = site(appliance);
             }
             progress.close();
-            out.println("site " + rented.name + " follows, at " + now.endpoint() + (now.patterns().isEmpty()
-                    ? "; say what it gets with: spillway site replicate --buckets 'raw-*'"
-                    : "; see how far it is with: spillway site status"));
+            out.println("site " + rented.name + " is the secondary, at " + now.endpoint() + (now.patterns().isEmpty()
+                    ? "; select its buckets with: spillway site replicate --buckets 'raw-*'"
+                    : "; see the progress with: spillway site status"));
             out.flush();
         }
 
@@ -187,15 +188,15 @@ final class RentedSiteCommands {
             throws UnreachableException, RefusedException {
         SiteAnswer now = site(appliance);
         if (name.equals(now.name()) && !now.role().equals("WRITES")) {
-            throw new RefusedException("clients write at site " + name
-                    + "; first take the writes back, with: spillway site promote");
+            throw new RefusedException("site " + name + " is the primary; fail back first with: spillway site promote");
         }
         return now;
     }
 
     @Command(name = "stop", description = {
-            "Stops the machine of a site that was launched. Its disk stays, and costs; the machine does not.",
-            "Changes wait here until it is started again. Refused while clients write there."}, footer = {"%nExample:",
+            "Stops a launched site's instance. Its disk is kept and still charged.",
+            "Changes queue here until it is started again. Refused while that site is the primary."}, footer = {
+                    "%nExample:",
                     "  spillway site stop cloud"})
     static final class StopCommand implements Callable<Integer> {
         private final PrintWriter out;
@@ -219,8 +220,8 @@ final class RentedSiteCommands {
     }
 
     @Command(name = "start", description = {
-            "Starts the machine of a site again that was stopped, and calls it at its new address.",
-            "Run it too when this site has another address than before: the machine lets in only that."}, footer = {
+            "Starts a stopped site's instance, and connects to its new address.",
+            "Also run it when this site's address changes, to update the instance's firewall."}, footer = {
                     "%nExample:", "  spillway site start cloud"})
     static final class StartCommand implements Callable<Integer> {
         private final PrintWriter out;
@@ -228,7 +229,7 @@ final class RentedSiteCommands {
         @Mixin
         private Rented rented = new Rented();
 
-        @Option(names = "--from", paramLabel = "ADDRESS", description = "From where this site's calls come, such as 203.0.113.7/32. Without it, the cloud is asked.")
+        @Option(names = "--from", paramLabel = "ADDRESS", description = "This site's source addresses, such as 203.0.113.7/32 (default: detected through the provider).")
         private Optional<String> from = Optional.empty();
 
         StartCommand(PrintWriter out) {
@@ -240,22 +241,22 @@ final class RentedSiteCommands {
             return rented.run((appliance, instance, progress) -> {
                 if (!rented.name.equals(site(appliance).name())) {
                     throw new RefusedException(
-                            "site " + rented.name + " has not joined yet; go on with: spillway site launch "
+                            "site " + rented.name + " has not joined yet; continue with: spillway site launch "
                                     + rented.name);
                 }
                 String endpoint = instance.start(from);
                 appliance.execute(SiteCalls.setEndpoint(endpoint));
                 progress.close();
                 out.println("site " + rented.name + " runs, at " + endpoint
-                        + "; see how far it is with: spillway site status");
+                        + "; see the progress with: spillway site status");
                 out.flush();
             });
         }
     }
 
     @Command(name = "terminate", description = {
-            "Removes the machine of a site that was launched, with its disk and all that it holds, and parts the two sites.",
-            "Refused while clients write there."}, footer = {"%nExample:", "  spillway site terminate cloud"})
+            "Terminates a launched site's instance, deletes its disk and data, and unpairs the sites.",
+            "Refused while that site is the primary."}, footer = {"%nExample:", "  spillway site terminate cloud"})
     static final class TerminateCommand implements Callable<Integer> {
         private final PrintWriter out;
 
@@ -279,9 +280,9 @@ final class RentedSiteCommands {
                 }
                 confirmation.require("The machine of site " + rented.name
                         + " and its disk will be removed, with every copy that is there." + (paired
-                                ? " It was heard of last at " + now.heard()
+                                ? " The last contact was at " + now.heard()
                                         + ". If clients wrote there since, those writes are lost."
-                                : " It does not follow this site.")
+                                : " It is not this site's secondary.")
                         + SiteCommand.reliedOn(now));
                 if (paired) {
                     // First: if the rest breaks, this command finds the machine again, and nothing calls it meanwhile.

@@ -40,11 +40,13 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 @Command(name = "restore", description = {
-        "Brings a lost node back from the backups in one of its targets, and says what it could not bring.",
-        "The data directory must be empty. The target is taken over, so that the lost node, should it come back, can"
-                + " change nothing in it any more; the command asks before that.",
-        "With --rehearse it only reads the target, while the node goes on working, and says what a restore would bring"
-                + " and how long it would take."}, footer = {"%nExamples:",
+        "Rebuilds a lost appliance from the backups in one of its targets, and reports what could not be"
+                + " restored.%nFor a dead node of a cluster that still has a quorum, use \"spillway cluster replace\""
+                + " instead: a restore would stop the surviving nodes from writing to the target.",
+        "The data directory must be empty. After confirmation, the restore takes over the target, so that"
+                + " the old appliance can no longer change it.",
+        "--rehearse only reads the target, and is safe while the appliance runs. It reports what a restore"
+                + " would recover and how long it would take."}, footer = {"%nExamples:",
                         "  spillway restore --rehearse --from archive --type directory --path /mnt/archive \\",
                         "      --data /tmp/rehearsal",
                         "  spillway restore --from archive --type directory --path /mnt/archive --data /srv/spillway",
@@ -52,7 +54,7 @@ import picocli.CommandLine.Spec;
                         "      --credentials ~/.aws/archive-credentials --data /srv/spillway \\",
                         "      --recovery-key /mnt/keys/recovery --master-key /mnt/keys/master.key"})
 final class RestoreCommand implements Callable<Integer> {
-    @Option(names = "--from", required = true, paramLabel = "NAME", description = "What the lost node called the target.")
+    @Option(names = "--from", required = true, paramLabel = "NAME", description = "The target's name in the lost appliance.")
     private String name = "";
 
     @Mixin
@@ -61,19 +63,19 @@ final class RestoreCommand implements Callable<Integer> {
     @Mixin
     private final ConfigurationOptions options = new ConfigurationOptions();
 
-    @Option(names = "--master-key", paramLabel = "FILE", description = "A copy of the lost node's master.key; with it, access keys and credentials of targets stay.")
+    @Option(names = "--master-key", paramLabel = "FILE", description = "A copy of the lost master.key, to keep access keys and target credentials.")
     private Optional<Path> masterKey = Optional.empty();
 
-    @Option(names = "--recovery-key", paramLabel = "FILE", description = "A file with the lost node's recovery key, without which encrypted backups cannot be read.")
+    @Option(names = "--recovery-key", paramLabel = "FILE", description = "A file with the recovery key, which is required for encrypted backups.")
     private Optional<Path> recoveryKey = Optional.empty();
 
-    @Option(names = "--without-recovery-key", description = "Restore from a plain target though nobody has the recovery key, and give up what is encrypted in others.")
+    @Option(names = "--without-recovery-key", description = "Restore from an unencrypted target without the recovery key, abandoning encrypted data in other targets.")
     private boolean withoutRecoveryKey;
 
-    @Option(names = "--trust-plain-backups", description = "Use backups that are not encrypted though the target is, because encryption was off there when they were made.")
+    @Option(names = "--trust-plain-backups", description = "Accept unencrypted backups in an encrypted target, made while its encryption was off.")
     private boolean trustPlainBackups;
 
-    @Option(names = "--rehearse", description = "Change nothing outside the data directory, which is emptied again but for the list of objects that would be lost.")
+    @Option(names = "--rehearse", description = "Dry run: change nothing outside the data directory, and leave in it only the list of objects that would be lost.")
     private boolean rehearse;
 
     @Mixin
@@ -205,7 +207,7 @@ final class RestoreCommand implements Callable<Integer> {
                     .map(RestoreProblems::sentence).forEach(problems::add);
             if (!rebuilt.dropped().accessKeys().isEmpty()) {
                 problems.add(
-                        "%s, sealed with the lost master key; make new ones with: spillway key"
+                        "%s, encrypted with the lost master key; make new ones with: spillway key"
                                 .formatted(Plural.count(rebuilt.dropped().accessKeys().size(), "access key"))
                                 + " create --account NAME");
             }
@@ -224,8 +226,9 @@ final class RestoreCommand implements Callable<Integer> {
             restored.report().rebuilt().dropped().targets().keySet().stream()
                     .filter(name -> !told.contains(name) && !name.equals(restored.from()))
                     .forEach(name -> problems
-                            .add("target " + name + ", whose credentials were sealed with the lost master"
-                                    + " key; add it again: spillway target add " + name));
+                            .add("target " + name
+                                    + ", whose credentials were encrypted with the lost master key; add it again: spillway target add "
+                                    + name));
         }
 
         private static String sentence(Finding finding) {
@@ -236,7 +239,7 @@ final class RestoreCommand implements Callable<Integer> {
                         + " of account "
                         + account + ", which is newer than the namespace's copy; its storage policy is the namespace's";
                 case Finding.Superseded(var _, var account, var name) -> "an emptied former bucket " + name
-                        + " of account " + account + ", whose name was given anew; what is left of it is collected";
+                        + " of account " + account + ", whose name was reused; what is left of it is collected";
                 case Finding.LeftOut(var container, var account, var name) ->
                     "bucket " + name + " (reference " + container
                             + " of account " + account

@@ -17,8 +17,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "services", description = {
-        "Shows all nodes and volumes with their scores, and why they have them.",
-        "100 is best. What has 0 gets no new bytes, or is not read while there is another copy."}, synopsisSubcommandLabel = "[lock | drain | decommission | lost | unlock]", footer = {
+        "Shows all nodes and volumes with their health scores and the reasons for them.",
+        "100 is best. At 0, a node or volume gets no new data, or is read only if there is no other replica."}, synopsisSubcommandLabel = "[lock | drain | decommission | lost | unlock]", footer = {
                 "%nExamples:", "  spillway services", "  spillway services drain 0b1c7f0e-8f0e-4a57-9b58-3a3f1d1f6b11"})
 final class ServicesCommand implements Callable<Integer> {
 
@@ -53,26 +53,27 @@ final class ServicesCommand implements Callable<Integer> {
                     volume.copies() == null ? "-" : volume.copies(),
                     (volume.folder().isEmpty() ? "" : volume.folder() + ": ") + volume.why());
         }
-        return nodes + "\n" + volumes + "\n" + Paragraph.of("PARTS are of objects, as of the last look at all copies.");
+        return nodes + "\n" + volumes + "\n"
+                + Paragraph.of("PARTS counts parts of objects, as of the last repair scan.");
     }
 
     @Command(name = "lock", description = {"Keeps the score of a node or volume at 0, or at --score.",
-            "For work on a node: new bytes go elsewhere, load balancers that ask /health/ready send nobody there,",
-            "and another node leads."}, footer = {"%nExample:",
+            "Use it for maintenance: new data goes elsewhere, /health/ready tells load balancers to avoid the node,",
+            "and another node becomes the leader."}, footer = {"%nExample:",
                     "  spillway services lock 0b1c7f0e-8f0e-4a57-9b58-3a3f1d1f6b11"})
-    int lock(@Parameters(paramLabel = "ID", description = "Of the node or volume, as \"services\" lists it.") String id,
-            @Option(names = "--score", paramLabel = "0..100", defaultValue = "0", description = "What the scores are at most. Default: ${DEFAULT-VALUE}") int score,
+    int lock(@Parameters(paramLabel = "ID", description = "The node or volume, as \"services\" lists it.") String id,
+            @Option(names = "--score", paramLabel = "0..100", defaultValue = "0", description = "The maximum score. Default: ${DEFAULT-VALUE}") int score,
             @Mixin ApplianceOptions appliance) throws Exception {
         return mark(id, Map.of("mark", "locked", "score", score), appliance,
-                id + " is locked. Take it back with: spillway services unlock " + id);
+                id + " is locked. Undo this with: spillway services unlock " + id);
     }
 
     @Command(name = "drain", description = {
-            "Empties a node or volume: nothing new comes there, and what is there moves to others.",
+            "Drains a node or volume: it gets no new data, and its replicas move elsewhere.",
             "\"services\" shows how much is left."}, footer = {"%nExample:",
                     "  spillway services drain 0b1c7f0e-8f0e-4a57-9b58-3a3f1d1f6b11"})
     int drain(
-            @Parameters(paramLabel = "ID", description = "Of the node or volume, as \"services\" lists it.") String id,
+            @Parameters(paramLabel = "ID", description = "The node or volume, as \"services\" lists it.") String id,
             @Mixin ApplianceOptions appliance) throws Exception {
         return mark(id, Map.of("mark", "draining"), appliance, id
                 + " is being emptied. \"spillway services\" shows how much is left. To use it again: spillway services unlock "
@@ -80,10 +81,10 @@ final class ServicesCommand implements Callable<Integer> {
     }
 
     @Command(name = "decommission", description = {
-            "Empties a node, which then leaves the others by itself; or a volume, which can be taken out then."}, footer = {
+            "Drains a node, which then leaves the cluster, or a volume, which can then be removed."}, footer = {
                     "%nExample:", "  spillway services decommission 0b1c7f0e-8f0e-4a57-9b58-3a3f1d1f6b11"})
     int decommission(
-            @Parameters(paramLabel = "ID", description = "Of the node or volume, as \"services\" lists it.") String id,
+            @Parameters(paramLabel = "ID", description = "The node or volume, as \"services\" lists it.") String id,
             @Mixin ApplianceOptions appliance) throws Exception {
         return mark(id, Map.of("mark", "decommissioned"), appliance, id
                 + " is being emptied. When \"spillway services\" shows no parts of objects there, a node leaves by itself. Take a volume"
@@ -91,20 +92,20 @@ final class ServicesCommand implements Callable<Integer> {
     }
 
     @Command(name = "lost", description = {
-            "Says that a volume will not come back. What it had is made anew from other copies at once.",
-            "What only it had is lost. It asks before that."}, footer = {"%nExample:",
+            "Declares a volume permanently lost, and starts rebuilding its replicas.",
+            "Data stored only on that volume is lost. Asks for confirmation."}, footer = {"%nExample:",
                     "  spillway services lost 0b1c7f0e-8f0e-4a57-9b58-3a3f1d1f6b11"})
     int lost(@Parameters(paramLabel = "VOLUME", description = "The volume, as \"services\" lists it.") String id,
             @Mixin Confirmation confirmation, @Mixin ApplianceOptions appliance) throws Exception {
         confirmation.require("Copies on volume " + id + " are given up. What has no copy elsewhere is lost.");
         return mark(id, Map.of("mark", "lost"), appliance,
-                "volume " + id + " is given up, and its copies are made anew; see: spillway jobs");
+                "volume " + id + " is declared lost, and its replicas are being rebuilt; see: spillway jobs");
     }
 
-    @Command(name = "unlock", description = "Takes back lock, drain, decommission or lost.", footer = {"%nExample:",
+    @Command(name = "unlock", description = "Undoes lock, drain, decommission or lost.", footer = {"%nExample:",
             "  spillway services unlock 0b1c7f0e-8f0e-4a57-9b58-3a3f1d1f6b11"})
     int unlock(
-            @Parameters(paramLabel = "ID", description = "Of the node or volume, as \"services\" lists it.") String id,
+            @Parameters(paramLabel = "ID", description = "The node or volume, as \"services\" lists it.") String id,
             @Mixin ApplianceOptions appliance) throws Exception {
         try (AdminClient client = appliance.connect()) {
             client.execute(ClusterCalls.unmark(id));

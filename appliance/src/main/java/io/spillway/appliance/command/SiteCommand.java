@@ -28,9 +28,9 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "site", description = {"Pairs this appliance with another one that follows it.",
-        "Clients write at one of the two and can read at both. If the first is lost, one command has the other take the writes."}, synopsisSubcommandLabel = "(invite | add | move | replicate | status | verify | drill | promote | fail-back | left-behind | remove | launch | start | stop | terminate)", footer = {
-                "%nExamples:", "  spillway site invite                    (at the site that is to follow)",
+@Command(name = "site", description = {"Manages asynchronous replication to a second site.",
+        "Clients write to the primary and can read from both sites. Failover is manual: see \"spillway site promote\"."}, synopsisSubcommandLabel = "(invite | add | move | replicate | status | verify | drill | promote | fail-back | left-behind | remove | launch | start | stop | terminate)", footer = {
+                "%nExamples:", "  spillway site invite                    (on the future secondary)",
                 "  spillway site add cloud --endpoint https://b.example.com:9320 --invitation ABCDE-...",
                 "  spillway site replicate --buckets 'raw-*'", "  spillway site status"})
 final class SiteCommand {
@@ -44,8 +44,8 @@ final class SiteCommand {
     }
 
     @Command(name = "invite", description = {
-            "Has this appliance, which must not have buckets yet, wait for another one that it is to follow.",
-            "It prints an invitation, which is good for an hour and once. From then on, access keys are those of the other site."}, footer = {
+            "Prepares this appliance to become a secondary site. It must have no buckets.",
+            "Prints a single-use invitation, valid for an hour. After pairing, this site uses the primary's access keys."}, footer = {
                     "%nExample:", "  spillway site invite"})
     int invite(
             @Option(names = "--invitation", paramLabel = "TOKEN", description = "Use this token, which the other site knows already; at least 20 characters.") @Nullable String token,
@@ -75,26 +75,26 @@ final class SiteCommand {
     }
 
     @Command(name = "add", description = {
-            "Adds a site that waits for this one. It follows from now on, and this site calls it.",
-            "What is said between the two is sealed, also where the address begins with http://."}, footer = {
+            "Pairs with the site that issued an invitation, which becomes the secondary. This site opens the connections.",
+            "Traffic between the sites is encrypted, even with an http:// endpoint."}, footer = {
                     "%nExample:",
                     "  spillway site add cloud --endpoint https://b.example.com:9320 --invitation ABCDE-FGHJK-LMNPQ-RSTUV-WXYZ2"})
-    int add(@Parameters(paramLabel = "NAME", description = "What it is called here: 1 to 63 letters, digits, - and _") String name,
-            @Option(names = "--endpoint", required = true, paramLabel = "URL", description = "Its S3 port. Of several nodes, one for each, with commas between them.") String endpoint,
-            @Option(names = "--invitation", required = true, paramLabel = "TOKEN", description = "What \"spillway site invite\" printed there.") String token,
-            @Option(names = "--as", paramLabel = "NAME", defaultValue = "primary", description = "What this site is called there: primary, if not given.") String self,
+    int add(@Parameters(paramLabel = "NAME", description = "The other site's name: 1 to 63 letters, digits, - and _") String name,
+            @Option(names = "--endpoint", required = true, paramLabel = "URL", description = "Its S3 endpoint. For a cluster, one per node, separated by commas.") String endpoint,
+            @Option(names = "--invitation", required = true, paramLabel = "TOKEN", description = "The invitation that \"spillway site invite\" printed there.") String token,
+            @Option(names = "--as", paramLabel = "NAME", defaultValue = "primary", description = "This site's name at the other site (default: primary).") String self,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         try (AdminClient client = appliance.connect()) {
             answer.print(out, client, SiteCalls.add(name, endpoint, token, self), site -> "site " + site.name()
-                    + " follows; say what it gets with: spillway site replicate --buckets 'raw-*'\n");
+                    + " is now the secondary; select its buckets with: spillway site replicate --buckets 'raw-*'\n");
         }
         return ExitCode.DONE;
     }
 
-    @Command(name = "move", description = "Calls the other site at another address from now on, such as that of an instance that was started again.", footer = {
+    @Command(name = "move", description = "Changes the other site's endpoint, for example after its instance restarted.", footer = {
             "%nExample:", "  spillway site move http://203.0.113.7:9320"})
     int move(
-            @Parameters(paramLabel = "URL", description = "Its S3 port. Of several nodes, one for each, with commas between them.") String endpoint,
+            @Parameters(paramLabel = "URL", description = "Its S3 endpoint. For a cluster, one per node, separated by commas.") String endpoint,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         try (AdminClient client = appliance.connect()) {
             answer.print(out, client, SiteCalls.setEndpoint(endpoint),
@@ -104,18 +104,22 @@ final class SiteCommand {
     }
 
     @Command(name = "replicate", description = {
-            "Says which buckets the other site gets, instead of those that it got until now.",
-            "It gets all that they hold, and then each change. It keeps what it has of a bucket that is no longer named, and no later delete reaches that.",
-            "--end takes single buckets out, also where a pattern or a policy names them. Only --again takes them back.",
-            "So it is with buckets in which a policy has deleted objects because the other site keeps them (requires)."}, footer = {
+            "Selects the buckets to replicate, replacing the previous selection.",
+            "Existing objects are copied first, then each change. The secondary keeps its copy of a"
+                    + " deselected bucket, and later deletes do not reach it.",
+            "--end excludes a bucket even if a pattern or policy selects it. Only --again includes it again.",
+            "The same applies to buckets in which a policy deleted objects because the secondary keeps them (requires)."}, footer = {
                     "%nExamples:", "  spillway site replicate --buckets 'raw-*' --buckets photos",
                     "  spillway site replicate --buckets '*'", "  spillway site replicate --end archive"})
     int replicate(
-            @Option(names = "--to", paramLabel = "NAME", description = "The other site; there is one.") @Nullable String name,
-            @Option(names = "--buckets", paramLabel = "PATTERN", description = "Names of buckets; * is any text. Give it several times for several patterns.") @Nullable List<String> patterns,
-            @Option(names = "--strict", paramLabel = "PATTERN", description = "Of these, buckets in which no change may pass an earlier one, such as backup repositories, whose small files point to large ones. An object that cannot be sent holds up all that came later there.") @Nullable List<String> strict,
-            @Option(names = "--again", paramLabel = "BUCKET", description = "Replicates this bucket again, after --end or after a policy relied on its copy. What was deleted here since is deleted there too, for good.") @Nullable List<String> again,
-            @Option(names = "--end", paramLabel = "BUCKET", description = "Replicates this bucket no longer, whatever names it. The other site keeps its copy. Give it several times for several buckets.") @Nullable List<String> ended,
+            @Option(names = "--to", paramLabel = "NAME", description = "The other site's name.") @Nullable String name,
+            @Option(names = "--buckets", paramLabel = "PATTERN", description = "Bucket names; * matches any text. May be repeated.") @Nullable List<String> patterns,
+            @Option(names = "--strict", paramLabel = "PATTERN", description = "Selected buckets to replicate in strict order, such as backup repositories whose index files"
+                    + " refer to data files. An object that cannot be sent blocks all later changes in its bucket.") @Nullable List<String> strict,
+            @Option(names = "--again", paramLabel = "BUCKET", description = "Replicates this bucket again, after --end or after a policy relied on its copy. Objects deleted"
+                    + " here since then are permanently deleted there too.") @Nullable List<String> again,
+            @Option(names = "--end", paramLabel = "BUCKET", description = "Stops replicating this bucket, even if a pattern or policy selects it. The secondary keeps its"
+                    + " copy. May be repeated.") @Nullable List<String> ended,
             @Mixin Confirmation confirmation, @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer)
             throws Exception {
         try (AdminClient client = appliance.connect()) {
@@ -139,16 +143,16 @@ final class SiteCommand {
             }
             String consequences = (ending(client, buckets) + (again == null
                     ? ""
-                    : " The other site will hold the same of " + String.join(", ", again)
-                            + " as this one. What was deleted here since it kept its copy is deleted there too,"
-                            + " for good."))
+                    : " The other site's copy of " + String.join(", ", again)
+                            + " will match this site's. Objects deleted here since replication ended will be"
+                            + " permanently deleted there too."))
                     .strip();
             if (!consequences.isEmpty()) {
                 confirmation.require(consequences);
             }
             answer.print(out, client, SiteCalls.replicate(buckets),
                     site -> "site " + site.name() + " gets the buckets " + String.join(", ", site.patterns())
-                            + "; see how far it is with: spillway site status\n" + kept(site));
+                            + "; see the progress with: spillway site status\n" + kept(site));
         }
         return ExitCode.DONE;
     }
@@ -177,10 +181,10 @@ final class SiteCommand {
     }
 
     @Command(name = "status", aliases = "list", description = {
-            "Shows how the two sites do: who takes the writes, up to which time the other one is complete,"
-                    + " and what is missing there and why."}, footer = {"%nExample:", "  spillway site status"})
+            "Shows each site's role, the replication lag, and what the secondary is missing and why."}, footer = {
+                    "%nExample:", "  spillway site status"})
     int status(
-            @Option(names = "--late", description = "Name up to a hundred late objects of each bucket, and not ten in all.") boolean late,
+            @Option(names = "--late", description = "List up to 100 late objects per bucket, instead of 10 in total.") boolean late,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         try (AdminClient client = appliance.connect()) {
             answer.print(out, client, SiteCalls.status(), site -> text(site, late ? Integer.MAX_VALUE : SHOWN));
@@ -188,26 +192,30 @@ final class SiteCommand {
         return ExitCode.DONE;
     }
 
-    @Command(name = "promote", description = {"Has this site take the writes.",
-            "The other site is asked first: it ends its writes, sends the rest, and follows. Nothing is missing then.",
-            "If it does not answer, --lost takes the writes without it. What had not come by then is missing here. When the other site is back, it follows, and what it alone had is kept there: spillway site left-behind list shows it.",
-            "A site that is cut off from this one alone goes on taking writes of its clients. Make sure that they cannot reach it."}, footer = {
+    @Command(name = "promote", description = {"Fails over: promotes this site to primary.",
+            "In a planned failover, the primary stops accepting writes, sends its remaining changes and"
+                    + " becomes the secondary. No data is lost.",
+            "If the primary is unreachable, --lost forces the failover, without the writes that were not yet"
+                    + " replicated. When the old primary returns, it becomes the secondary and keeps those writes: see"
+                    + " \"spillway site left-behind list\".",
+            "Split brain: an isolated primary keeps accepting writes. Block client access to it first."}, footer = {
                     "%nExamples:", "  spillway site promote", "  spillway site promote --lost"})
-    int promote(@Option(names = "--lost", description = "The other site is gone, and is not asked.") boolean lost,
+    int promote(@Option(names = "--lost", description = "Fail over without contacting the other site.") boolean lost,
             @Mixin Confirmation confirmation, @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer)
             throws Exception {
         try (AdminClient client = appliance.connect()) {
             SiteAnswer now = client.call(SiteCalls.status());
             if (!lost && now.name() != null && !now.role().equals("WRITES")) {
                 confirmation
-                        .require("Site " + now.name() + " ends its writes, sends the rest, and follows. Nothing will be"
-                                + " missing here. Clients get 503 for a moment, and have to write here then.");
+                        .require("Site " + now.name()
+                                + " stops accepting writes, sends its remaining changes, and becomes the secondary. No"
+                                + " data is lost. Clients get 503 briefly, and must then write here.");
             }
             if (lost && now.name() != null) {
                 long late = now.buckets().stream().mapToLong(BucketAnswer::late).sum();
                 confirmation.require((isBegun(now)
-                        ? "This site is complete up to " + second(now.complete()) + "; what site " + now.name()
-                                + " took after that is missing here"
+                        ? "This site is complete up to " + second(now.complete()) + "; later writes at site "
+                                + now.name() + " are missing here"
                         : "This site has not got everything of site " + now.name() + " yet; the rest is missing here")
                         + (late == 0
                                 ? "."
@@ -217,14 +225,15 @@ final class SiteCommand {
             }
             Map<String, Object> promotion = new HashMap<>(Map.of("lost", lost));
             answer.print(out, client, SiteCalls.promote(promotion),
-                    site -> "this site takes the writes now; send the clients here\n");
+                    site -> "this site is now the primary; send the clients here\n");
         }
         return ExitCode.DONE;
     }
 
     @Command(name = "fail-back", description = {
-            "Has this site take the writes again, after both sites were compared. Clients write at the other one meanwhile.",
-            "It goes on only if nothing differs and nothing is missing here, and prints the certificate."}, footer = {
+            "Fails back: compares the sites, then makes this site the primary again. Clients keep writing"
+                    + " during the comparison.",
+            "Proceeds only if nothing differs or is missing here, and prints the verification report."}, footer = {
                     "%nExample:", "  spillway site fail-back"})
     int failBack(@Mixin Confirmation confirmation, @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer)
             throws Exception {
@@ -232,14 +241,15 @@ final class SiteCommand {
             SiteAnswer now = client.call(SiteCalls.status());
             if ("FOLLOWS".equals(now.role()) && now.left() > 0) {
                 confirmation.require(now.left() + " objects were left behind here when site " + now.name()
-                        + " was chosen, and nobody has decided over them. Later, each has to be taken by its key. Better"
-                        + " decide before, at site " + now.name() + ", with: spillway site left-behind list");
+                        + " was promoted, and are still unresolved. After failback, each has to be taken by its key."
+                        + " Resolve them first, at site " + now.name() + ", with: spillway site left-behind list");
             } else if ("FOLLOWS".equals(now.role())) {
                 confirmation
-                        .require("Clients write at site " + now.name() + " now. From then on they have to write here.");
+                        .require(
+                                "Site " + now.name() + " is the primary now. After failback, clients must write here.");
             }
             answer.print(out, client, SiteCalls.failBack(),
-                    proof -> text(proof) + "this site takes the writes now; send the clients here\n");
+                    proof -> text(proof) + "this site is now the primary; send the clients here\n");
         }
         return ExitCode.DONE;
     }
@@ -249,14 +259,15 @@ final class SiteCommand {
         // Where clients write, it is the other site that has not got them whole.
         return names.isEmpty() || !"FOLLOWS".equals(site.role())
                 ? ""
-                : " These buckets had not come whole, and can only be read until the other site is back: "
+                : " These buckets were not fully replicated, and are read-only until the other site is back: "
                         + String.join(", ", names) + ".";
     }
 
     @Command(name = "verify", description = {
-            "Compares the two sites, version by version, and prints a certificate of what they hold. Writes go on meanwhile.",
-            "What differs is sent again. Directory entries and their checksums are compared. Whether the disks still have the bytes, spillway site drill tells of a sample."}, footer = {
-                    "%nExample:", "  spillway site verify --json > certificate.json"})
+            "Compares the two sites, version by version, and prints a verification report. Writes continue.",
+            "Compares metadata and stored checksums, and resends what differs. To read a sample of the data,"
+                    + " use \"spillway site drill\"."}, footer = {
+                            "%nExample:", "  spillway site verify --json > report.json"})
     int verify(@Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         try (AdminClient client = appliance.connect()) {
             String proof = client.json(SiteCalls.verify());
@@ -278,9 +289,10 @@ final class SiteCommand {
     }
 
     @Command(name = "drill", description = {
-            "Has the site that follows prove that it could take the writes, and prints a certificate. Run it at either site.",
-            "There, copies of the buckets' files take writes, and some objects of each bucket are read and compared with their checksums. Replication goes on. If something would be missing, the exit code is 4."}, footer = {
-                    "%nExample:", "  spillway site drill --json > drill.json"})
+            "Tests whether the secondary is ready for a failover, and prints a report. Run it at either site.",
+            "The secondary writes to copies of its metadata and verifies the checksums of sample objects in"
+                    + " each bucket. Replication continues. The exit code is 4 if data would be missing."}, footer = {
+                            "%nExample:", "  spillway site drill --json > drill.json"})
     int drill(@Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         try (AdminClient client = appliance.connect()) {
             String drill = client.json(SiteCalls.drill());
@@ -290,11 +302,11 @@ final class SiteCommand {
     }
 
     private static String text(DrillAnswer drill) {
-        StringBuilder text = new StringBuilder(second(drill.at())).append(": the site that follows ")
-                .append(drill.ready() ? "could take the writes" : "could not take all writes")
+        StringBuilder text = new StringBuilder(second(drill.at())).append(": the secondary ")
+                .append(drill.ready() ? "is ready for failover" : "is not ready for failover")
                 .append(". It was complete up to ").append(second(drill.complete())).append(", with ")
                 .append(drill.keys()).append(" access keys.\n");
-        TextTable table = new TextTable("BUCKET", "TAKES WRITES", "OBJECTS READ", "BYTES");
+        TextTable table = new TextTable("BUCKET", "WRITABLE", "OBJECTS READ", "BYTES");
         drill.buckets().forEach(bucket -> table.add(bucket.name(),
                 !bucket.problems().isEmpty() ? "see below" : bucket.tried() ? "yes" : "not tried", bucket.read(),
                 bucket.bytes()));
@@ -304,11 +316,11 @@ final class SiteCommand {
         return text.toString();
     }
 
-    @Command(name = "remove", description = {"Parts the two sites. Each keeps what it has and takes writes.",
-            "Run it at both."}, footer = {"%nExample:", "  spillway site remove"})
+    @Command(name = "remove", description = {"Unpairs the sites. Each keeps its data and accepts writes.",
+            "Run it at both sites."}, footer = {"%nExample:", "  spillway site remove"})
     int remove(@Mixin Confirmation confirmation, @Mixin ApplianceOptions appliance) throws Exception {
         try (AdminClient client = appliance.connect()) {
-            confirmation.require("This site will no longer follow, nor be followed, and takes writes of its own."
+            confirmation.require("Replication will end, and this site will accept writes independently."
                     + reliedOn(client.call(SiteCalls.status())));
             client.execute(SiteCalls.remove());
         }
@@ -325,16 +337,16 @@ final class SiteCommand {
     /** @param shown how many late objects are named */
     static String text(SiteAnswer site, int shown) {
         if (site.name() == null) {
-            return "this site is alone; to have another one follow it, see: spillway site --help\n";
+            return "this site is not paired; to add a secondary, see: spillway site --help\n";
         }
         if (site.role().equals("RESTORED")) {
-            return "nobody writes here: this site was restored from a backup, and site " + site.name()
-                    + " may have more\n" + (site.problem() == null ? "" : "problem: " + site.problem() + "\n");
+            return "writes are blocked: this site was restored from a backup, and site " + site.name()
+                    + " may have newer data\n" + (site.problem() == null ? "" : "problem: " + site.problem() + "\n");
         }
         StringBuilder text = new StringBuilder(switch (site.role()) {
-            case "WRITES" -> "clients write here; site " + site.name() + " follows";
-            case "HANDS_OVER" -> "it is being settled whether clients write here or at site " + site.name();
-            default -> "clients write at site " + site.name() + "; this one follows";
+            case "WRITES" -> "this site is the primary; site " + site.name() + " is the secondary";
+            case "HANDS_OVER" -> "a failover is in progress between this site and site " + site.name();
+            default -> "site " + site.name() + " is the primary; this site is the secondary";
         }).append(isBegun(site) ? ", complete up to " + second(site.complete()) : ", and is not complete yet")
                 .append('\n');
         if (site.problem() != null) {
@@ -342,7 +354,7 @@ final class SiteCommand {
         }
         if (site.buckets().isEmpty()) {
             return text.append(site.patterns().isEmpty()
-                    ? "no bucket is replicated; choose some where clients write, with: spillway site replicate\n"
+                    ? "no bucket is replicated; select buckets on the primary with: spillway site replicate\n"
                     : "no bucket of those called " + String.join(" or ", site.patterns()) + " is replicated\n")
                     .append(alone(site)).append(kept(site)).toString();
         }

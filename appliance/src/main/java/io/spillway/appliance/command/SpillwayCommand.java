@@ -25,8 +25,8 @@ import picocli.CommandLine.ScopeType;
 import picocli.CommandLine.UnmatchedArgumentException;
 
 /** The whole command line. */
-@Command(name = "spillway", mixinStandardHelpOptions = true, scope = ScopeType.INHERIT, versionProvider = SpillwayCommand.Release.class, synopsisSubcommandLabel = "COMMAND", description = "An object store that tiers cold data to the clouds.", footer = {
-        "%nExit codes: 0 done, 1 failed, 2 wrongly written, 3 no appliance answers, 4 partly done.",
+@Command(name = "spillway", mixinStandardHelpOptions = true, scope = ScopeType.INHERIT, versionProvider = SpillwayCommand.Release.class, synopsisSubcommandLabel = "COMMAND", description = "An object store that tiers cold data to cloud storage.", footer = {
+        "%nExit codes: 0 done, 1 failed, 2 usage error, 3 appliance unreachable, 4 partly done.",
         "%nExamples:", "  spillway serve",
         "  spillway serve --config spillway.yaml --s3 0.0.0.0:9320",
         "  spillway status",

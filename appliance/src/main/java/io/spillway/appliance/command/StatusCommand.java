@@ -26,7 +26,7 @@ import picocli.CommandLine.Mixin;
 import static io.spillway.cluster.api.text.Plural.count;
 
 @Command(name = "status", description = {
-        "Shows the alarms, what is here and in each target, what moved today, and what waits."}, footer = {
+        "Shows alarms, local and tiered usage, today's moves and pending work."}, footer = {
                 "%nExamples:", "  spillway status", "  spillway status --data /srv/spillway --json"})
 final class StatusCommand implements Callable<Integer> {
     /** The whole answer is for one screen; --json has all. */
@@ -84,7 +84,7 @@ final class StatusCommand implements Callable<Integer> {
 
     private static String paused(StatusAnswer status) {
         return status.paused().stream().map(paused -> Paragraph.of(
-                "paused since %s: %s. Nothing moves or expires by it; let it go on with: spillway policy resume"
+                "paused since %s: %s. Nothing moves or expires by it; resume it with: spillway policy resume"
                         .formatted(TIME.format(paused.since()), paused.what())))
                 .collect(Collectors.joining());
     }
@@ -142,12 +142,13 @@ final class StatusCommand implements Callable<Integer> {
             }
             if (target.deadBytes() > 0) {
                 text.append(Paragraph.of(
-                        "%s in %s are needed no more (deleted, moved away or packed anew). They go with their packs, or when tier.erase-within demands it"
-                                .formatted(new DataSize(target.deadBytes()), target.target())));
+                        ("%s in %s are garbage (deleted, moved or repacked). They are removed with their"
+                                + " packs, or by the tier.erase-within deadline")
+                                        .formatted(new DataSize(target.deadBytes()), target.target())));
             }
             if (target.shredded() > 0) {
                 text.append(
-                        Paragraph.of("%s in %s can be read by nobody: the encryption key of their account was destroyed"
+                        Paragraph.of("%s in %s are unreadable: the encryption key of their account was destroyed"
                                 .formatted(count(target.shredded(), "object"), target.target())));
             }
             if (target.givenUpToday() > 0) {
@@ -157,7 +158,7 @@ final class StatusCommand implements Callable<Integer> {
             }
         }
         if (status.recalling() + status.recalledToday() > 0) {
-            text.append("recalled today: %,d; on their way back: %,d%n".formatted(status.recalledToday(),
+            text.append("recalled today: %,d; being recalled: %,d%n".formatted(status.recalledToday(),
                     status.recalling()));
         }
         return text.toString();
@@ -175,6 +176,6 @@ final class StatusCommand implements Callable<Integer> {
         }
         return target.restsUntil() == null
                 ? "they are moved one after the other"
-                : "its budget is used up, and begins anew at " + TIME.format(target.restsUntil());
+                : "its budget is used up, and resets at " + TIME.format(target.restsUntil());
     }
 }

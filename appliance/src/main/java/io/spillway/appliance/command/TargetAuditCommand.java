@@ -22,10 +22,10 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 @Command(name = "audit", description = {
-        "Looks whether a target has every object that is needed, and whether all that it has is needed. No object is removed, only unfinished uploads that nothing here knows of.",
-        "The oldest proofs are renewed, as far as tier.audit-requests and tier.audit-bytes allow. All this also happens by"
-                + " itself, every tier.audit-every.",
-        "The exit code is 4 if something is wrong, or if the rest has to wait."}, footer = {"%nExamples:",
+        "Checks a target for missing and orphaned objects. Deletes no objects; only aborts unknown incomplete uploads.",
+        "Verifies the least recently verified objects, within tier.audit-requests and tier.audit-bytes."
+                + " Audits also run automatically, every tier.audit-every.",
+        "The exit code is 4 if the audit finds a problem or is incomplete."}, footer = {"%nExamples:",
                 "  spillway target audit archive", "  spillway target audit archive --json"})
 final class TargetAuditCommand implements Callable<Integer> {
     /** It ends by itself: at the end, or when its budget is used up. */
@@ -89,15 +89,15 @@ final class TargetAuditCommand implements Callable<Integer> {
         if (audit.movedAnew() > 0) {
             text.append(Paragraph
                     .of(Plural.count(audit.movedAnew(), "object", "was", "were")
-                            + " not in order there; the bytes were still here and move again"));
+                            + " missing or damaged there; the local copies will be moved again"));
         }
         if (audit.repaired() > 0) {
             text.append(
                     Paragraph.of(Plural.count(audit.repaired(), "object", "was", "were")
-                            + " missing or altered in one target of a pair, and written anew from the other"));
+                            + " missing or altered in one target of a pair, and repaired from the other"));
         }
         stray(text, audit.unowned(), "once written by Spillway, and needed by nothing here");
-        stray(text, audit.foreign(), "put there by somebody else");
+        stray(text, audit.foreign(), "not written by Spillway");
         stray(text, audit.locked(), "locked there for longer than tier.erase-within");
         stray(text, audit.refused(), "deleted here, and not removed by the target");
         return text.append(audit.problem() == null

@@ -34,8 +34,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "target", description = {
-        "Adds, lists, probes and removes targets: the clouds and folders that objects are moved to.",
-        "A target never becomes another place; its credentials and class may change."}, synopsisSubcommandLabel = "(accounts | add | audit | evacuate | list | pace | probe | take-over | remove)", footer = {
+        "Adds, lists, probes and removes targets: the cloud buckets and folders that objects are moved to.",
+        "A target's location is fixed; its credentials and storage class can change."}, synopsisSubcommandLabel = "(accounts | add | audit | evacuate | list | pace | probe | take-over | remove)", footer = {
                 "%nExamples:", "  spillway target add archive --type directory --path /mnt/archive",
                 "  spillway target list"})
 final class TargetCommand {
@@ -49,8 +49,8 @@ final class TargetCommand {
         this.out = out;
     }
 
-    @Command(description = {"Claims a place for this cluster and adds it as a target.",
-            "Given again for the same place, it changes credentials and class; nothing has to be restarted."}, footer = {
+    @Command(description = {"Claims a bucket or folder for this appliance and adds it as a target.",
+            "Run it again with the same location to change the credentials or class, without a restart."}, footer = {
                     "%nExamples:", "  spillway target add archive --type directory --path /mnt/archive",
                     "  spillway target add cold --type s3 --bucket my-archive --region eu-west-3 \\",
                     "      --credentials ~/.aws/archive-credentials --class STANDARD_IA",
@@ -62,11 +62,12 @@ final class TargetCommand {
                     "  spillway target add open --type b2 --bucket my-files --layout native \\",
                     "      --credentials b2-key",
                     "  spillway target add cold --type directory --path /mnt/archive --read-only"})
-    int add(@Parameters(paramLabel = "NAME", description = "What rules call it: 1 to 63 of a-z 0-9 -.") String name,
+    int add(@Parameters(paramLabel = "NAME", description = "The name that rules use: 1 to 63 of a-z 0-9 -.") String name,
             @Mixin TargetOptions target, @Mixin PaceOptions pace,
-            @Option(names = "--accounts", paramLabel = "NAMES", description = "Whose S3 lifecycle rules may move objects there, with commas between (default: default). '*' is all accounts.") Optional<String> accounts,
-            @Option(names = "--read-only", description = "It is the target of another site, which this one follows. Objects that are there need no room here.") boolean readOnly,
-            @Option(names = "--detect", description = "Find out again what the S3-compatible service of a known target can do, such as after its upgrade.") boolean detect,
+            @Option(names = "--accounts", paramLabel = "NAMES", description = "Accounts whose S3 lifecycle rules may move objects there, separated by commas (default:"
+                    + " default). '*' is all accounts.") Optional<String> accounts,
+            @Option(names = "--read-only", description = "Add the primary site's target to this secondary, read-only. Objects in it need no local space.") boolean readOnly,
+            @Option(names = "--detect", description = "Detect the capabilities of an existing target's S3-compatible service again, for example after its upgrade.") boolean detect,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         Map<String, String> more = pace.given();
         if (detect) {
@@ -83,18 +84,18 @@ final class TargetCommand {
                             added.name(),
                             added.where(), added.storageClass(),
                             added.layout().equals("native")
-                                    ? "each object comes there under its own name; "
+                                    ? "each object is stored under its own name; "
                                     : "",
                             added.encryption().equals("on") || added.type().equals("directory")
                                     ? added.encryption()
-                                    : "off: names and bytes come there in plain from now on")
+                                    : "off: names and data are stored as plaintext from now on")
                             + details(added)
                             + (added.recoveryKey() == null ? "" : RecoveryCommand.shown(added.recoveryKey())));
         }
         return ExitCode.DONE;
     }
 
-    @Command(description = {"Lists the targets, how each stands, and what was asked of it since the start.",
+    @Command(description = {"Lists the targets with their state and request counts since startup.",
             "Credentials are never shown."}, footer = {"%nExamples:", "  spillway target list",
                     "  spillway target list --json"})
     int list(@Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
@@ -153,8 +154,8 @@ final class TargetCommand {
     }
 
     @Command(description = {
-            "Sets how fast moves, recalls and backups may use a target, and how much of it in a day or month.",
-            "Clients that read from there never wait. What is not given stays as it was."}, footer = {
+            "Sets a target's rate limits and its daily or monthly budget for moves, recalls and backups.",
+            "Client reads are never throttled. Omitted options keep their values."}, footer = {
                     "%nExamples:",
                     "  spillway target pace cold --bandwidth 20MiB/s --calls 50",
                     "  spillway target pace cold --zone Europe/Paris \\",
@@ -166,7 +167,7 @@ final class TargetCommand {
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         Map<String, String> given = pace.given();
         if (given.isEmpty()) {
-            throw new RefusedException("say how fast: --bandwidth RATE, --calls N, --budget LIMITS, or none for any");
+            throw new RefusedException("give a limit: --bandwidth RATE, --calls N, --budget LIMITS, or none for any");
         }
         given.put("name", name);
         try (AdminClient client = appliance.connect()) {
@@ -178,14 +179,14 @@ final class TargetCommand {
     }
 
     @Command(description = {
-            "Says whose S3 lifecycle rules may move objects to a target, and changes that.",
-            "The operator's own policies always may. By itself, a target is open to the account default only."}, footer = {
+            "Shows or changes the accounts whose S3 lifecycle rules may move objects to a target.",
+            "Operator policies can always use it. Initially only the account \"default\" is allowed."}, footer = {
                     "%nExamples:", "  spillway target accounts cold --add research,media",
                     "  spillway target accounts cold --remove media",
                     "  spillway target accounts cold --add '*'"})
     int accounts(@Parameters(paramLabel = "NAME", description = NAME) String name,
-            @Option(names = "--add", paramLabel = "NAMES", description = "Accounts that may from now on, with commas between. '*' is all accounts.") Optional<String> add,
-            @Option(names = "--remove", paramLabel = "NAMES", description = "Accounts that may no longer. What has begun to move arrives.") Optional<String> remove,
+            @Option(names = "--add", paramLabel = "NAMES", description = "Accounts to allow, separated by commas. '*' is all accounts.") Optional<String> add,
+            @Option(names = "--remove", paramLabel = "NAMES", description = "Accounts to disallow. Running moves finish.") Optional<String> remove,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         try (AdminClient client = appliance.connect()) {
             answer.print(out, client, TargetCalls.changeAccounts(name, names(add), names(remove)),
@@ -208,15 +209,15 @@ final class TargetCommand {
     }
 
     @Command(description = {
-            "Moves everything that a target holds to another target, while clients read and write as ever.",
-            "Says first how much that is. Nothing new comes to the target meanwhile. Without --to, it says how far it is.",
-            "When all is gone, and tier.garbage-grace after it, the target can be removed."}, footer = {"%nExamples:",
+            "Moves all objects in a target to another target, without interrupting clients.",
+            "Shows the amount first. The target gets no new objects meanwhile. Without --to, shows the progress.",
+            "The target can be removed once it is empty and tier.garbage-grace has passed."}, footer = {"%nExamples:",
                     "  spillway target evacuate old --to archive --wait", "  spillway target evacuate old --pause",
                     "  spillway target evacuate old"})
     int evacuate(@Parameters(paramLabel = "NAME", description = NAME) String name,
-            @Option(names = "--to", paramLabel = "TARGET", description = "Where everything goes. Given again, it goes on after a pause.") Optional<String> to,
-            @Option(names = "--pause", description = "Move nothing more until --to is given again.") boolean pause,
-            @Option(names = "--stop", description = "Call it off. What has moved stays there, unless a rule still names this target.") boolean stop,
+            @Option(names = "--to", paramLabel = "TARGET", description = "The destination target. Give it again to resume after a pause.") Optional<String> to,
+            @Option(names = "--pause", description = "Pause until --to is given again.") boolean pause,
+            @Option(names = "--stop", description = "Cancel the evacuation. Moved objects stay at the destination, unless a rule still names this target.") boolean stop,
             @Mixin Confirmation confirmation, @Mixin Waiting waiting, @Mixin ApplianceOptions appliance,
             @Mixin AnswerOptions answer) throws Exception {
         if ((to.isPresent() ? 1 : 0) + (pause ? 1 : 0) + (stop ? 1 : 0) > 1) {
@@ -257,14 +258,14 @@ final class TargetCommand {
                 .formatted(Plural.count(now.objects(), "object"), Plural.count(now.requests(), "remote one"),
                         new DataSize(now.bytes()), now.target(), now.to(),
                         now.archive() == null ? "" : restores(now.archive()),
-                        now.cost() == null ? "what your provider takes for them; no prices are known" : now.cost(),
+                        now.cost() == null ? "what your provider charges for them; no prices are known" : now.cost(),
                         now.archive() == null || now.archive().early() == null
                                 ? ""
-                                : " What was there for less than the least time of its class is paid for until then: up to "
-                                        + now.archive().early() + " more.",
+                                : " Objects younger than the minimum storage duration of their class incur an"
+                                        + " early deletion charge: up to " + now.archive().early() + " more.",
                         now.decrypts()
                                 ? " Target " + now.to()
-                                        + " is not encrypted: the objects will stand there in plain, and"
+                                        + " is not encrypted: the objects will be stored there as plaintext, and"
                                         + " \"account shred\" will not reach them. \"target add --encryption on\" prevents that."
                                 : "",
                         rules(now));
@@ -288,8 +289,9 @@ final class TargetCommand {
         return Paragraph.of(switch (now.state()) {
             case "none" -> left + ", and is not being emptied";
             case "done" ->
-                "nothing is read from target " + now.target() + " any more. Its copies go after the last proofs"
-                        + " and tier.garbage-grace; then remove it with: spillway target remove " + now.target();
+                "nothing is read from target " + now.target()
+                        + " any more. Its copies are deleted after the final verification and tier.garbage-grace; then"
+                        + " remove it with: spillway target remove " + now.target();
             case "paused" -> left + "; the move to target " + now.to() + " is paused";
             default -> left + ", and is being emptied into target " + now.to();
         } + "." + rules(now))
@@ -297,10 +299,9 @@ final class TargetCommand {
     }
 
     @Command(name = "take-over", description = {
-            "Has this node move objects to a target and remove them there, and no other one any more.",
-            "That is wanted where this site takes the writes now, and where a node was restored from the target by"
-                    + " mistake. A backup of everything follows."}, footer = {
-                            "%nExamples:", "  spillway target take-over archive"})
+            "Makes this appliance the target's only writer, and fences the previous owner.",
+            "Use it after a site failover, or after a mistaken restore from the target. A full backup follows."}, footer = {
+                    "%nExamples:", "  spillway target take-over archive"})
     int takeOver(@Parameters(paramLabel = "NAME", description = NAME) String name, @Mixin Confirmation confirmation,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         try (AdminClient client = appliance.connect()) {
@@ -315,23 +316,26 @@ final class TargetCommand {
     }
 
     @Command(description = {
-            "Removes a target that nothing needs any more: no rule, no object, no move and nothing that is still to be deleted.",
-            "Otherwise it says what does, how much of it, and what to do. Backups stay in the target, but the copies of encryption keys go, so that nobody can read the encrypted ones."}, footer = {
-                    "%nExamples:", "  spillway target remove archive", "  spillway target remove burnt --lost"})
+            "Removes a target that no rule, object, move or pending deletion uses.",
+            "If it is in use, shows why and what to do. Backups stay in the target, but its copies of the"
+                    + " encryption keys are deleted, so encrypted backups become unreadable."}, footer = {
+                            "%nExamples:", "  spillway target remove archive", "  spillway target remove burnt --lost"})
     int remove(@Parameters(paramLabel = "NAME", description = NAME) String name,
-            @Option(names = "--lost", description = "The target is gone for good: do not wait until deleted objects have left it.") boolean lost,
+            @Option(names = "--lost", description = "The target is permanently lost: do not wait for pending deletions.") boolean lost,
             @Mixin Confirmation confirmation, @Mixin ApplianceOptions appliance)
             throws Exception {
         try (AdminClient client = appliance.connect()) {
             if (lost) {
                 TargetGarbage left = client.call(TargetCalls.garbage(name));
                 confirmation.require(
-                        "%,d deleted objects, %s, wait in target %s for their removal. Spillway will forget them. If the target is still there, they stay, and may go on costing money; then delete them yourself."
-                                .formatted(left.objects(), new DataSize(left.bytes()), name));
+                        ("%,d deleted objects, %s, wait in target %s for their removal. Spillway will forget"
+                                + " them. If the target is still there, they stay, and may still be charged; then delete them yourself.")
+                                        .formatted(left.objects(), new DataSize(left.bytes()), name));
             }
             client.execute(TargetCalls.remove(name, lost));
             out.print(Paragraph.of("target " + name + " is removed. " + (lost
-                    ? "If it is still there and no other node uses it, delete its folder \"keys\": the recovery key of now opens those keys, also after \"account shred\"."
+                    ? "If it is still there and no other node uses it, delete its folder \"keys\": the current"
+                            + " recovery key opens those keys, also after \"account shred\"."
                     : "Its backups are still there; delete them if you wish.")));
             out.flush();
         }
@@ -340,16 +344,17 @@ final class TargetCommand {
 
     /** How fast and how much the appliance may use a target. */
     static final class PaceOptions {
-        @Option(names = "--bandwidth", paramLabel = "RATE", description = "Bytes a second, both ways together, such as 20MiB/s; rates for some hours follow after commas. none lifts it.")
+        @Option(names = "--bandwidth", paramLabel = "RATE", description = "The limit for uploads and downloads combined, such as 20MiB/s, or none. Limits for time windows follow after commas.")
         private Optional<String> bandwidth = Optional.empty();
 
-        @Option(names = "--zone", paramLabel = "ZONE", description = "The time zone of hours, days and months (default: UTC).")
+        @Option(names = "--zone", paramLabel = "ZONE", description = "The time zone for time windows and budgets (default: UTC).")
         private Optional<String> zone = Optional.empty();
 
-        @Option(names = "--calls", paramLabel = "N", description = "Calls a second, or none.")
+        @Option(names = "--calls", paramLabel = "N", description = "Requests per second, or none.")
         private Optional<String> calls = Optional.empty();
 
-        @Option(names = "--budget", paramLabel = "LIMITS", description = "Bytes and calls of a day or month, such as 500GiB/day or 2000000 calls/month, with commas between. When one is used up, no move begins until the next day or month. none lifts it.")
+        @Option(names = "--budget", paramLabel = "LIMITS", description = "Daily or monthly budgets, such as 500GiB/day or 2000000 calls/month, separated by commas, or none."
+                + " When one is used up, no move starts until the next period.")
         private Optional<String> budget = Optional.empty();
 
         private Map<String, String> given() {
@@ -367,7 +372,7 @@ final class TargetCommand {
         @Option(names = "--type", required = true, paramLabel = "TYPE", description = "directory, s3, or b2.")
         private String type = "";
 
-        @Option(names = "--path", paramLabel = "DIR", description = "The folder of a directory target; made if it is not there.")
+        @Option(names = "--path", paramLabel = "DIR", description = "The folder of a directory target; created if it does not exist.")
         private Optional<Path> path = Optional.empty();
 
         @Option(names = "--bucket", paramLabel = "BUCKET", description = "The bucket of an s3 or b2 target, which must exist.")
@@ -382,7 +387,8 @@ final class TargetCommand {
         @Option(names = "--region", paramLabel = "REGION", description = "The region of an s3 bucket (default: the one that the service names, else us-east-1).")
         private Optional<String> region = Optional.empty();
 
-        @Option(names = "--credentials", paramLabel = "FILE", description = "A file with lines NAME = VALUE under [default]: aws_access_key_id and aws_secret_access_key for s3, applicationKeyId and applicationKey for b2. It is read once, and kept sealed.")
+        @Option(names = "--credentials", paramLabel = "FILE", description = "A file with lines NAME = VALUE under [default]: aws_access_key_id and aws_secret_access_key for s3,"
+                + " applicationKeyId and applicationKey for b2. It is read once and stored encrypted.")
         private Optional<Path> credentials = Optional.empty();
 
         @Option(names = "--aws-profile", paramLabel = "NAME", description = "Take credentials from this profile in the AWS files of the appliance's user, and renew them: a role, SSO, aws login or a credential process.")
@@ -397,22 +403,24 @@ final class TargetCommand {
         @Option(names = "--ca", paramLabel = "FILE|none", description = "PEM certificates of a private CA to trust for an s3 or b2 target. They are read once and kept.")
         private Optional<String> ca = Optional.empty();
 
-        @Option(names = "--class", paramLabel = "NAME", description = "What readers see as the storage class of objects that are there only (default: the target's name). A class of S3's own is also what objects are stored in.")
+        @Option(names = "--class", paramLabel = "NAME", description = "The storage class that clients see for objects stored only there (default: the target's name). An"
+                + " S3 storage class is also used for the uploads.")
         private Optional<String> shownClass = Optional.empty();
 
-        @Option(names = "--encryption", paramLabel = "on|off", description = "Whether what comes there from now on is encrypted (default: on for s3 and b2, off for directory).")
+        @Option(names = "--encryption", paramLabel = "on|off", description = "Whether new data is encrypted (default: on for s3 and b2, off for directory).")
         private Optional<String> encryption = Optional.empty();
 
-        @Option(names = "--compression", paramLabel = "on|off", description = "Whether what comes there from now on is compressed, where that makes it smaller (default: on).")
+        @Option(names = "--compression", paramLabel = "on|off", description = "Whether new data is compressed, where that makes it smaller (default: on).")
         private Optional<String> compression = Optional.empty();
 
-        @Option(names = "--pack-size", paramLabel = "SIZE", description = "Smaller objects travel there together, in packs of up to this size: 1MiB to 64MiB (default: 16MiB).")
+        @Option(names = "--pack-size", paramLabel = "SIZE", description = "Small objects are combined into packs of up to this size: 1MiB to 64MiB (default: 16MiB).")
         private Optional<String> packSize = Optional.empty();
 
-        @Option(names = "--pack-objects", paramLabel = "N", description = "How many objects a pack has at most (default: 4096). With 1 each travels alone.")
+        @Option(names = "--pack-objects", paramLabel = "N", description = "The maximum number of objects per pack (default: 4096). 1 disables packing.")
         private Optional<String> packObjects = Optional.empty();
 
-        @Option(names = "--layout", paramLabel = "packs|native", description = "How objects stand there from now on (default: packs). native: each under its own name with its own bytes, so that any S3 client can read it. Only in buckets that keep versions, and never encrypted.")
+        @Option(names = "--layout", paramLabel = "packs|native", description = "The layout of new objects (default: packs). native stores each object unchanged under its own name,"
+                + " readable by any S3 client; it needs a versioned bucket and is never encrypted.")
         private Optional<String> layout = Optional.empty();
 
         /** The body of the request that adds it. */

@@ -25,7 +25,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "probe", description = {
-        "Puts, asks for, reads, lists and removes an object of its own in a target, and tells what the target can do.",
+        "Writes, inspects, reads, lists and deletes a test object in a target, and reports the target's capabilities.",
         "Nothing else in the target is touched. A target that does not answer for 30 seconds ends the probe."}, footer = {
                 "%nExamples:", "  spillway target probe archive", "  spillway target probe archive --json",
                 "  spillway target probe archive --full --report archive-report.txt"})
@@ -36,7 +36,8 @@ final class TargetProbeCommand implements Callable<Integer> {
     @Parameters(paramLabel = "NAME", description = "The target.")
     private String name = "";
 
-    @Option(names = "--full", description = "Make every call that Spillway ever makes, and write a report: multipart uploads, conditions, restores and object lock too. It sends and fetches 32 MiB on S3 and 100 MB on B2, for a few cents at most.")
+    @Option(names = "--full", description = "Test every kind of request that Spillway uses, and write a report: multipart uploads, conditions,"
+            + " restores and object lock too. It sends and fetches 32 MiB on S3 and 100 MB on B2, for a few cents at most.")
     private boolean full;
 
     @Option(names = "--report", paramLabel = "FILE", description = "Where the report goes (default with --full: spillway-probe-NAME.txt). It holds no secrets.")

@@ -38,13 +38,13 @@ final class TransferOptions {
     @Option(names = "--wait", description = "Show the progress until the end, then the report. Interrupting the command does not stop the transfer.")
     private boolean waits;
 
-    @Option(names = "--limit", paramLabel = "DURATION", converter = Waiting.DurationConverter.class, description = "How long to wait at most, such as 30m (default: no limit).")
+    @Option(names = "--limit", paramLabel = "DURATION", converter = Waiting.DurationConverter.class, description = "The timeout for waiting, such as 30m (default: no limit).")
     private Optional<Duration> limit = Optional.empty();
 
-    @Option(names = "--rate", paramLabel = "SIZE", converter = RateConverter.class, description = "Copy at most this much in a second, such as 50MB (default: no limit).")
+    @Option(names = "--rate", paramLabel = "SIZE", converter = RateConverter.class, description = "The rate limit in bytes per second, such as 50MB (default: no limit).")
     private long rate;
 
-    @Option(names = "--exclude", paramLabel = "PATTERN", description = "Leave out what has this name at any depth (.snapshot, *.tmp), or this path from the top (scratch/old). May be repeated.")
+    @Option(names = "--exclude", paramLabel = "PATTERN", description = "Exclude this name at any depth (.snapshot, *.tmp), or this path from the root (scratch/old). May be repeated.")
     private List<String> excludes = new ArrayList<>();
 
     @Option(names = "--overwrite", description = "Also replace what is newer at the destination.")

@@ -91,7 +91,7 @@ final class TransfersCommand {
     @Command(description = "Changes the rate limit of a transfer.", footer = {"%nExample:",
             "  spillway transfers rate " + ID + " 20MB"})
     int rate(@Parameters(index = "0", paramLabel = "TRANSFER", description = TRANSFER) String id,
-            @Parameters(index = "1", paramLabel = "SIZE", converter = TransferOptions.RateConverter.class, description = "How much it copies in a second at most; 0 for no limit.") long rate,
+            @Parameters(index = "1", paramLabel = "SIZE", converter = TransferOptions.RateConverter.class, description = "The rate limit in bytes per second; 0 for no limit.") long rate,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         return change(TransferCalls.setRate(id, Map.of("rate", rate)), appliance, answer);
     }

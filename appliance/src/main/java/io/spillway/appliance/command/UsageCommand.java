@@ -16,13 +16,13 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(name = "usage", description = {
-        "Shows what each bucket and each account holds. Old versions and delete markers are counted apart.",
-        "It also tells how many of these bytes are in targets only.",
-        "With --recount, it counts every object anew, tells which figures were wrong, and corrects them."}, footer = {
+        "Shows usage by bucket and account. Noncurrent versions and delete markers are counted separately.",
+        "Also shows how many of these bytes are stored only in targets.",
+        "--recount counts all objects again, and reports and corrects wrong totals."}, footer = {
                 "%nExamples:", "  spillway usage", "  spillway usage --recount"})
 final class UsageCommand implements Callable<Integer> {
     private final PrintWriter out;
-    @Option(names = "--recount", description = "Count anew; that takes some seconds for each ten million objects.")
+    @Option(names = "--recount", description = "Recount all objects, which takes a few seconds per ten million.")
     private boolean recount;
     @Mixin
     private ApplianceOptions appliance = new ApplianceOptions();

@@ -20,10 +20,10 @@ final class Waiting {
     private static final long FIRST_POLL_MILLIS = 100;
     private static final long LAST_POLL_MILLIS = 1_000;
 
-    @Option(names = "--wait", description = "Wait until all of it is done, and say meanwhile how far it is.")
+    @Option(names = "--wait", description = "Wait for completion and show the progress.")
     private boolean wanted;
 
-    @Option(names = "--limit", paramLabel = "DURATION", defaultValue = "1h", converter = DurationConverter.class, description = "How long to wait at most, such as 30m (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--limit", paramLabel = "DURATION", defaultValue = "1h", converter = DurationConverter.class, description = "The timeout for waiting, such as 30m (default: ${DEFAULT-VALUE}).")
     private Duration limit = Duration.ZERO;
 
     boolean wanted() {

@@ -21,11 +21,11 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-@Command(name = "webhook", description = {"Adds, lists, tests and removes webhooks: programs that are told of events.",
-        "A bucket tells a webhook when its owner says so, by S3's notification configuration. The rules name the webhook by"
-                + " its ARN: arn:spillway:sqs:::NAME"}, synopsisSubcommandLabel = "(add | list | test | failures | remove)", footer = {
-                        "%nExamples:", "  spillway webhook add photos https://hooks.example.com/photos",
-                        "  spillway webhook test photos", "  spillway webhook failures photos"})
+@Command(name = "webhook", description = {
+        "Adds, lists, tests and removes webhooks: HTTP endpoints that receive bucket events.",
+        "A bucket's owner subscribes a webhook in the S3 notification configuration, by its ARN: arn:spillway:sqs:::NAME"}, synopsisSubcommandLabel = "(add | list | test | failures | remove)", footer = {
+                "%nExamples:", "  spillway webhook add photos https://hooks.example.com/photos",
+                "  spillway webhook test photos", "  spillway webhook failures photos"})
 final class WebhookCommand {
 
     private final PrintWriter out;
@@ -37,15 +37,16 @@ final class WebhookCommand {
     }
 
     @Command(name = "add", description = {
-            "Adds a webhook for the buckets of one account. Given again, it changes address and token.",
-            "Addresses inside the network are refused without --inside, also if a name leads there later."}, footer = {
+            "Adds a webhook for the buckets of one account. Run it again to change the URL or token.",
+            "Private addresses are refused without --inside, even if a host name resolves to one later."}, footer = {
                     "%nExamples:", "  spillway webhook add photos https://hooks.example.com/photos --token-file token",
                     "  spillway webhook add indexer http://10.0.0.7:8080/events --inside --account research"})
     int add(@Parameters(paramLabel = "NAME", description = "1 to 63 letters, digits, - and _") String name,
-            @Parameters(paramLabel = "URL", description = "Where events are sent to, by POST.") String url,
-            @Option(names = "--token-file", paramLabel = "FILE", description = "A file with a token, which each event carries as \"Authorization: Bearer TOKEN\". It is read once, and kept sealed.") @Nullable Path token,
-            @Option(names = "--account", paramLabel = "NAME", defaultValue = "default", description = "Whose buckets may name it: default, if not given. '*' for all accounts.") String account,
-            @Option(names = "--inside", description = "The address may be inside the network, or this very machine.") boolean inside,
+            @Parameters(paramLabel = "URL", description = "The URL that receives events by POST.") String url,
+            @Option(names = "--token-file", paramLabel = "FILE", description = "A file with a token, which each event carries as \"Authorization: Bearer TOKEN\". It is read"
+                    + " once and stored encrypted.") @Nullable Path token,
+            @Option(names = "--account", paramLabel = "NAME", defaultValue = "default", description = "The account whose buckets may use it (default: default). '*' is all accounts.") String account,
+            @Option(names = "--inside", description = "Allow a private or loopback address.") boolean inside,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         Map<String, Object> webhook = new HashMap<>(
                 Map.of("name", name, "account", account, "url", url, "inside", inside));
@@ -73,7 +74,7 @@ final class WebhookCommand {
         }
     }
 
-    @Command(name = "list", description = "Lists the webhooks, and how each of them does.", footer = {"%nExample:",
+    @Command(name = "list", description = "Lists the webhooks and their delivery status.", footer = {"%nExample:",
             "  spillway webhook list"})
     int list(@Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         try (AdminClient client = appliance.connect()) {
@@ -82,7 +83,7 @@ final class WebhookCommand {
         return ExitCode.DONE;
     }
 
-    @Command(name = "test", description = "Sends a test event, and says whether the webhook took it. If it did, alarms about it end.", footer = {
+    @Command(name = "test", description = "Sends a test event. If the webhook accepts it, its alarms are cleared.", footer = {
             "%nExample:", "  spillway webhook test photos"})
     int test(@Parameters(paramLabel = "NAME", description = "As webhook list shows it.") String name,
             @Mixin ApplianceOptions appliance) throws Exception {
@@ -94,8 +95,8 @@ final class WebhookCommand {
         return ExitCode.DONE;
     }
 
-    @Command(name = "failures", description = {"Lists the last 100 events that a webhook has missed for good, and why.",
-            "An event is missed if the webhook fails at it for half an hour while it takes others, or is away until too many wait for it."}, footer = {
+    @Command(name = "failures", description = {"Lists the last 100 events that were dropped for a webhook, and why.",
+            "An event is dropped if the webhook rejects it for 30 minutes while accepting others, or if the backlog overflows."}, footer = {
                     "%nExample:", "  spillway webhook failures photos"})
     int failures(@Parameters(paramLabel = "NAME", description = "As webhook list shows it.") String name,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
@@ -105,7 +106,7 @@ final class WebhookCommand {
         return ExitCode.DONE;
     }
 
-    @Command(name = "remove", description = "Removes a webhook that no bucket's rules name.", footer = {"%nExample:",
+    @Command(name = "remove", description = "Removes a webhook that no bucket uses.", footer = {"%nExample:",
             "  spillway webhook remove photos"})
     int remove(@Parameters(paramLabel = "NAME", description = "As webhook list shows it.") String name,
             @Mixin ApplianceOptions appliance) throws Exception {

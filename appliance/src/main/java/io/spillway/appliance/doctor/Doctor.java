@@ -182,10 +182,10 @@ public final class Doctor {
             String room = new DataSize(free) + " of " + new DataSize(store.getTotalSpace()) + " free";
             if (free < RESERVE) {
                 bad(Grade.FAILURE, name + ": " + room + ", so nothing new is written",
-                        "make room or enlarge the disk; deletes still work");
+                        "free some space or enlarge the disk; deletes still work");
             } else if (free * 100 / store.getTotalSpace() < FEW_PERCENT) {
                 bad(Grade.WARNING, name + ": " + room,
-                        "make room, add a volume, or let a policy move more to a target");
+                        "free some space, add a volume, or let a policy move more to a target");
             } else {
                 good(name + ": " + room);
             }
@@ -247,10 +247,10 @@ public final class Doctor {
             X509Certificate certificate = files.current();
             Instant end = certificate.getNotAfter().toInstant();
             Duration left = Duration.between(clock.instant(), end);
-            String what = "the certificate of " + key + " ends on " + end;
-            String remedy = "put a new one into " + tls.certificate() + "; it is taken up without a restart";
+            String what = "the certificate of " + key + " expires on " + end;
+            String remedy = "put a new one into " + tls.certificate() + "; it is loaded without a restart";
             if (left.isNegative()) {
-                bad(Grade.FAILURE, "the certificate of " + key + " ended on " + end, remedy);
+                bad(Grade.FAILURE, "the certificate of " + key + " expired on " + end, remedy);
             } else if (left.compareTo(SOON) < 0) {
                 bad(Grade.WARNING, what, remedy);
             } else {

@@ -66,7 +66,7 @@ public final class Metrics implements RequestObserver, AutoCloseable {
         of.time().record(request.duration());
         of.received().increment((double) request.received());
         of.sent().increment((double) request.sent());
-        of.byStatus().computeIfAbsent(request.status(), status -> counter("s3.requests", "S3 requests that ended.",
+        of.byStatus().computeIfAbsent(request.status(), status -> counter("s3.requests", "Completed S3 requests.",
                 operation, "status", status.toString())).increment();
     }
 
@@ -85,10 +85,10 @@ public final class Metrics implements RequestObserver, AutoCloseable {
     private Requests requests(String operation) {
         return new Requests(
                 Timer.builder(PREFIX + "s3.request").tag(OPERATION, operation).serviceLevelObjectives(BUCKETS)
-                        .description("Time from the head of an S3 request to the end of its answer.")
+                        .description("S3 request latency, from the request headers to the end of the response.")
                         .register(registry),
                 counter("s3.received.bytes", "Bytes of request bodies.", operation),
-                counter("s3.sent.bytes", "Bytes of answers' bodies.", operation), new ConcurrentHashMap<>());
+                counter("s3.sent.bytes", "Bytes of response bodies.", operation), new ConcurrentHashMap<>());
     }
 
     private Counter counter(String name, String description, String operation, String... tags) {

@@ -106,18 +106,18 @@ public final class StateMetrics {
                 .filter(count -> !count.getKey().contains("-"))
                 .forEach(count -> jobs.put(Tags.of("job", job, "what", count.getKey()), count.getValue())));
         gauge("job.objects",
-                "What a job has counted on this node: parts of objects that it examined, made anew, or that wait, are damaged or lost.",
+                "A job's counts on this node: parts of objects that were examined or rebuilt, or are pending, damaged or lost.",
                 jobs);
-        gauge("alarms", "Alarms that stand, by what they are about.", alarms());
+        gauge("alarms", "Active alarms, by kind of subject.", alarms());
         gauge("tier.rate.limit.bytes",
-                "Bytes of small objects that may move in a second while clients use this node; +Inf at full speed.",
+                "Rate limit for moving small objects while clients use this node, in bytes per second; +Inf if unlimited.",
                 Map.of(Tags.empty(), sources.engine().clients().rate()));
         gauge("format.level", "The format level that the appliance writes.",
                 Map.of(Tags.empty(), sources.levels().current().number()));
         gauge("format.level.supported",
-                "The highest format level of this node's release. While it is above the level in force, an upgrade is unfinished.",
+                "The highest format level of this node's release. While it is above the active level, an upgrade is unfinished.",
                 Map.of(Tags.empty(), FormatLevel.NEWEST.number()));
-        gauge("policies", "Policies in force.", Map.of(Tags.empty(), sources.policies().count()));
+        gauge("policies", "Active policies.", Map.of(Tags.empty(), sources.policies().count()));
         gauge("policies.paused", "Policies that are paused; S3 lifecycles that were paused together count as one.",
                 Map.of(Tags.empty(), sources.policies().paused().size()));
         sources.droppedLines().get().forEach((log, lines) -> count("log.dropped.lines",
@@ -146,9 +146,9 @@ public final class StateMetrics {
                 nodes.put(Tags.of("node", node.node().toString(), "for", "writing"), node.writing());
                 nodes.put(Tags.of("node", node.node().toString(), "for", "reading"), node.reading());
             });
-            gauge("node.score", "Score of a node: 100 is best, and one that does not answer has 0.", nodes);
+            gauge("node.score", "Score of a node: 100 is best, and an unreachable node has 0.", nodes);
             gauge("volume.capacity.bytes", "Size of the file system of a volume.", capacity);
-            gauge("volume.free.bytes", "Room that a volume has for new objects.", free);
+            gauge("volume.free.bytes", "Free space on a volume for new objects.", free);
             List<AccountUsage> accounts = status.accounts();
             gauge("accounts", "Accounts that own buckets.", one(accounts.size()));
             gauge("buckets", "Buckets of all accounts.",
@@ -159,14 +159,14 @@ public final class StateMetrics {
             gauge("garbage.buckets", "Buckets with garbage that is due, counted up to " + MOST_GARBAGE + ".",
                     one(sources.garbage()
                             .containersWithGarbage(sources.clock().instant(), Optional.empty(), MOST_GARBAGE).size()));
-            gauge("directory.free.bytes", "Free room on the disk of the directory: the log and all metadata.",
+            gauge("directory.free.bytes", "Free space on the disk that holds the Raft log and metadata.",
                     one(Files.getFileStore(sources.directory()).getUsableSpace()));
             long silent = status.nodes().stream().filter(ClusterView.NodeReport::isSilent).count();
             up.put(Tags.empty(), silent == 0 || 2 * silent < status.nodes().size() ? 1 : 0);
         } catch (ObjectStoreException | IOException _) {
             up.put(Tags.empty(), 0);
         }
-        gauge("directory.up", "1 while the directory answers, for which more than half of the nodes have to; else 0.",
+        gauge("directory.up", "1 while the metadata store is available, which needs a quorum; otherwise 0.",
                 up);
     }
 
@@ -185,14 +185,14 @@ public final class StateMetrics {
                     jobs.stream().filter(job -> job.state() == state).count());
         }
         gauge("transfers", "Imports and exports that are open, and the last 20 finished ones.", states);
-        gauge("transfer.problems", "Findings of those transfers that mean that a copy is incomplete.",
+        gauge("transfer.problems", "Findings of imports and exports that indicate an incomplete copy.",
                 one(jobs.stream().mapToLong(TransferJob::problems).sum()));
     }
 
     private void tier() {
         sources.moves().sinceStart().forEach((target, moves) -> {
             if (target.equals(MeteredTransitions.HERE)) {
-                count("tier.recalled.objects", "Objects that were brought back from a target by a recall.",
+                count("tier.recalled.objects", "Objects recalled from a target.",
                         Tags.empty(),
                         moves.recalled());
             } else {
@@ -224,17 +224,19 @@ public final class StateMetrics {
         sources.targets().list().forEach(target -> target.budget().forEach(limit -> budgets.put(
                 Tags.of(TARGET, target.record().name(), "limit", limit.limit()), limit.part())));
         gauge("target.dead.bytes",
-                "Bytes in a target that were deleted, moved away or packed anew. They are paid for until they go.",
+                "Bytes in a target that were deleted, moved or repacked. They are charged until garbage"
+                        + " collection removes them.",
                 dead);
         gauge("target.budget.used",
-                "Part of a target's limit of a day or month that is used; from 1 on, no move there begins.", budgets);
+                "Used fraction of a target's daily or monthly budget; at 1 or above, no new move to it starts.",
+                budgets);
         gauge("backup.age.seconds",
-                "Age of the last backup of all metadata in a target; without one, since when the target is known.",
+                "Age of the last full metadata backup in a target, or of the target itself if it has none.",
                 backups);
-        gauge("tier.waiting.objects", "Objects that wait for their move to a target, or back here.", waiting);
+        gauge("tier.waiting.objects", "Objects waiting for a move or recall.", waiting);
         gauge("tier.restoring.objects", "Objects in archive classes of targets that are being restored; a pack is one.",
                 one(sources.engine().restores().underWay()));
-        gauge("target.month.cost", "What the objects in a target cost a month, where its prices are known.", costs);
+        gauge("target.month.cost", "Monthly cost of the objects in a target, if its prices are known.", costs);
         gauge("target.objects", "Objects in a target.", objects);
         gauge("target.stored.bytes", "Bytes of the objects in a target.", bytes);
         audits();
@@ -266,17 +268,17 @@ public final class StateMetrics {
             // Left out, like other parts that do not answer.
         }
         gauge("target.unproven.objects",
-                "Objects in a target that are needed and whose last proof failed; packs count as one. Must be 0.",
+                "Referenced objects in a target whose last verification failed; a pack counts as one. Must be 0.",
                 unproven);
         gauge("target.unowned.objects",
-                "Objects in a target that Spillway once wrote and nothing refers to, by the last listing. Must be 0.",
+                "Orphaned objects in a target at the last listing: written by Spillway, but unreferenced. Must be 0.",
                 unowned);
-        gauge("target.foreign.objects", "Objects in a target that somebody else has put there, by the last listing.",
+        gauge("target.foreign.objects", "Objects in a target that Spillway did not write, at the last listing.",
                 foreign);
         gauge("target.locked.objects",
                 "Objects that a target keeps locked for longer than tier.erase-within, by the last audit.",
                 locked);
-        gauge("target.audit.age.seconds", "Time since the last whole audit of a target, if there was one.", ages);
+        gauge("target.audit.age.seconds", "Time since the last complete audit of a target, if there was one.", ages);
     }
 
     private void site() {
@@ -288,10 +290,10 @@ public final class StateMetrics {
             late.put(Tags.empty(), lag.late());
             left.put(Tags.empty(), lag.left());
         });
-        gauge("site.behind.seconds", "How much time the site that follows lacks, if there are two sites.", behind);
-        gauge("site.late.objects", "Objects whose bytes are missing at the site that follows.", late);
+        gauge("site.behind.seconds", "Replication lag of the secondary site, if there is one.", behind);
+        gauge("site.late.objects", "Objects whose data has not reached the secondary site.", late);
         gauge("site.left.behind.objects",
-                "Objects that a lost site had alone when the other one was chosen, until a person decides.", left);
+                "Unresolved divergent writes: objects that only the former primary had at a failover.", left);
     }
 
     private void webhooks() {
@@ -299,9 +301,9 @@ public final class StateMetrics {
         for (Webhooks.Standing standing : sources.webhooks().list()) {
             Tags tags = Tags.of("webhook", standing.webhook().name());
             waiting.put(tags, standing.waitingSeconds());
-            count("webhook.events", "Events that a webhook has taken.", tags, standing.delivered());
+            count("webhook.events", "Events delivered to a webhook.", tags, standing.delivered());
         }
-        gauge("webhook.waiting.seconds", "Age of the oldest event that a webhook has not taken; 0 if it has all.",
+        gauge("webhook.waiting.seconds", "Age of a webhook's oldest undelivered event; 0 if there is none.",
                 waiting);
     }
 
@@ -318,7 +320,7 @@ public final class StateMetrics {
                 left.put(Tags.of("port", port), 0);
             }
         });
-        gauge("certificate.left.seconds", "Time until the TLS certificate of a port ends.", left);
+        gauge("certificate.left.seconds", "Time until the TLS certificate of a port expires.", left);
     }
 
     private void moves(Tags tags, Moves moves) {
@@ -326,24 +328,25 @@ public final class StateMetrics {
         count("tier.moved.bytes", "Bytes that were copied to a target.", tags, moves.bytes());
         count("tier.released.objects", "Objects whose local bytes were deleted after their move.", tags,
                 moves.released());
-        count("tier.failed.objects", "Moves to a target that were given up.", tags, moves.givenUp());
+        count("tier.failed.objects", "Abandoned moves to a target.", tags, moves.givenUp());
     }
 
     private void calls(String target, OpenTargets.Use use) {
         CloudUsage usage = use.calls();
-        count("target.held.seconds", "Time that calls to a target have waited for its pace, all together.",
+        count("target.held.seconds", "Total time that requests to a target have waited for its rate limit.",
                 Tags.of(TARGET, target), use.held().toSeconds());
         for (CloudOperation operation : CloudOperation.values()) {
             CloudUsage.Calls calls = usage.of(operation);
             Tags tags = Tags.of(TARGET, target, "operation", operation.name().toLowerCase(Locale.ROOT));
-            count("target.calls", "Calls to a target, which its provider may charge for.", tags, calls.made());
-            count("target.failed.calls", "Calls to a target that failed.", tags, calls.failed());
+            count("target.calls", "Requests to a target, which its provider may charge for.", tags, calls.made());
+            count("target.failed.calls", "Failed requests to a target.", tags, calls.failed());
         }
         count("target.read.bytes", "Bytes read from a target, which its provider may charge for.",
                 Tags.of(TARGET, target), usage.of(CloudOperation.OPEN).bytes());
         count("target.original.bytes", "Bytes of the objects that were moved to a target, before they were compressed.",
                 Tags.of(TARGET, target), use.sent().before());
-        count("target.compressed.bytes", "Bytes that the objects take which were moved to a target, compressed or not.",
+        count("target.compressed.bytes",
+                "Stored bytes of the objects that were moved to a target, after any compression.",
                 Tags.of(TARGET, target),
                 use.sent().after());
     }

@@ -111,7 +111,7 @@ final class KeyFactory {
         try {
             transfers.sealAgain();
         } catch (ObjectStoreException e) {
-            throw new IOException("the credentials of imports cannot be sealed again: " + e.getMessage(), e);
+            throw new IOException("the credentials of imports cannot be re-encrypted: " + e.getMessage(), e);
         }
     }
 

@@ -39,7 +39,7 @@ final class ShutdownStack implements AutoCloseable {
             } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
             } catch (Exception e) {
-                LOG.error("{} did not stop cleanly; what it acknowledged is safe all the same", part.name(), e);
+                LOG.error("{} did not stop cleanly; acknowledged writes are safe", part.name(), e);
             }
         }
     }

@@ -172,7 +172,7 @@ class AdminServerTest {
         HttpResponse<String> response = post("/v1/keys/the-first-key/disable", "{}");
 
         assertThat(response.statusCode()).isEqualTo(409);
-        assertThat(response.body()).contains("nobody is locked out", "To replace it");
+        assertThat(response.body()).contains("to prevent a lockout", "To replace it");
         assertThat(keys.find("the-first-key")).isPresent();
     }
 

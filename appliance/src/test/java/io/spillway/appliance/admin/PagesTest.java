@@ -153,7 +153,7 @@ class PagesTest {
         Visitor viewer = new Visitor(token.reveal());
 
         assertThat(viewer.get("/settings/webhooks")).contains("disabled>Add the webhook", "needs the role operator");
-        assertThat(viewer.get("/usage")).contains("disabled>Count every object anew").doesNotContain("Set the limits");
+        assertThat(viewer.get("/usage")).contains("disabled>Recount all objects").doesNotContain("Set quotas");
         for (String deed : List.of("/settings/webhooks", "/settings/webhooks/none/test",
                 "/settings/webhooks/none/remove", "/sites/compare", "/sites/promote", "/usage/recount",
                 "/usage/account", "/usage/bucket", "/nodes/none/draining", "/nodes/jobs/repair/pause")) {
@@ -180,9 +180,10 @@ class PagesTest {
                     .contains("inside the network");
             assertThat(operator.post("/settings/webhooks", "name=indexer&token=secret-word&inside=yes&url=" + url)
                     .headers().firstValue("HX-Refresh")).contains("true");
-            assertThat(operator.get("/settings/webhooks")).contains("<h2>indexer</h2>", "It has taken everything.",
+            assertThat(operator.get("/settings/webhooks")).contains("<h2>indexer</h2>", "All events are delivered.",
                     "arn:spillway:sqs:::indexer", "sent with each event").doesNotContain("secret-word");
-            assertThat(operator.post("/settings/webhooks/indexer/test", "").body()).contains("It took a test event");
+            assertThat(operator.post("/settings/webhooks/indexer/test", "").body())
+                    .contains("It accepted a test event");
         } finally {
             receiver.stop(0);
         }

@@ -135,9 +135,9 @@ class TierRoutesTest {
         assertThat(targets()).extracting(TargetAnswer::storageClass).containsExactly("FROZEN");
         assertThat(AdminClient.read(client.post("/v1/targets", target("cold", "target")), TargetAnswer.class)
                 .storageClass()).as("what is not given stays as it was").isEqualTo("FROZEN");
-        refused(target("cold", "elsewhere"), "a target never becomes another place");
+        refused(target("cold", "elsewhere"), "a target's location cannot change");
         assertThat(folder.resolve("elsewhere")).as("nothing is left of what was refused").doesNotExist();
-        refused(target("inside", "target/inside"), "lie in each other");
+        refused(target("inside", "target/inside"), "are nested");
         assertThat(folder.resolve("target/inside")).doesNotExist();
         refused(target("second-name", "target"), "this place is target cold already");
     }
@@ -252,9 +252,9 @@ class TierRoutesTest {
         client.post("/v1/policies/archive/pause", Map.of());
         assertThat(outlook().rules()).isEmpty();
         assertThatExceptionOfType(RefusedException.class).isThrownBy(() -> client.post("/v1/simulations", Map.of("text",
-                "policy: x"))).withMessageContaining("the policy is not in order");
+                "policy: x"))).withMessageContaining("the policy is invalid");
         assertThatExceptionOfType(RefusedException.class).isThrownBy(() -> client.post("/v1/simulations", Map.of("text",
-                all, "readRate", -1))).withMessageContaining("write a part of 1");
+                all, "readRate", -1))).withMessageContaining("write a fraction");
     }
 
     private BillAnswer outlook() throws Exception {
@@ -550,7 +550,7 @@ class TierRoutesTest {
                 .withMessageContaining("there is no target \"cald\"");
         assertThatExceptionOfType(RefusedException.class)
                 .isThrownBy(() -> client.get("/v1/lost-objects", Map.of("from", "#x")))
-                .withMessageContaining("is no place in this list");
+                .withMessageContaining("is not a valid cursor");
     }
 
     private TargetAuditAnswer audited() throws Exception {
@@ -706,7 +706,7 @@ class TierRoutesTest {
                 .isThrownBy(() -> client.post("/v1/policy-plans", Map.of()))
                 .withMessageContaining("give either the text of a policy, or the name of one to remove");
         assertThatExceptionOfType(RefusedException.class).isThrownBy(() -> plan(Map.of("text", "policy: [")))
-                .withMessageContaining("not in order, beginning with line 1");
+                .withMessageContaining("invalid, beginning with line 1");
     }
 
     @Test

@@ -131,7 +131,7 @@ class BillCommandsTest {
         assertThat(CommandRun.of("prices", "show", "aws:us-east-1:GLACIER").out()).contains("restore, bulk, up to 12 h",
                 "billed for 90 days at least", "billed with 40 KiB more");
         assertThat(CommandRun.of("prices", "check", contract).out())
-                .contains("is in order; it has prices for 1 storage class");
+                .contains("is valid; it has prices for 1 storage class");
         assertThat(AdminClient.read(simulate("--json", "--prices", contract.toString()).out(), BillAnswer.class).total()
                 .oneOff()).isZero();
         Files.writeString(contract, Files.readString(contract).replace("0.001", "cheap"));
@@ -311,7 +311,7 @@ class BillCommandsTest {
         assertThat(check.code()).isOne();
         assertThat(check.out()).contains("did you mean aws:us-east-1:STANDARD_IA?");
         assertThat(warnings("--prices", book))
-                .anyMatch(warning -> warning.contains("changes no price that this bill uses"));
+                .anyMatch(warning -> warning.contains("changes no price that this estimate uses"));
     }
 
     @Test

@@ -104,8 +104,8 @@ class ClientCommandTest {
     @Test
     void whatNoBucketIsCalledIsNotReplicated() {
         assertThat(refusal("site", "replicate", "--buckets", "archive,raw-*"))
-                .contains("--buckets \"archive,raw-*\" is no name of buckets", "give --buckets several times");
-        assertThat(refusal("site", "replicate", "--buckets", "")).contains("--buckets \"\" is no name of buckets");
+                .contains("--buckets \"archive,raw-*\" is not a bucket pattern", "give --buckets several times");
+        assertThat(refusal("site", "replicate", "--buckets", "")).contains("--buckets \"\" is not a bucket pattern");
         assertThat(refusal("site", "replicate", "--buckets", "*", "--strict", "a b")).contains("--strict \"a b\"");
         assertThat(refusal("site", "replicate")).contains("say which buckets");
         assertThat(refusal("site", "replicate", "--end", "raw", "--buckets", "*")).contains("changes nothing else");
@@ -491,7 +491,7 @@ class ClientCommandTest {
             assertThat(CommandRun.of("status", "--admin", https.address(), "--token", secret.reveal(), "--certificate",
                     certificate).code()).isZero();
             assertThat(CommandRun.of("status", "--admin", https.address(), "--token", secret.reveal(), "--certificate",
-                    tls.resolve("rsa.crt")).err()).contains("another certificate than the one in");
+                    tls.resolve("rsa.crt")).err()).contains("a different TLS certificate from the one in");
             CommandRun untrusted = CommandRun.of("status", "--admin", https.address(), "--token", secret.reveal());
             assertThat(untrusted.code()).isEqualTo(3);
             assertThat(untrusted.err()).contains("--certificate");

@@ -26,7 +26,7 @@ class CommandsAloneTest {
         CommandRun bad = CommandRun.of("policy", "check", file, "--targets", "colt");
 
         assertThat(good.code()).as(good.err()).isZero();
-        assertThat(good.out()).isEqualTo(file + ": policy archive is in order; its rules: old\n");
+        assertThat(good.out()).isEqualTo(file + ": policy archive is valid; its rules: old\n");
         assertThat(bad.code()).isEqualTo(1);
         assertThat(bad.out()).contains(file + ":5:", "\"cold\"", "remedy: did you mean \"colt\"?");
         assertThat(CommandRun.of("policy", "check", folder.resolve("none.yaml"), "--targets", "a").err())

@@ -96,10 +96,10 @@ class TieredObjectCommandsTest {
     void explainShowsTheLastProofAsAuditsChangeIt() throws Exception {
         tiered("proven");
         assertThat(spillway("explain", "proven/a")).contains("last listed not yet")
-                .containsPattern("last proof the target's stored digest, [0-9]+ seconds? ago");
+                .containsPattern("last verified the target's stored digest, [0-9]+ seconds? ago");
 
         audit("proven");
-        assertThat(spillway("explain", "proven/a")).contains("last proof a full read, ",
+        assertThat(spillway("explain", "proven/a")).contains("last verified a full read, ",
                 "last listed there with its length, ");
         assertThat(spillway("explain", "proven/b", "--json")).contains("\"proof\":{\"grade\":\"whole\",\"at\":",
                 "\"listed\":\"");
@@ -107,7 +107,8 @@ class TieredObjectCommandsTest {
         Files.delete(pack("proven"));
         audit("proven");
         assertThat(spillway("explain", "proven/a")).doesNotContain("last listed")
-                .contains("last proof FAILED: the copy in the target is missing", "last good proof was a full read");
+                .contains("last verified FAILED: the copy in the target is missing",
+                        "last successful verification was a full read");
     }
 
     @Test
@@ -120,7 +121,7 @@ class TieredObjectCommandsTest {
         spillway("recall", "kept", "--prefix=", "--wait");
 
         for (String object : List.of("kept/a", "kept/b")) {
-            assertThat(spillway("explain", object)).contains("stays for good", "what next nothing")
+            assertThat(spillway("explain", object)).contains("stays indefinitely", "what next nothing")
                     .doesNotContain("9999-");
         }
         assertThat(spillway("policy", "run", "kept", "--at", "+99y", "--wait")).doesNotContain("released");

@@ -73,7 +73,7 @@ class DoctorTest {
 
         assertThat(examine(Clock.fixed(Instant.parse("2999-01-01T00:00:00Z"), ZoneOffset.UTC), certificate, key))
                 .anyMatch(finding -> finding.grade() == Grade.FAILURE
-                        && finding.what().startsWith("the certificate of admin.address ended on"));
+                        && finding.what().startsWith("the certificate of admin.address expired on"));
         assertThat(examine(Clock.fixed(Instant.parse("1999-01-01T00:00:00Z"), ZoneOffset.UTC)))
                 .anyMatch(finding -> finding.grade() == Grade.FAILURE
                         && finding.what().startsWith("the clock shows 1999"));

@@ -85,7 +85,7 @@ class TargetBudgetTest {
     void movesWaitForTheNextDayAndReadersForNothing() throws Exception {
         clock.now = Instant.now();
         try (TierOnDisk node = TierOnDisk.open(folder, NodeIdentity.fresh(clock), clock)) {
-            assertThatThrownBy(() -> add(node, Map.of("budget", "much"))).hasMessageContaining("is no budget");
+            assertThatThrownBy(() -> add(node, Map.of("budget", "much"))).hasMessageContaining("is not a valid budget");
             add(node, Map.of("budget", "10KB/day"));
             node.createBucket("one");
             move(node, "first");
@@ -150,7 +150,7 @@ class TargetBudgetTest {
             assertThat(node.routes().census().latest().orElseThrow().of("cold").shredded()).isOne();
             assertThatThrownBy(() -> node.read("one", "first"))
                     .hasMessageContaining(
-                            "nobody can read it any more, because the encryption key of its account was destroyed");
+                            "it is permanently unreadable, because the encryption key of its account was destroyed");
         }
     }
 

@@ -262,7 +262,7 @@ public final class ClusterNode implements AutoCloseable {
 
     private static void tell(ChunkVolume volume, OrphanSweep.Findings findings) {
         if (findings.unexplained() > 0) {
-            LOG.warn("volume {}: {} of {} chunk files belong to no object that the directory knows, and are left alone",
+            LOG.warn("volume {}: {} of {} chunk files belong to no known object, and are left alone",
                     volume.id(), findings.unexplained(), findings.examined());
         }
     }

@@ -40,7 +40,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** Some nodes of one cluster, each a process with a data directory of its own. */
 final class Nodes implements AutoCloseable {
     private static final Pattern TOKEN = Pattern.compile("--join (\\S+)");
-    private static final Pattern LEADER = Pattern.compile("127\\.0\\.0\\.1:(\\d+) +leads");
+    private static final Pattern LEADER = Pattern.compile("127\\.0\\.0\\.1:(\\d+) +leader");
 
     private final Path folder;
     /** The same for all, each at an address of its own, as on machines of their own. */

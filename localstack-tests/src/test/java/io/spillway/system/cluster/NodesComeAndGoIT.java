@@ -241,7 +241,7 @@ class NodesComeAndGoIT {
             }
             try (ApplianceProcess again = ApplianceProcess.start(launch); Bucket bucket = nodes.bucket(1, "single")) {
                 Poll.awaitThat("all three to be there", PATIENCE,
-                        () -> nodes.spillway(1, "cluster", "status").contains("go on if 1 more"));
+                        () -> nodes.spillway(1, "cluster", "status").contains("Service continues if 1 more"));
                 for (int i = 0; i < 40; i++) {
                     assertThat(bucket.read("key-" + i)).hasValue(bytes);
                 }

@@ -214,7 +214,7 @@ class ThreeNodesIT {
                     folder.resolve("other"), "--s3", nodes.node(0).s3().getAuthority()).err())
                     .contains("is taken by another process");
             nodes.add();
-            assertThat(nodes.node(1).output()).contains("reads and writes stop while either is away");
+            assertThat(nodes.node(1).output()).contains("reads and writes stop while either is down");
             nodes.add();
             for (String path : List.of("/files", "/admin", "/facts", "/chunks/")) {
                 assertThat(asStranger(nodes, path)).as(path).isEqualTo(403);

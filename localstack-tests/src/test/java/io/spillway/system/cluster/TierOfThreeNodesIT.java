@@ -134,7 +134,7 @@ class TierOfThreeNodesIT {
 
                 done(nodes.data(first), "recall", BUCKET, "--prefix=", "--yes", "--wait");
                 readAll(bucket);
-                assertThat(nodes.node(first).output()).contains("another one is to lead. Mount it here too");
+                assertThat(nodes.node(first).output()).contains("it gives up leadership. Mount it here too");
             }
         }
     }

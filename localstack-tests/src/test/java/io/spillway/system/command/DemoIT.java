@@ -144,7 +144,7 @@ class DemoIT {
         try (Demo demo = Demo.start(folder, "--exit", "--nodes", "3")) {
             assertThat(demo.end(TOUR)).as(demo.output()).isZero();
             assertThat(demo.output()).containsPattern("all [\\d,]+ files were acknowledged")
-                    .containsPattern("node 4 has taken its place, and \\d+ copies were made anew")
+                    .containsPattern("node 4 has taken its place, and \\d+ copies were rebuilt")
                     .containsPattern("[\\d,]+ objects on three nodes, 0 missing, 0 changed");
         }
     }

@@ -71,7 +71,7 @@ class RentedSiteIT {
             String userData = userData(ec2, launch);
             Path file = Files.writeString(folder.resolve("user-data"), userData);
             assertThat(instance.run(file.toString())).contains("spillway-launch: ready\n").endsWith("ended with 0\n");
-            assertThat(launch.get().output()).contains("site cloud follows, at http://54.214.");
+            assertThat(launch.get().output()).contains("site cloud is the secondary, at http://54.214.");
             assertThat(launch.get().code()).isZero();
 
             here.put("after", BODY);
@@ -81,7 +81,7 @@ class RentedSiteIT {
             }
 
             // Again: it finds what is there.
-            assertThat(site.launch().output()).contains("site cloud follows");
+            assertThat(site.launch().output()).contains("site cloud is the secondary");
             assertThat(running(ec2)).hasSize(1);
 
             assertThat(site.run("stop").output()).contains("site cloud stops");
@@ -96,10 +96,10 @@ class RentedSiteIT {
                 awaitObject(there, "later");
             }
 
-            assertThat(instance.run("spillway site promote --yes")).contains("this site takes the writes now");
+            assertThat(instance.run("spillway site promote --yes")).contains("this site is now the primary");
             Said refused = site.run("terminate", "--yes");
             assertThat(refused.code()).isEqualTo(1);
-            assertThat(refused.output()).contains("clients write at site cloud");
+            assertThat(refused.output()).contains("site cloud is the primary");
             assertThat(running(ec2)).hasSize(1);
 
             assertThat(CommandProcess.within("site", "promote", "--yes", "--data", data).code()).isZero();

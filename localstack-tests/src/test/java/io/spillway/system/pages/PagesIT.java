@@ -169,7 +169,7 @@ class PagesIT {
                 """);
         assertThat(page.locator("#check")).containsText("clod");
         text.fill(text.inputValue().replace("clod", "cold").replace("\"move\"", "\"mov\""));
-        assertThat(page.locator("#check")).containsText("The text is in order");
+        assertThat(page.locator("#check")).containsText("The policy is valid");
         assertThat(page.locator("#bill")).containsText("4 objects");
         assertThat(page.locator("#bill")).containsText("once, then");
         Locator apply = page.locator("#plan button.main");
@@ -183,7 +183,7 @@ class PagesIT {
         page.navigate(appliance.admin().resolve("/objects/raw-films?prefix=2026/").toString());
         assertThat(page.locator("tbody tr")).hasCount(3);
         page.getByText("2026/harbour.mov").click();
-        awaitStory("Its bytes are in cold only.");
+        awaitStory("Its data is in cold only.");
 
         assertThat(page.locator("button", new Page.LocatorOptions().setHasText("Save as a file")))
                 .containsText("up to $");
@@ -191,9 +191,9 @@ class PagesIT {
                 () -> page.locator("button", new Page.LocatorOptions().setHasText("Save as a file")).click());
         assertThat(Files.readString(saved.path())).isEqualTo("2026/harbour.mov".repeat(20_000));
 
-        page.getByText("Bring its bytes back").click();
-        page.locator("button", new Page.LocatorOptions().setHasText("Bring back")).click();
-        awaitStory("Its bytes are on these disks.");
+        page.getByText("Recall this object").click();
+        page.locator("button", new Page.LocatorOptions().setHasText("Recall")).click();
+        awaitStory("Its data is on local volumes.");
         assertThat(COMPLAINTS).isEmpty();
     }
 
@@ -270,7 +270,7 @@ class PagesIT {
         assertThat(page.locator("main")).containsText("A rule has deleted this object.");
         page.navigate(appliance.admin().resolve("/objects/exports/expired").toString());
         assertThat(page.locator("tbody tr")).hasCount(9);
-        page.locator("tbody tr", new Page.LocatorOptions().setHasText("2026-12-05.csv")).getByText("Bring back")
+        page.locator("tbody tr", new Page.LocatorOptions().setHasText("2026-12-05.csv")).getByText("Restore")
                 .click();
         assertThat(page.locator("tbody tr")).hasCount(8);
         page.navigate(appliance.admin().resolve("/objects/exports").toString());
@@ -315,7 +315,7 @@ class PagesIT {
         spillway("webhook", "add", "indexer", "https://hooks.example.com/spillway");
         readable(PAGES);
         page.navigate(appliance.admin().resolve("/usage").toString());
-        assertThat(page.locator("td[data-name='May hold']").first()).isVisible();
+        assertThat(page.locator("td[data-name='Quota']").first()).isVisible();
     }
 
     /** When something is wrong, pages have more to say. */
@@ -343,11 +343,11 @@ class PagesIT {
         page.navigate(appliance.admin().resolve("/objects/exports/expired").toString());
         assertThat(page.locator("main")).containsText("would delete more of this bucket than its brake allows");
         page.navigate(appliance.admin().resolve("/settings/webhooks").toString());
-        for (int i = 0; i < 40 && !page.locator("main").textContent().contains("It takes no events"); i++) {
+        for (int i = 0; i < 40 && !page.locator("main").textContent().contains("Delivery is failing"); i++) {
             page.waitForTimeout(500);
             page.reload();
         }
-        assertThat(page.locator("main")).containsText("It takes no events");
+        assertThat(page.locator("main")).containsText("Delivery is failing");
         readable(Map.of("expired-braked", "/objects/exports/expired", "webhooks-away", "/settings/webhooks",
                 "overview-troubles", "/"));
     }
@@ -373,12 +373,12 @@ class PagesIT {
                       - { name: notes stay, when: object.size > 0, then: { hold: {} } }
                     """), "--yes");
             page.reload();
-            assertThat(page.locator("h1")).hasText("Site lyon follows this one.");
+            assertThat(page.locator("h1")).hasText("This site is the primary; site lyon is the secondary.");
             assertThat(page.locator("tr", new Page.LocatorOptions().setHasText("notes"))).containsText("up to date");
             press("Compare both now");
             assertThat(page.locator("main")).containsText("the same at both");
-            press("Hold a drill now");
-            assertThat(page.locator("td[data-name='Result']").last()).hasText("could take the writes");
+            press("Run a drill now");
+            assertThat(page.locator("td[data-name='Result']").last()).hasText("ready for failover");
             assertThat(page.locator(".lag"))
                     .isVisible(new LocatorAssertions.IsVisibleOptions().setTimeout(PATIENCE_MILLIS));
             readable(Map.of("sites", "/sites"));
@@ -386,12 +386,12 @@ class PagesIT {
 
             page.navigate(link(lyon));
             page.navigate(lyon.admin().resolve("/sites").toString());
-            page.getByText("Take the writes here").click();
-            assertThat(page.locator("main")).containsText("Nothing will be missing.");
+            page.getByText("Promote this site").click();
+            assertThat(page.locator("main")).containsText("No data is lost.");
             assertThat(violations()).isEmpty();
             screenshot("sites-promotion");
-            page.getByText("Take the writes from site paris").click();
-            assertThat(page.locator("h1")).hasText("Site paris follows this one.",
+            page.getByText("Fail over from site paris").click();
+            assertThat(page.locator("h1")).hasText("This site is the primary; site paris is the secondary.",
                     new LocatorAssertions.HasTextOptions().setTimeout(PATIENCE_MILLIS));
         }
         assertThat(COMPLAINTS).isEmpty();

@@ -157,7 +157,7 @@ final class TargetAccessIT {
             done(add("upgraded", service, "--detect"));
 
             assertThat(S3Detection.noted(target, ACCESS)).isEqualTo(detected);
-            assertThat(refused(add("upgraded", other, "--detect"))).contains("never becomes another place");
+            assertThat(refused(add("upgraded", other, "--detect"))).contains("location cannot change");
             assertThat(other.requests()).isEmpty();
         }
     }

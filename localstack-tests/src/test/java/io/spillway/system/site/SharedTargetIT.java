@@ -87,7 +87,7 @@ class SharedTargetIT {
             assertThat(ask(first, "site", "verify").get("equal").asBoolean()).isTrue();
             assertThat(ask(first, "site", "drill").get("ready").asBoolean()).isTrue();
             assertThat(CommandProcess.within("target", "take-over", "cold", "--yes", "--data", second.data()).err())
-                    .contains("clients write at site", "spillway site promote");
+                    .contains("is the primary and owns target", "spillway site promote");
 
             b.kill();
             long before = packs();

@@ -58,7 +58,7 @@ class ExpiryIT extends TierScenario {
         assertThat(spillway("status").out().replaceAll("\\s+", " ")).contains("spillway expired allow " + BUCKET);
         CommandProcess allowed = spillway("expired", "allow", BUCKET);
         done(allowed);
-        assertThat(allowed.out()).contains("let go until");
+        assertThat(allowed.out()).contains("allowed until");
         done(spillway("policy", "run", "tidy"));
         assertThat(keys()).containsExactly("keep/a");
 
@@ -67,12 +67,12 @@ class ExpiryIT extends TierScenario {
         put("exports/03", export(99));
         CommandProcess back = spillway("expired", "restore", BUCKET, "--all");
         assertThat(back.code()).isEqualTo(4);
-        assertThat(back.out()).contains("back: 11", "a newer object stands there: exports/03");
+        assertThat(back.out()).contains("back: 11", "a newer object has the key: exports/03");
 
         assertThat(keys()).hasSize(EXPORTS + 1);
         assertThat(get("exports/03")).isEqualTo(export(99));
         assertThat(get("exports/11")).isEqualTo(export(11));
-        assertThat(spillway("expired", "restore", BUCKET).err()).contains("say what is meant");
+        assertThat(spillway("expired", "restore", BUCKET).err()).contains("select the objects");
     }
 
     @Test

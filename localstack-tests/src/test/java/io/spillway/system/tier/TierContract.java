@@ -113,7 +113,7 @@ abstract class TierContract extends TierScenario {
         range("film.mov", film, film.length - 5, film.length - 1);
         range("parts.bin", parts, 5 * MIB - 100, 6 * MIB);
         assertThat(spillway("explain", BUCKET + "/film.mov").out().replaceAll("\\s+", " ")).contains("target cold",
-                "tier to cold: released, by rule \"cold\" of policy archive, version 1", "proof");
+                "tier to cold: released, by rule \"cold\" of policy archive, version 1", "last verified");
 
         killAndServe();
         assertThat(get("film.mov")).isEqualTo(film);
@@ -272,7 +272,7 @@ abstract class TierContract extends TierScenario {
         });
         assertThatExceptionOfType(S3Exception.class).isThrownBy(() -> get("tiny.md")).satisfies(failure -> {
             assertThat(failure.statusCode()).isEqualTo(503);
-            assertThat(failure.awsErrorDetails().errorMessage()).contains("restored from backups without them");
+            assertThat(failure.awsErrorDetails().errorMessage()).contains("restored from backups without it");
         });
         put("notes.md", random(500, 13));
         assertThat(get("notes.md")).isEqualTo(random(500, 13));

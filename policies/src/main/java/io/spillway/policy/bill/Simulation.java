@@ -276,7 +276,7 @@ public final class Simulation {
         List<String> warnings = new ArrayList<>(policy.budget().note().filter(_ -> !lines.isEmpty()).stream().toList());
         for (Rule rule : policy.rules()) {
             if (rule.then() instanceof Action.Store(String storagePolicy)) {
-                warnings.add("rule \"" + rule.name() + "\" is not in the bill: it moves objects to storage policy "
+                warnings.add("rule \"" + rule.name() + "\" is not in the estimate: it moves objects to storage policy "
                         + storagePolicy + ", on the disks here, and no provider is paid for that");
             }
             lines.forEach((where, line) -> {
@@ -304,7 +304,8 @@ public final class Simulation {
     /** Why a rule has no line in the bill, where no other warning says so. */
     private Optional<String> idle(Rule rule) {
         if (rule.pressure() != null) {
-            return Optional.of("rule \"" + rule.name() + "\" is not in the bill: it acts only when the disks fill up");
+            return Optional.of("rule \"" + rule.name()
+                    + "\" is not in the estimate: it acts only when the disks fill up");
         }
         return rule.isHold() || rule.then() instanceof Action.Store || !notices.matches(rule.name())
                 ? Optional.empty()

@@ -27,7 +27,7 @@ record Traps(String rule, Line line, Terms terms, Months months, Sum sum) {
             String each = Stream.of(line.target.split("\\+")).map(name -> "--target " + name + "=PROVIDER:REGION:CLASS")
                     .collect(Collectors.joining(" "));
             found.add("no prices are known for target " + line.target + "; give them with " + each
-                    + ", or for good in the file of prices.contract");
+                    + ", or permanently in the file of prices.contract");
         } else if (line.action instanceof Action.Tier) {
             Stock all = stock(line.moved);
             Money month = prices.storage(all, already(), MONTH);
@@ -96,7 +96,7 @@ record Traps(String rule, Line line, Terms terms, Months months, Sum sum) {
         }
         Money questions = prices.questions(line.moved.remote() * terms.layout().questions());
         if (questions.amount() >= 1 && questions.amount() > 0.01 * year.amount()) {
-            found.add("the proofs of %,d copies are not in this bill and cost %s more, once".formatted(
+            found.add("verifying %,d copies is not in this estimate and costs %s more, once".formatted(
                     Math.round(line.moved.remote() * Simulation.copies(line.target)), money(questions)));
         }
     }

@@ -25,7 +25,7 @@ public final class Worth {
             if (there == null || here.isEmpty()) {
                 return new Answer.Unknown(there == null
                         ? "no prices are known for target \"" + target + "\""
-                        : "nobody has said what a TiB on the disks here costs",
+                        : "the local storage cost per TiB is not set",
                         there == null
                                 ? "use a target at a provider with prices, or compare object.size"
                                 : "set prices.disks in the configuration, or compare object.size");

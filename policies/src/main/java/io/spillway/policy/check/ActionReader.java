@@ -52,12 +52,12 @@ record ActionReader(Optional<Set<String>> knownTargets, Optional<Set<String>> kn
             problems.add(then.at("keep"), "\"keep\" does not go with \"store\"",
                     "leave \"keep\" out; the bytes stay here, on the disks of the storage policy");
         } else if (then.has("keep") && !then.has("tier")) {
-            problems.add(then.at("keep"), "\"keep\" stands without \"tier\"",
+            problems.add(then.at("keep"), "\"keep\" is used without \"tier\"",
                     "name the target too, as in \"then: { tier: NAME, keep: { local: 7d } }\"");
         }
         if (written.size() > 1) {
             problems.add(then.at(written.get(1)), "\"" + written.get(0) + "\" and \"" + written.get(1)
-                    + "\" stand in one rule", "give each action a rule of its own; their order decides");
+                    + "\" are both in one rule", "give each action a rule of its own; their order decides");
             return Optional.empty();
         }
         if (written.isEmpty()) {

@@ -43,7 +43,7 @@ record BudgetReader(ZoneId zone, Problems problems) {
                         written.text()))
                 : Fields.bytes(written.text()).map(bytes -> new Limit(period, bytes, Optional.empty(), written.text()));
         if (limit.isEmpty() || limit.get().most() <= 0) {
-            problems.add(written.at(), "\"" + written.text() + "\" is no budget", REMEDY);
+            problems.add(written.at(), "\"" + written.text() + "\" is not a valid budget", REMEDY);
         }
         return limit;
     }

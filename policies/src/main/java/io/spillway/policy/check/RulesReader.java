@@ -89,7 +89,7 @@ final class RulesReader {
         }
         for (String key : List.of("until", "order")) {
             if (when.isPresent() && fields.has(key)) {
-                problems.add(fields.at(key), "\"" + key + "\" belongs to a rule that makes room",
+                problems.add(fields.at(key), "\"" + key + "\" belongs to a rule that frees space",
                         "begin \"when\" with a mark, as in \"when: pool.used > 0.85\"");
             }
         }
@@ -184,16 +184,16 @@ final class RulesReader {
             return Optional.of(mark);
         }
         problems.add(from.isFull() ? written.orElseThrow().at() : at,
-                "a rule makes room from a fuller pool until an emptier one, and these marks do not say that", remedy);
+                "a rule that frees space must stop at a lower pool usage than it starts at", remedy);
         return Optional.empty();
     }
 
     private void refuseUnderPressure(Fields fields, Action action) {
         if (!(action instanceof Action.Tier tier)) {
-            problems.add(fields.at("then"), "a rule that looks at the pool makes room, and this action makes none",
+            problems.add(fields.at("then"), "a rule on pool usage must free space, and this action frees none",
                     "write \"then: { tier: NAME }\"");
         } else if (!tier.keepLocal().isZero()) {
-            problems.add(fields.at("then"), "\"keep\" would leave the local bytes where room is needed",
+            problems.add(fields.at("then"), "\"keep\" would leave the local copy where space is needed",
                     "leave \"keep\" out of this rule");
         }
         fields.optionalText("order", "write \"order: coldest\"").filter(order -> !order.text().equals("coldest"))

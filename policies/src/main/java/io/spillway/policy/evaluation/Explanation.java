@@ -36,7 +36,7 @@ public record Explanation(Facts facts, Instant now) implements PredicateVisitor<
         return pressure == null
                 ? of(rule.when(), facts, now)
                 : new Explained(
-                        "makes room when " + pressure.from() + ", until " + pressure.until() + ", coldest first",
+                        "frees space when " + pressure.from() + ", until " + pressure.until() + ", coldest first",
                         Truth.UNKNOWN, List.of(of(pressure.objects(), facts, now)));
     }
 

@@ -102,7 +102,7 @@ public final class ConditionLanguage {
         if (types.contains(TAGS)) {
             return "ask for one tag, as in tag(\"project\") == \"apollo\"";
         }
-        return "use values of the same type on both sides; numbers are whole, text stands in quotes";
+        return "use values of the same type on both sides; numbers are integers, text goes in quotes";
     }
 
     /** The parser goes on to list everything that it would have taken. */

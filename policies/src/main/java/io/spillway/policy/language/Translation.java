@@ -83,7 +83,7 @@ final class Translation {
             return mark.isEmpty();
         }).map(this::predicate).toList());
         if (marks.size() > 1) {
-            report(root, "the condition compares the pool's room twice",
+            report(root, "the condition compares the pool's usage twice",
                     "keep one comparison, and write the other mark as"
                             + " \"until\"");
         }

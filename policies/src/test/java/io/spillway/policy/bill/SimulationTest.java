@@ -77,7 +77,7 @@ class SimulationTest {
 
         assertThat(bill.total()).isEqualTo(bill(alone, 1_000, 20 << 10, terms).total());
         assertThat(bill.rules()).singleElement().satisfies(rule -> assertThat(rule.rule()).isEqualTo("r1"));
-        assertThat(bill.warnings()).anyMatch(note -> note.startsWith("rule \"r2\" is not in the bill"));
+        assertThat(bill.warnings()).anyMatch(note -> note.startsWith("rule \"r2\" is not in the estimate"));
     }
 
     @Test
@@ -268,8 +268,9 @@ class SimulationTest {
                 new Growth.None(), Optional.empty(), ALONE, 0));
 
         assertThat(bill.total().firstYear().complete()).isFalse();
-        assertThat(bill.warnings()).containsExactly("rule \"r1\": no prices are known for target warm; give them with"
-                + " --target warm=PROVIDER:REGION:CLASS, or for good in the file of prices.contract");
+        assertThat(bill.warnings())
+                .containsExactly("rule \"r1\": no prices are known for target warm; give them with --target"
+                        + " warm=PROVIDER:REGION:CLASS, or permanently in the file of prices.contract");
     }
 
     private static void assertBill(Bill bill, double once, double month, double year) {

@@ -87,8 +87,8 @@ final class ChangesSinceFailover {
     Optional<String> reason(DivergentVersion left) {
         if (isEarlier(left) || unknown.contains(left.container().ref())) {
             return Optional.of(
-                    "it is not known what clients have done to it since; if it is still wanted, take it by its key, and with --as"
-                            + " if another one stands there");
+                    "it is not known what clients have done to it since; if it is still wanted, take it by"
+                            + " its key, and with --as if another object has that key");
         }
         return Optional.ofNullable(last.get(new Place(left.container().ref(), left.key()))).map(change -> {
             String time = " here at " + change.time().truncatedTo(ChronoUnit.SECONDS);

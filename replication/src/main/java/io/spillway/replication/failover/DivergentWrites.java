@@ -198,7 +198,7 @@ public final class DivergentWrites {
         Optional<Site> other = members.sites().find().filter(site -> site.role() != Role.WRITES);
         if (other.isPresent()) {
             throw new IOException(
-                    "clients write at site " + other.get().name() + "; take there what was left behind here");
+                    "site " + other.get().name() + " is the primary; run spillway site left-behind take there");
         }
         DivergencePage page = list(wanted, after);
         if (page.objects().isEmpty() && !unheard(wanted).isEmpty()) {
@@ -284,7 +284,7 @@ public final class DivergentWrites {
     private void remove(ContainerRef container, List<VersionId> versions, boolean taken)
             throws IOException, ObjectStoreException {
         if (!directory.stream().dropLeftBehind(container, versions, taken)) {
-            throw new IOException("it is locked, so nobody can drop it yet; take it, and it stays locked");
+            throw new IOException("it is locked, so it cannot be dropped yet; take it, and it stays locked");
         }
         count(container);
     }
@@ -313,7 +313,7 @@ public final class DivergentWrites {
                 }
                 done.add(left);
             } catch (ObjectStoreException.PreconditionFailed _) {
-                kept.add(new Kept(left, "another object stands there; take it under another key, with --as"));
+                kept.add(new Kept(left, "another object has that key; take it under another key, with --as"));
             } catch (IOException | ObjectStoreException e) {
                 kept.add(new Kept(left, String.valueOf(e.getMessage())));
             }

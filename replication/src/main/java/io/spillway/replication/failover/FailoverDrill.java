@@ -89,7 +89,7 @@ public final class FailoverDrill {
         try {
             Standing standing = stream.standing(container.ref());
             if (!standing.whole()) {
-                problems.add("it has not come whole, and could only be read");
+                problems.add("it is not fully replicated, and would be read-only");
             }
             if (standing.late() > 0) {
                 problems.add(standing.late() + " objects have not come; spillway site status names them");

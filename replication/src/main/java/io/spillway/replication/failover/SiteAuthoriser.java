@@ -31,7 +31,7 @@ public final class SiteAuthoriser implements Authoriser {
                     // As if it were alone.
                 }
                 case HANDS_OVER -> throw new ObjectStoreException.Unavailable(
-                        "it is being settled whether this site or site " + other.get().name() + " takes the writes",
+                        "a failover between this site and site " + other.get().name() + " is in progress",
                         SOON);
                 case RESTORED -> throw new ObjectStoreException.Unavailable(SiteRoles.restored(other.get()), SOON);
                 case FOLLOWS -> throw ObjectStoreException.ReadOnly.follows("site " + other.get().name());

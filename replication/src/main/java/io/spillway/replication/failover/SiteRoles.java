@@ -34,8 +34,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class SiteRoles {
     private static final Logger LOG = LoggerFactory.getLogger(SiteRoles.class);
-    private static final String BOTH_WRITE = "both sites take writes, and neither has been chosen last. At the one that is right, run:"
-            + " spillway site promote --lost. The other one follows, and what it alone had is kept";
+    private static final String BOTH_WRITE = "split brain: both sites are primary. On the site that should stay primary, run: spillway site promote"
+            + " --lost. The other becomes the secondary and keeps its divergent writes";
     /** Clients get 503 meanwhile. */
     static final Duration HANDING_OVER = Duration.ofSeconds(60);
     /** Whoever asks for the writes waits so long for a site that has been silent. */
@@ -90,8 +90,8 @@ public final class SiteRoles {
     /** Why a site that was restored takes no writes, and what a person can do. */
     public static String restored(Site other) {
         return "this site was restored from a backup, and site " + other.name()
-                + " may have more. If that one is right, have it take the writes; run there: spillway site promote --lost."
-                + " If this one is right, part the two; run here: spillway site remove";
+                + " may have newer data. If that one is right, fail over to it; run there: spillway site promote"
+                + " --lost. If this one is right, unpair the sites; run here: spillway site remove";
     }
 
     /** As people read it. */
@@ -100,7 +100,7 @@ public final class SiteRoles {
     }
 
     public Site site() throws IOException {
-        return sites.find().orElseThrow(() -> new IOException("the sites have been parted"));
+        return sites.find().orElseThrow(() -> new IOException("the sites have been unpaired"));
     }
 
     /**
@@ -224,7 +224,7 @@ public final class SiteRoles {
         wish = Optional.empty();
         settle();
         members.targets().lookAgain();
-        LOG.info("this site takes the writes now, in epoch {}", epoch);
+        LOG.info("this site is now the primary, in epoch {}", epoch);
     }
 
     private synchronized void follow(long epoch) throws IOException, ObjectStoreException {
@@ -242,7 +242,7 @@ public final class SiteRoles {
         settled = false;
         sites.change(same -> same.in(Role.FOLLOWS, epoch));
         offered = false;
-        LOG.info("the other site takes the writes now, in epoch {}; this one follows", epoch);
+        LOG.info("the other site is now the primary, in epoch {}; this one is the secondary", epoch);
         settle();
     }
 
@@ -346,8 +346,8 @@ public final class SiteRoles {
             try {
                 answer = link.say(new Message.Beat(members.self(), Role.WRITES, epoch, complete, Optional.empty()));
             } catch (IOException e) {
-                throw new IOException("the other site was offered the writes and does not answer: " + e.getMessage()
-                        + ". If it is lost, take them back with: spillway site promote --lost", e);
+                throw new IOException("the other site stopped answering during the failover: " + e.getMessage()
+                        + ". If it is lost, make this site the primary again with: spillway site promote --lost", e);
             }
             if (!(answer instanceof Message.Heard(Role role, long there, Optional<Wish> _, long _, var _, var _)
                     && role == Role.FOLLOWS
@@ -381,7 +381,7 @@ public final class SiteRoles {
         requireFollows();
         Site _ = await(Terms.AFTER_COMPARISON);
         return finding.flatMap(Finding::proof)
-                .orElseThrow(() -> new IOException("this site takes the writes, and both were not compared before"));
+                .orElseThrow(() -> new IOException("this site is the primary, but the sites were not compared first"));
     }
 
     /** Its objects may have lost their bytes, so it can neither follow nor be followed as if nothing had happened. */
@@ -393,7 +393,7 @@ public final class SiteRoles {
 
     private void requireFollows() throws IOException {
         if (site().role() == Role.WRITES) {
-            throw new IOException("clients write here already");
+            throw new IOException("this site is already the primary");
         }
     }
 
@@ -440,8 +440,7 @@ public final class SiteRoles {
             sites.change(same -> same.in(Role.WRITES, next));
             greeted = true;
         } else if (otherTalks && !otherFollows) {
-            throw new IOException("the other site answers; without --lost, it hands the writes over and nothing is"
-                    + " missing");
+            throw new IOException("the other site answers; without --lost, a planned failover loses no data");
         } else {
             try {
                 takeOver(next);
@@ -466,19 +465,19 @@ public final class SiteRoles {
         boolean over = now.isAfter(asked.plus(HANDING_OVER).plus(silence));
         if (site().role() == Role.WRITES) {
             return over
-                    ? Optional.of("this site has been chosen, but its buckets take no writes yet; spillway site status"
-                            + " says why")
+                    ? Optional.of(
+                            "this site has been promoted, but its buckets accept no writes yet; spillway site status says why")
                     : Optional.empty();
         }
         if (wish.isEmpty()) {
             Optional<String> reason = finding.flatMap(Finding::refusal);
             return reason.isPresent()
                     ? reason
-                    : Optional.of("the other site has kept the writes; its spillway site status says why");
+                    : Optional.of("the other site is still the primary; its spillway site status says why");
         }
         if (isThere() && otherFollows && site().role() == Role.FOLLOWS && now.isAfter(asked.plus(ASKING))) {
-            return Optional.of("neither site takes the writes; choose the one that is right, with:"
-                    + " spillway site promote --lost");
+            return Optional.of(
+                    "neither site is the primary; promote the one with the right data with: spillway site promote --lost");
         }
         if (!isThere() && now.isAfter(asked.plus(ASKING))) {
             return Optional
@@ -487,7 +486,7 @@ public final class SiteRoles {
                             + "is missing then");
         }
         return over
-                ? Optional.of("the other site has not handed the writes over; its spillway site status says why")
+                ? Optional.of("the other site has not given up the primary role; its spillway site status says why")
                 : Optional.empty();
     }
 

@@ -64,12 +64,13 @@ public final class SwitchoverCheck {
                 proof = comparing.run();
             }
             if (!proof.holds()) {
-                return Finding.refusal(number, "not all objects have come whole; spillway site status names them");
+                return Finding.refusal(number, "not all objects are fully replicated; spillway site status names them");
             }
             return proof.mended() == 0
                     ? new Finding(number, Optional.of(proof), Optional.empty())
-                    : Finding.refusal(number, "the sites have differed each time that they were compared, which is a"
-                            + " defect; it is mended, but please report it");
+                    : Finding.refusal(number,
+                            "the sites differed in every comparison, which indicates a bug; the differences were"
+                                    + " repaired, but please report it");
         } catch (IOException e) {
             return Finding.refusal(number, "the sites could not be compared: " + e.getMessage());
         }

@@ -77,7 +77,7 @@ public final class SiteInstance implements AutoCloseable {
             // Told below.
         }
         throw new ProvisioningException(
-                "--volume " + volume + " is no size of a disk; write 10GB to 16TB, such as 200GB");
+                "--volume " + volume + " is not a valid disk size; write 10GB to 16TB, such as 200GB");
     }
 
     /** Describes the monthly cost of an instance. */

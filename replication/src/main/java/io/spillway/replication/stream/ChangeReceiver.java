@@ -232,7 +232,7 @@ public final class ChangeReceiver {
             List<Message.Lacking> lacking = new ArrayList<>();
             find(container, version, arrived, lacking);
             if (!lacking.isEmpty()) {
-                throw new IOException(version.key() + " has not come whole from the other site");
+                throw new IOException(version.key() + " has not fully arrived from the other site");
             }
         }
         Standing _ = stream.takeLate(container, version, arrived);
@@ -248,7 +248,7 @@ public final class ChangeReceiver {
             int length = bytes.bytes().remaining();
             if (length == 0 || !(take(bytes) instanceof Message.Here(long here)
                     && here == at + length)) {
-                throw new IOException(version.key() + " does not come whole from the other site");
+                throw new IOException(version.key() + " cannot be fetched completely from the other site");
             }
             at = here;
             if (at == bytes.piece().length()) {
@@ -355,7 +355,7 @@ public final class ChangeReceiver {
         }
         return left == 0
                 ? problem(directory.deleteContainer(container.ref()))
-                : Optional.of("only the site that follows has it, where " + left
+                : Optional.of("only the secondary has it, where " + left
                         + " objects were left behind; take or drop them, with: spillway site left-behind take "
                         + container.name() + " --all");
     }

@@ -177,8 +177,8 @@ public final class ChangeSender {
                 case Message.Stands(Standing there, List<LateSlot> late, int most) -> {
                     if (there.equals(now.there())
                             && (section.to() > there.position() || !section.epochs().equals(there.epochs()))) {
-                        throw new IOException("the other site stands at " + there + " and does not take "
-                                + section.from() + " to " + section.to());
+                        throw new IOException("the other site is at " + there + " and does not accept " + section.from()
+                                + " to " + section.to());
                     }
                     // There may be more of them than an answer names.
                     boolean fewer = !wanted.isEmpty() && there.late() < now.there().late();
@@ -320,9 +320,9 @@ public final class ChangeSender {
                 listAgain(container, after, pair.here.stretch().last());
                 pair = compare(container, after);
                 if (!pair.equal() && known(container).late().isEmpty()) {
-                    throw new IOException("bucket " + name + " still differs behind "
+                    throw new IOException("bucket " + name + " still differs after "
                             + after.map(mark -> mark.key().value()).orElse("its beginning")
-                            + " after it was sent again, which is a defect; please report it");
+                            + " although it was sent again, which is a bug; please report it");
                 }
             }
             if (points && pair.equal() && pair.pointsToMore()) {

@@ -163,7 +163,7 @@ public final class ReplicatedBuckets {
 
     private static void requireWrites(Site site) throws IOException {
         if (site.role() != Role.WRITES) {
-            throw new IOException("this site follows; say at the other one which buckets are replicated");
+            throw new IOException("this site is the secondary; select the replicated buckets on the primary");
         }
     }
 
@@ -194,7 +194,7 @@ public final class ReplicatedBuckets {
                         .findFirst().orElseThrow(() -> new IOException("there is no bucket " + name));
                 if (!stream.isWriting(container.ref())) {
                     throw new IOException("bucket " + name + " is a copy here, and site " + site.name()
-                            + " has what clients wrote; end its replication there when that site takes the writes");
+                            + " has what clients wrote; end its replication there when that site is the primary");
                 }
                 if (!keepsCopy(container) && !isSent(site, container) && !isCopied(container.ref())) {
                     throw new IOException("bucket " + name + " is not replicated to site " + site.name());
@@ -225,7 +225,7 @@ public final class ReplicatedBuckets {
             }
             if (!stream.isWriting(container.get().ref())) {
                 throw new IOException("bucket " + name + " is a copy here, and that of site " + site.name()
-                        + " is the one that clients wrote to; have that site take the writes first");
+                        + " is the one that clients wrote to; fail over to that site first");
             }
             if (!members.isChosen(site, site.buckets(), container.get())) {
                 throw new IOException("bucket " + name + " is not among those that are to be replicated; name it with"

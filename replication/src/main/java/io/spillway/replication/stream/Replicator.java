@@ -504,7 +504,7 @@ public final class Replicator implements AutoCloseable {
                 stream.endCopy(container.ref(), ChangeSender.FOLLOWER);
                 stream.leave(container.ref(), Section.SINCE_CHOSEN);
             } catch (ObjectStoreException e) {
-                LOG.warn("bucket {} could not be parted from the other site", container.name(), e);
+                LOG.warn("bucket {} could not be detached from the other site", container.name(), e);
             }
         }
     }

@@ -97,7 +97,7 @@ public final class LeaderForwarder implements AutoCloseable {
             return threads.submit(() -> members.leader().ask(call.encode())).get();
         } catch (ExecutionException e) {
             throw new IOException(Optional.ofNullable(e.getCause()).map(Throwable::getMessage)
-                    .orElse("the node that leads gave no answer"), e);
+                    .orElse("the leader did not answer"), e);
         } catch (RejectedExecutionException e) {
             throw new IOException("this node stops", e);
         } catch (InterruptedException e) {

@@ -98,11 +98,11 @@ public final class PeerSiteClient implements AutoCloseable {
             Place there = new Place(answer.getLong(), answer.getLong());
             if (key.isOwn(there)) {
                 throw new IOException("the other site's address " + endpoint
-                        + " leads to this appliance itself; say where the other site is with: spillway site move URL");
+                        + " points to this appliance itself; correct it with: spillway site move URL");
             }
             goOn(there);
         }
-        throw new IOException(endpoint + " takes this call for an old one; is there a second site that calls it?");
+        throw new IOException(endpoint + " rejects this request as a replay; is there a second site that calls it?");
     }
 
     /** What comes back when a call has been carried out. */
@@ -150,7 +150,7 @@ public final class PeerSiteClient implements AutoCloseable {
                                 : reason.find()
                                         ? ": " + reason.group(1)
                                         : OTHER_PORT.contains(status)
-                                                ? ", as no S3 port of a Spillway does; its administration port is another one"
+                                                ? ", so it is not a Spillway S3 port; check that it is not the admin port"
                                                 : ""));
             }
             return key.openAnswer(call, body.whole());

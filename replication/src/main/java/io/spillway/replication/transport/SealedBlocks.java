@@ -81,7 +81,8 @@ final class SealedBlocks {
         try {
             return ByteBuffer.wrap(new SealedBlocks(Cipher.DECRYPT_MODE, key).open(sealed, from));
         } catch (AEADBadTagException | ShortBufferException _) {
-            throw new SealException("the message was not sealed with the key of this pair, or was changed on its way");
+            throw new SealException(
+                    "the message was not encrypted with the key of this pair, or was changed in transit");
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("a message cannot be opened", e);
         }

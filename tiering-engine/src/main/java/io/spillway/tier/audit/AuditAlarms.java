@@ -34,8 +34,8 @@ final class AuditAlarms {
                 "missing or altered there: %s. The bytes are still here too, so they move again. The first is"
                         + " %s. Find out who changes the target"));
         tell("objects repaired in target " + target, counted(report, Figure.REPAIRED,
-                "missing or altered in one target of their pair: %s. They were written anew from the other. The first is"
-                        + " %s. Find out who changes the target"));
+                "missing or altered in one target of their pair: %s. They were repaired from the other. The"
+                        + " first is %s. Find out who changes the target"));
         tell("objects locked in target " + target, counted(report, Figure.LOCKED,
                 "the target keeps %s locked for longer than tier.erase-within, such as %s. What you delete of them stays"
                         + " there, and you pay for it. Lift the locks, or raise tier.erase-within; then run: spillway target audit "
@@ -45,13 +45,13 @@ final class AuditAlarms {
                         + " Spillway does not remove them; delete them there if no other node needs them, and"
                         + " spillway lost names nothing"));
         tell("objects of others in target " + target, counted(report, Figure.FOREIGN,
-                "somebody else has put %s there, such as %s. Spillway leaves them alone; give it a prefix of its own"));
+                "another program has put %s there, such as %s. Spillway leaves them alone; give it a prefix of its own"));
     }
 
     /** @param why an audit cannot get through; empty if it can */
     void stopped(String target, Optional<String> why) {
-        tell("audit of target " + target, why.map(reason -> "does not get through: " + reason
-                + ". It is tried again by itself; until then nobody sees what is missing or altered there"));
+        tell("audit of target " + target, why.map(reason -> "cannot finish: " + reason
+                + ". It is retried automatically; until then, missing or altered objects there go undetected"));
     }
 
     private static String message(Trouble trouble, String target) {

@@ -220,7 +220,7 @@ public final class Auditor {
                     state.trust(container);
                 }
             } catch (ObjectStoreException.Damaged | ObjectStoreException.Unavailable e) {
-                LOG.warn("what bucket {} misses in target {} cannot be told now: {}", container, target,
+                LOG.warn("what bucket {} misses in target {} cannot be determined now: {}", container, target,
                         e.getMessage());
             }
         }
@@ -287,7 +287,7 @@ public final class Auditor {
             goesOn(target);
             return Optional.of(e.getMessage());
         } catch (IOException | ObjectStoreException e) {
-            LOG.warn("the audit of target {} goes on later: {}", target.name(), e.getMessage());
+            LOG.warn("the audit of target {} continues later: {}", target.name(), e.getMessage());
             return Optional.of(stopped(target, e));
         }
     }
@@ -323,7 +323,7 @@ public final class Auditor {
 
     private synchronized void keep(Target target, AuditState state) throws ObjectStoreException {
         if (!ports.ourTurn().getAsBoolean()) {
-            throw new ObjectStoreException.Unavailable("another node goes on with the audit", LOOK);
+            throw new ObjectStoreException.Unavailable("another node continues the audit", LOOK);
         }
         Map<String, String> before = ports.texts().all(texts(target));
         Map<String, String> now = new TreeMap<>();

@@ -25,7 +25,7 @@ final class Budget {
     void request() throws CutShortException {
         if (requestsLeft() < 1) {
             throw new CutShortException(
-                    "the requests of tier.audit-requests are used up; it goes on when tier.audit-every is over");
+                    "the requests of tier.audit-requests are used up; the audit continues in the next tier.audit-every interval");
         }
         state.add(Figure.REQUESTS, 1);
     }

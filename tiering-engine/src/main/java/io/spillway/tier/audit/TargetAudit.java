@@ -376,7 +376,7 @@ final class TargetAudit {
             try {
                 write(each.getKey(), each.getValue());
             } catch (ObjectStoreException.Damaged | ObjectStoreException.NoSuchContainer e) {
-                LOG.warn("what was proven for bucket {} is not kept: {}", each.getKey(), e.getMessage());
+                LOG.warn("the verification results of bucket {} were not saved: {}", each.getKey(), e.getMessage());
             }
         }
         notes.clear();

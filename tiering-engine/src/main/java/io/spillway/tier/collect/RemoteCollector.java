@@ -127,7 +127,7 @@ public final class RemoteCollector {
             } catch (ObjectStoreException e) {
                 LOG.warn("a collection of garbage in target {} ended early: {}", name, e.getMessage());
             } catch (RuntimeException e) {
-                LOG.error("a collection of garbage in target {} failed by a defect", name, e);
+                LOG.error("garbage collection in target {} failed because of an internal error", name, e);
             } finally {
                 running.remove(name);
             }
@@ -492,7 +492,7 @@ public final class RemoteCollector {
     private Optional<GarbageNote> later(DeadBytes note, Finding finding, Instant now) {
         Optional<String> reason = switch (finding) {
             case Finding.Removed _ -> Optional.empty();
-            case Finding.Absent _ -> Optional.of("not all of its living objects are in a new pack yet");
+            case Finding.Absent _ -> Optional.of("not all of its live objects are in a new pack yet");
             case Finding.Failed(String why) -> Optional.of(why);
         };
         if (finding instanceof Finding.Failed(String why)) {

@@ -141,7 +141,7 @@ public final class DecryptingReader {
         String id = wrapped.id();
         return keys.find(id).orElseThrow(() -> new CloudException.Refused("reading \"" + name + "\"",
                 keys.isDestroyed(id)
-                        ? "nobody can read it any more, because the encryption key of its account was destroyed"
+                        ? "it is permanently unreadable, because the encryption key of its account was destroyed"
                         : "it is encrypted with key " + id + ", which is not here; its file in the data directory is"
                                 + " missing or damaged, its account was shredded before a restore, or it is another node's"))
                 .unwrap(wrapped, name);

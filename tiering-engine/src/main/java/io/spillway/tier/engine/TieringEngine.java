@@ -181,7 +181,7 @@ public final class TieringEngine implements AutoCloseable {
                     () -> parts.alarms().clear(subject));
             return report;
         } catch (RuntimeException e) {
-            parts.alarms().raise(subject, "are not up to date, by a defect; the log has more: " + e);
+            parts.alarms().raise(subject, "are not up to date because of an internal error; the log has more: " + e);
             throw e;
         }
     }
@@ -354,7 +354,7 @@ public final class TieringEngine implements AutoCloseable {
             parts.collector().end(CLOSING);
             parts.jobs().close();
             if (!transitions.awaitQuiet(CLOSING)) {
-                LOG.info("moves are still running; they go on after the next start");
+                LOG.info("moves are still running; they resume after the next start");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

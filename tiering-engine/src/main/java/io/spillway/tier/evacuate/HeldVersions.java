@@ -98,7 +98,7 @@ final class HeldVersions {
 
     /** Leaves the rest of the bucket that it is in, since something of it cannot be read or planned now. */
     void passOver(ObjectStoreException why) {
-        LOG.warn("bucket {} is passed over while target {} is emptied: {}", at.orElseThrow().name(), target,
+        LOG.warn("bucket {} is skipped while target {} is emptied: {}", at.orElseThrow().name(), target,
                 why.getMessage());
         leave();
     }

@@ -99,7 +99,7 @@ public final class PairedCopies {
                 try {
                     any |= move(container, leaves, evacuation);
                 } catch (ObjectStoreException.Damaged | ObjectStoreException.Unavailable e) {
-                    LOG.warn("bucket {} is passed over while copies leave target {}: {}", container.name(), leaves,
+                    LOG.warn("bucket {} is skipped while copies leave target {}: {}", container.name(), leaves,
                             e.getMessage());
                 }
             }

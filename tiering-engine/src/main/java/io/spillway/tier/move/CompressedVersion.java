@@ -76,7 +76,7 @@ record CompressedVersion(PackLayout layout, Spool bytes) {
         for (long read = 0; read < length; read += Pack.BLOCK_BYTES) {
             int wanted = (int) Math.min(Pack.BLOCK_BYTES, length - read);
             if (in.readNBytes(block, 0, wanted) < wanted) {
-                throw new PackContentException("the version has fewer bytes than the directory says", null);
+                throw new PackContentException("the version has fewer bytes than its metadata says", null);
             }
             ByteBuffer stored = compressor.compress(block, 0, wanted);
             if (lengths.hasRemaining()) {

@@ -61,8 +61,7 @@ final class Repacker {
     Repacked repack(ContainerRef container, RemoteObject old) throws ObjectStoreException, CloudException, IOException {
         if (!target.canRead(old)) {
             throw new IOException(
-                    "its encryption key was destroyed, so nobody can read what is dead in it; it goes with"
-                            + " its last object");
+                    "its encryption key was destroyed, so its deleted data is unreadable; it is removed with its last object");
         }
         boolean all = true;
         List<Generation> damaged = new ArrayList<>();

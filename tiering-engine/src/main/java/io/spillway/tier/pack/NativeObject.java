@@ -36,7 +36,7 @@ public final class NativeObject implements CloudSource {
                 byte[] _ = PackDigest.readEntry(new PackDigest.Summed(in, crc::update), entry.identity(), none, block);
             }
             if (in.read() >= 0) {
-                throw new PackContentException("the version has more bytes than the directory says", null);
+                throw new PackContentException("the version has more bytes than its metadata says", null);
             }
         }
         PackLayout.Entry last = layout.entries().getLast();

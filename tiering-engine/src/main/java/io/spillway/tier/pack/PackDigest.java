@@ -49,7 +49,7 @@ record PackDigest(List<byte[]> tables, Optional<String> crc32c) {
                 tables.add(table);
             }
             if (in.read() >= 0) {
-                throw new PackContentException("the version has more bytes than the directory says", null);
+                throw new PackContentException("the version has more bytes than its metadata says", null);
             }
         }
         update(pack, layout.index());
@@ -71,7 +71,7 @@ record PackDigest(List<byte[]> tables, Optional<String> crc32c) {
                 crcs[block] = PackFormat.crc(clear.array(), clear.arrayOffset(), clear.position());
             }
         } catch (EOFException _) {
-            throw new PackContentException("the version has fewer bytes than the directory says", null);
+            throw new PackContentException("the version has fewer bytes than its metadata says", null);
         }
         return table(identity, crcs);
     }
@@ -80,7 +80,7 @@ record PackDigest(List<byte[]> tables, Optional<String> crc32c) {
     static byte[] table(PackIdentity identity, int[] crcs) throws PackContentException {
         if (!PackFormat.digest(crcs).equals(identity.blocksDigest())) {
             throw new PackContentException("metachunk " + identity.metachunk()
-                    + " does not have the block checksums that the directory has of it; run a verification of its volume",
+                    + " does not match the block checksums in its metadata; run a verification of its volume",
                     null);
         }
         return PackFormat.table(crcs);

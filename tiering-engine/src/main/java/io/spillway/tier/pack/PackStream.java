@@ -62,7 +62,7 @@ final class PackStream extends InputStream {
             computed(layout.footer(), layout.footerOffset());
         } else if (position >= layout.indexOffset()) {
             if (content != null && content.read() >= 0) {
-                throw new PackContentException("the version has more bytes than the directory says", null);
+                throw new PackContentException("the version has more bytes than its metadata says", null);
             }
             computed(layout.index(), layout.indexOffset());
         } else {

@@ -177,7 +177,7 @@ public record PolicyBill(Candidates candidates, Predicate<ContainerEntry> covers
     }
 
     private static String unread(ContainerEntry container, ObjectStoreException e) {
-        return "bucket " + container.name() + " could not be read and is not in the bill: " + e.getMessage();
+        return "bucket " + container.name() + " could not be read and is not in the estimate: " + e.getMessage();
     }
 
     private Simulation simulate(Queue<Piece> pieces, AtomicLong objects, Set<String> unread, Course course) {

@@ -146,7 +146,8 @@ public final class CloudRemoteChunks implements RemoteChunks {
                 "the bytes are in target " + copy.target() + ", which this node does not have; add it", OPERATOR));
         if (!target.identity().is(copy.fingerprint())) {
             throw new ObjectStoreException.Unavailable("target " + copy.target()
-                    + " is another one than the bytes were written to; bring its former settings back", OPERATOR);
+                    + " now points to a different location than the one that holds this object; restore its previous settings",
+                    OPERATOR);
         }
         return target;
     }
@@ -191,7 +192,7 @@ public final class CloudRemoteChunks implements RemoteChunks {
         return switch (e) {
             case CloudException.NotFound _,CloudException.PreconditionFailed _,CloudException.Corrupt _ ->
                 new ObjectStoreException.Damaged(
-                        where + "object " + copy.key() + " is missing or another one than was written", e);
+                        where + "object " + copy.key() + " is missing or was replaced", e);
             case CloudException.Archived archived -> new ObjectStoreException.Archived(
                     "the bytes are in an archive class of target " + copy.target()
                             + " and have to be restored before they are read",

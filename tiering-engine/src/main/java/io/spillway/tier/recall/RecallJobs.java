@@ -242,7 +242,7 @@ public final class RecallJobs {
         try {
             stepUntilDone();
         } catch (RuntimeException e) {
-            LOG.error("recalls wait for the next round because of a defect", e);
+            LOG.error("recalls failed because of an internal error; retrying", e);
             synchronized (this) {
                 runner = null;
             }

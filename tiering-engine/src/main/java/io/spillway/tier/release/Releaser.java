@@ -134,7 +134,8 @@ public final class Releaser {
                     Thread.currentThread().interrupt();
                     return count.plus(new ReleaseCount(0, 0, due.size(), 0));
                 } catch (ExecutionException e) {
-                    LOG.error("a release to target {} failed by a defect", target.name(), e.getCause());
+                    LOG.error("a release to target {} failed because of an internal error", target.name(),
+                            e.getCause());
                     count = count.plus(new ReleaseCount(0, 0, 1, 0));
                 }
             }
@@ -236,8 +237,9 @@ public final class Releaser {
             target.ownership().prove();
             ReleaseCount count = ReleaseCount.NONE;
             if (!target.canRead(committed.remote())) {
-                tools.alarms().raise(shredded(target), "cannot be read, since the encryption key of their account was"
-                        + " destroyed; the local ones are kept and moved anew");
+                tools.alarms().raise(shredded(target),
+                        "cannot be read, since the encryption key of their account was destroyed; the local ones are"
+                                + " kept and moved again");
             }
             for (Intent intent : pack) {
                 count = count.plus(revoke(intent, (Committed) intent.state(), target, e));
@@ -260,12 +262,12 @@ public final class Releaser {
                 : chunks.holds(intent.container(), intent.generation());
         if (!stands) {
             tools.alarms().raise(intent, "neither " + copy + " (" + why.getMessage() + ") nor " + former
-                    + " is in order; both are kept as they are, see to the target first");
+                    + " is intact; both are kept as they are, check the target first");
             return new ReleaseCount(0, 0, 1, 0);
         }
         if (target.canRead(committed.remote())) {
-            tools.alarms().raise(intent, copy + " is missing or wrong; " + former
-                    + " is kept and moved anew: " + why.getMessage());
+            tools.alarms().raise(intent,
+                    copy + " is missing or wrong; " + former + " is kept and moved again: " + why.getMessage());
         }
         Advance outcome = journal.advance(Step.REVOKE, intent, committed.revoke(String.valueOf(why.getMessage())));
         if (outcome instanceof Advance.Advanced) {

@@ -220,10 +220,10 @@ public final class Restore {
         RemoteObject remote = target.remote(stored, source.length(), source.crc32c());
         Proofs.compare(stored, remote, () -> source, Instant.EPOCH);
         if (!DecryptingReader.decrypt(file, copy.ref().key(), target.keys()) && plain == PlainBackups.REFUSED) {
-            throw new RestoreException("nothing was restored: the backup \"" + copy.ref().key() + "\" is not encrypted,"
-                    + " so anybody who may write to target " + target.name()
-                    + " can have made it. If encryption was off"
-                    + " there at " + copy.name().made().truncatedTo(ChronoUnit.SECONDS)
+            throw new RestoreException("nothing was restored: the backup \"" + copy.ref().key()
+                    + "\" is not encrypted, so anyone with write access to target " + target.name()
+                    + " could have forged it. If encryption was off there at "
+                    + copy.name().made().truncatedTo(ChronoUnit.SECONDS)
                     + ", add --trust-plain-backups. Otherwise remove that object, and run the restore again");
         }
         return remote;

@@ -98,10 +98,10 @@ public final class RetentionGaps {
             return switch (question.ask(target)) {
                 case AVAILABLE -> Optional.empty();
                 case NOT_ENABLED -> Optional.of(new Cause(
-                        "which has no object lock: whoever can write to it can destroy them",
+                        "which has no object lock: anyone with write access can destroy them",
                         "enable object lock on the target's bucket, or use a target that has it"));
                 case NOT_PERMITTED -> Optional.of(new Cause(
-                        "whose credentials may not use object lock: whoever has them can destroy the objects",
+                        "whose credentials may not use object lock: anyone who has them can destroy the objects",
                         "allow it; docs/targets.md lists the permissions"));
             };
         } catch (CloudException e) {

@@ -50,9 +50,10 @@ public final class ExpiryBrakeAlarms {
     }
 
     static String message(ContainerEntry container, Policy policy) {
-        return "waits for a person: more than " + policy.brake() + " % of the bucket would expire within 24 hours."
-                + " If that is right, let it go with: spillway expired allow " + container.name()
-                + ". Otherwise correct the policy, and bring back what has expired with: spillway expired restore "
+        return "waits for approval: more than " + policy.brake()
+                + " % of the bucket would expire within 24 hours. If that is intended, allow it with: spillway expired allow "
+                + container.name()
+                + ". Otherwise correct the policy, and restore what has expired with: spillway expired restore "
                 + container.name() + " --all";
     }
 
@@ -67,7 +68,7 @@ public final class ExpiryBrakeAlarms {
                 asked.addAll(expiring());
                 askedAll = true;
             } catch (ObjectStoreException | IllegalStateException e) {
-                LOG.warn("what the brake holds cannot be told now: {}", e.getMessage());
+                LOG.warn("what the brake holds cannot be determined now: {}", e.getMessage());
             }
         }
         asked.forEach(this::look);
@@ -106,7 +107,7 @@ public final class ExpiryBrakeAlarms {
                         });
             }
         } catch (ObjectStoreException | IllegalStateException e) {
-            LOG.warn("whether the brake holds a policy in bucket {} cannot be told now: {}", container.name(),
+            LOG.warn("whether the brake holds a policy in bucket {} cannot be determined now: {}", container.name(),
                     e.getMessage());
             return;
         }

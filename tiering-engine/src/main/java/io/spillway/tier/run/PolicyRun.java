@@ -322,8 +322,8 @@ public final class PolicyRun {
         } else {
             owing = true;
             hindered(
-                    "rule \"" + verdict.rule() + "\" expires some objects only later: nothing goes before its time,"
-                            + " whatever instant a run has");
+                    "rule \"" + verdict.rule()
+                            + "\" expires some objects only later: a run as of a future time never deletes early");
         }
     }
 

@@ -197,7 +197,7 @@ public final class PressureRelief {
                     try {
                         choose(container, pressed, chosen);
                     } catch (ObjectStoreException.Damaged | ObjectStoreException.Unavailable e) {
-                        LOG.warn("bucket {} is passed over while room is made: {}", container.name(), e.getMessage());
+                        LOG.warn("bucket {} is skipped while freeing space: {}", container.name(), e.getMessage());
                     }
                     return true;
                 });

@@ -75,8 +75,8 @@ public final class Spending {
     }
 
     private static String unpriced(String target, Limit limit) {
-        return "nobody knows what a move to target " + target + " costs in " + limit.currency().orElseThrow()
-                + ", so nothing goes there under the budget of " + limit
+        return "the cost of a move to target " + target + " in " + limit.currency().orElseThrow()
+                + " is unknown, so nothing goes there under the budget of " + limit
                 + "; give its prices with prices.contract, or write the budget as a size";
     }
 

@@ -143,7 +143,7 @@ final class MoveWorkers {
                     LOG.debug("{} of {} waits: {}", first.id(), first.generation().key(), reason);
             }
         } catch (RuntimeException e) {
-            LOG.error("moving {} failed by a defect; its intent {} stays open, as do {} others",
+            LOG.error("moving {} failed because of an internal error; its intent {} stays open, as do {} others",
                     first.generation().key(),
                     first.id(), batch.size() - 1, e);
         } finally {

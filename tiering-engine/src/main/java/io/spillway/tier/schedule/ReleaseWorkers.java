@@ -120,7 +120,7 @@ public final class ReleaseWorkers {
             try {
                 done = work.applyAsLong(slot);
             } catch (RuntimeException e) {
-                LOG.error("releases to target {} failed by a defect", target, e);
+                LOG.error("releases to target {} failed because of an internal error", target, e);
             } finally {
                 running.remove(Thread.currentThread());
                 if (slot.give(done)) {

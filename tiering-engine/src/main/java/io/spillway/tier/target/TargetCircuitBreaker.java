@@ -107,8 +107,9 @@ public final class TargetCircuitBreaker {
             full.merge(target.name(), bytes, Math::max);
             if (lacking == null) {
                 alarms.raise(subject,
-                        "is short: what is left of its disk (%d MiB) is kept for backups. Objects wait here. Make room there, or let their policy name another target"
-                                .formatted(room.free() >> 20));
+                        ("is short: what is left of its disk (%d MiB) is reserved for backups. Objects wait"
+                                + " here. Free some space there, or let their policy name another target")
+                                        .formatted(room.free() >> 20));
             }
             // A little more than what waits has to fit, or the alarm would come and go.
         } else if (lacking != null && room.free() - lacking >= kept + kept / 4) {

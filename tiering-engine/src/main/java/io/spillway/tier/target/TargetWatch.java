@@ -167,7 +167,8 @@ public final class TargetWatch {
                     alarms.clear(version);
                 }
             } catch (ObjectStoreException.Damaged | ObjectStoreException.Unavailable e) {
-                LOG.warn("whether {} still exists cannot be told now: {}", version.generation().key(), e.getMessage());
+                LOG.warn("whether {} still exists cannot be determined now: {}", version.generation().key(),
+                        e.getMessage());
             }
         }
     }
@@ -193,7 +194,7 @@ public final class TargetWatch {
                     }
                 }
             } catch (RuntimeException e) {
-                LOG.error("a look at target {} failed by a defect", name, e);
+                LOG.error("a check of target {} failed because of an internal error", name, e);
             } finally {
                 looks.remove(name);
                 if (nanos.getAsLong() - begun >= ALARMING.toNanos() && !breaker.pauses(name)) {
@@ -209,7 +210,7 @@ public final class TargetWatch {
         try {
             lookAgain(missed, known);
         } catch (ObjectStoreException e) {
-            LOG.warn("whether {} is still missed cannot be told now: {}", alarm(missed), e.getMessage());
+            LOG.warn("whether {} is still missed cannot be determined now: {}", alarm(missed), e.getMessage());
         }
     }
 
@@ -378,7 +379,7 @@ public final class TargetWatch {
         alarms.raise(copies(target),
                 "reads did not find %s there, or found other bytes, and went on with the copy in the"
                         .formatted(key)
-                        + " other target of its pair. To have such copies written anew, run: spillway target audit "
+                        + " other target of its pair. To repair such copies, run: spillway target audit "
                         + target);
     }
 

@@ -268,7 +268,7 @@ class EncryptedTargetTest extends EngineScenario {
         assertThat(node.engine().settle("archive", monthAhead(), Duration.ofMillis(500))).isFalse();
         assertThat(node.engine().alarms()).as("one for all")
                 .filteredOn(alarm -> !alarm.subject().equals("target cold")).singleElement()
-                .satisfies(alarm -> assertThat(alarm.message()).contains("was destroyed", "moved anew"));
+                .satisfies(alarm -> assertThat(alarm.message()).contains("was destroyed", "moved again"));
         faults.none();
         node.clock().advance(Duration.ofMinutes(10));
         assertThat(node.settle(monthAhead())).isTrue();

@@ -300,7 +300,7 @@ class EngineFaultsTest extends EngineScenario {
             return store.put(key, source, condition, journal);
         });
         failingSecondProof();
-        assertThat(meanwhile).anyMatch(alarm -> alarm.message().contains("moved anew"));
+        assertThat(meanwhile).anyMatch(alarm -> alarm.message().contains("moved again"));
         assertThat(node.engine().alarms()).as("it was moved anew").isEmpty();
         assertThat(notes()).anyMatch(RemoteBytes.class::isInstance);
         assertThat(location()).isInstanceOf(Location.Remote.class);

@@ -286,7 +286,7 @@ class ExpiryTest extends EngineScenario {
 
         assertThat(report.rules().getFirst().due()).isEqualTo(1);
         assertThat(report.rules().getFirst().planned()).isZero();
-        assertThat(report.problems()).singleElement().asString().contains("nothing goes before its time");
+        assertThat(report.problems()).singleElement().asString().contains("never deletes early");
         assertThat(node.list()).containsExactly("k");
         node.clock().advance(Duration.ofDays(29));
         assertThat(run(1, rule, Reach.CHANGED).rules().getFirst().planned()).isZero();

@@ -525,7 +525,7 @@ class PacksTest extends EngineScenario {
 
         assertThat(node.settle(monthAhead())).isTrue();
 
-        assertThat(meanwhile).anyMatch(alarm -> alarm.message().contains("moved anew"));
+        assertThat(meanwhile).anyMatch(alarm -> alarm.message().contains("moved again"));
         assertThat(node.engine().alarms()).as("they were moved anew").isEmpty();
         assertThat(location("small-00")).isInstanceOf(Location.Remote.class);
         assertThat(packOf(location("small-00"))).as("together again").isEqualTo(packOf(location("small-11")))

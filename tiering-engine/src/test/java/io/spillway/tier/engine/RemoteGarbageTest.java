@@ -73,7 +73,7 @@ class RemoteGarbageTest extends EngineScenario {
             node.put(key, bytes(key.hashCode(), 300_000));
         }
         run(monthAhead(), RunRequest.Reach.EVERYTHING);
-        node.workUntil(monthAhead(), () -> node.engine().alarms().toString().contains("is kept for backups")
+        node.workUntil(monthAhead(), () -> node.engine().alarms().toString().contains("is reserved for backups")
                 && keys.stream().anyMatch(this::isRemote));
         List<String> moved = keys.stream().filter(this::isRemote).toList();
         assertThat(moved).hasSizeLessThan(keys.size());

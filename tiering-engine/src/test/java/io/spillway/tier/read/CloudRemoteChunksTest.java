@@ -110,7 +110,7 @@ class CloudRemoteChunksTest {
         var foreign = new RemoteCopy(copy.target(), "0".repeat(32), copy.bucket(), copy.key(), copy.version(),
                 copy.etag(), copy.offset(), copy.length());
         assertThatThrownBy(() -> chunks.open(foreign, new ByteRange(0, 1)))
-                .isInstanceOf(ObjectStoreException.Unavailable.class).hasMessageContaining("another one");
+                .isInstanceOf(ObjectStoreException.Unavailable.class).hasMessageContaining("a different location");
         assertThat(reader.asked()).isEmpty();
     }
 

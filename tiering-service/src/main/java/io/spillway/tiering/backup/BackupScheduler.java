@@ -159,8 +159,8 @@ public final class BackupScheduler implements AutoCloseable {
             note(begun.with(report.<BackupRun.State>map(BackupRun.Done::new)
                     .orElseGet(() -> new BackupRun.Failed("target " + begun.target() + " cannot be opened now"))));
         } catch (RuntimeException e) {
-            LOG.error("a backup to target {} failed by a defect", begun.target(), e);
-            note(begun.with(new BackupRun.Failed("a defect, see the appliance's log: " + e)));
+            LOG.error("a backup to target {} failed because of an internal error", begun.target(), e);
+            note(begun.with(new BackupRun.Failed("an internal error, see the appliance's log: " + e)));
         }
         if (complete) {
             schedule.made(begun.target(), now);

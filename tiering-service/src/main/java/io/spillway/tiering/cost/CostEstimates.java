@@ -89,8 +89,8 @@ public final class CostEstimates implements AutoCloseable {
                 begin(reads, List.of(PolicyBill.of(candidates, policies.unregistered(policy), terms)), policy.name(),
                         terms);
             case CheckResult.Rejected(var problems) -> throw new TierException(
-                    "the policy is not in order, beginning with line " + problems.getFirst().line() + ": "
-                            + problems.getFirst().message() + "; look at it with: spillway policy check FILE");
+                    "the policy is invalid, beginning with line " + problems.getFirst().line() + ": "
+                            + problems.getFirst().message() + "; check it with: spillway policy check FILE");
         };
     }
 
@@ -173,8 +173,8 @@ public final class CostEstimates implements AutoCloseable {
                         .filter(sent -> sent.after() < sent.before())
                         .ifPresent(sent -> notes
                                 .add(("what went to target %s since the start takes %d %% of its size there,"
-                                        + " because it is compressed; the bill counts objects in full, so storage may cost that"
-                                        + " much less").formatted(target,
+                                        + " because it is compressed; the estimate counts objects in full, so storage"
+                                        + " may cost that much less").formatted(target,
                                                 Math.max(1, Math.round(100.0 * sent.after() / sent.before()))))));
         return notes;
     }

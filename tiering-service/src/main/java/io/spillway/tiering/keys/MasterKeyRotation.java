@@ -127,7 +127,7 @@ public final class MasterKeyRotation {
         others.unite();
         if (others.term() != term) {
             throw new IOException(
-                    "another node leads now, and the former master key still opens everything; renew it again");
+                    "the leader has changed, and the former master key still decrypts everything; renew it again");
         }
         master.forgetFormer();
         others.unite();
@@ -141,11 +141,11 @@ public final class MasterKeyRotation {
         } else if (master.isBeingRenewed()) {
             try {
                 run();
-                LOG.info("the master key was being renewed when the appliance stopped; now it is");
+                LOG.info("the master key was being renewed when the appliance stopped; the renewal is now complete");
             } catch (IOException | RuntimeException e) {
                 LOG.warn(
-                        "the former master key is still needed, because not everything could be sealed anew: {}. The next"
-                                + " start tries it again, or: spillway master-key renew",
+                        "the former master key is still needed, because not everything could be"
+                                + " re-encrypted: {}. The next start tries it again, or: spillway master-key renew",
                         e.getMessage());
             }
         }

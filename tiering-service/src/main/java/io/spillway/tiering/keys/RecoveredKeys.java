@@ -64,14 +64,15 @@ public record RecoveredKeys(Optional<RecoveryKey> key, Map<EncryptionKey, String
                     "the backups there are encrypted; name a file with the recovery key: --recovery-key FILE");
         }
         if (given.isEmpty() && !copies.isEmpty() && missing == Missing.REFUSED) {
-            throw new CredentialsException("the lost node has encrypted objects in other targets; name a file with the"
-                    + " recovery key: --recovery-key FILE. If nobody has it, give those objects up: --without-recovery-key");
+            throw new CredentialsException(
+                    "the lost node has encrypted objects in other targets; name a file with the recovery key:"
+                            + " --recovery-key FILE. If it is lost, give those objects up: --without-recovery-key");
         }
         if (given.isPresent() && !copies.isEmpty() && copies.stream().noneMatch(copy -> copy.target().equals(name))) {
             throw new CredentialsException(
-                    ("the keys there were written for a target named \"%s\", not \"%s\". If the lost"
-                            + " node called this place so, restore by that name. Otherwise somebody has replaced its keys; restore"
-                            + " from another target").formatted(copies.getFirst().target(), name));
+                    ("the keys there were written for a target named \"%s\", not \"%s\". If the lost node"
+                            + " used that name, restore by that name. Otherwise its keys have been replaced; restore from another target")
+                            .formatted(copies.getFirst().target(), name));
         }
         Set<String> destroyed = copies.stream().filter(WrappedKey::isDestroyed).map(WrappedKey::id)
                 .collect(Collectors.toUnmodifiableSet());

@@ -203,7 +203,7 @@ public final class TargetKeys implements EncryptionKeys {
             return evidence.isPresent()
                     && ChecksumCalculation.like(evidence.get(), copy).equals(evidence.get());
         } catch (CloudException | IOException e) {
-            LOG.warn("the copy {} of an encryption key cannot be looked at, and is sent anew: {}", version.key(),
+            LOG.warn("the copy {} of an encryption key cannot be checked, and is sent again: {}", version.key(),
                     e.getMessage());
             return false;
         }

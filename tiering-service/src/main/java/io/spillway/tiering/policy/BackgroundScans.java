@@ -110,8 +110,8 @@ public final class BackgroundScans<S, T> implements AutoCloseable {
         } catch (ObjectStoreException e) {
             return new State.Failed<>(String.valueOf(e.getMessage()));
         } catch (RuntimeException e) {
-            LOG.error("{} failed by a defect: {}", name, begun.subject(), e);
-            return new State.Failed<>("a defect, see the appliance's log: " + e);
+            LOG.error("{} failed because of an internal error: {}", name, begun.subject(), e);
+            return new State.Failed<>("an internal error, see the appliance's log: " + e);
         } finally {
             turn.unlock();
         }

@@ -257,7 +257,7 @@ public final class BucketLifecycles {
                         .forEach(target -> waiting.computeIfAbsent(target, _ -> new ArrayList<>()).add(bucket.name()));
             } catch (ObjectStoreException e) {
                 // The next run of the lifecycles tells of it.
-                LOG.warn("where lifecycle rules of bucket {} move objects cannot be told now: {}", bucket.name(),
+                LOG.warn("where lifecycle rules of bucket {} move objects cannot be determined now: {}", bucket.name(),
                         e.getMessage());
             }
         }

@@ -154,7 +154,7 @@ public final class PolicyScheduler implements AutoCloseable {
         Optional<Instant> paused = policies.pausedSince(policy);
         if (paused.isPresent()) {
             throw new TierException("policy " + policy + " is paused since " + paused.get()
-                    + "; let it go on with: spillway policy resume " + policy);
+                    + "; resume it with: spillway policy resume " + policy);
         }
         List<PolicyRunRecord> open = records.openRuns();
         Optional<PolicyRunRecord> running = open.stream()
@@ -316,10 +316,10 @@ public final class PolicyScheduler implements AutoCloseable {
             end(entered, String.valueOf(e.getMessage()));
         } catch (RuntimeException | StackOverflowError e) {
             // Tried again at once, it would fail again, and no other policy would have its turn.
-            LOG.error("run {} of policy {} failed by a defect", entered.number(), entered.policy(), e);
+            LOG.error("run {} of policy {} failed because of an internal error", entered.number(), entered.policy(), e);
             end(entered, "a defect, see the appliance's log: " + e);
             engine.alarmBook().raise(failed(entered.policy()), "run " + entered.number()
-                    + " ended early by a defect; the log has more. The policy runs again at its next time");
+                    + " ended early because of an internal error; the log has more. The policy runs again at its next time");
         } finally {
             line(entered.policy()).current = null;
         }

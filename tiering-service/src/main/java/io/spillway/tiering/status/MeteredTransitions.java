@@ -81,7 +81,7 @@ public final class MeteredTransitions implements Transitions, AutoCloseable {
         } catch (NoSuchFileException _) {
             // Nothing was moved yet.
         } catch (IOException | RuntimeException e) {
-            LOG.warn("what was moved today is counted anew, since {} cannot be read: {}", file, e.toString());
+            LOG.warn("today's move counters restart from zero, because {} cannot be read: {}", file, e.toString());
         }
     }
 
@@ -93,7 +93,7 @@ public final class MeteredTransitions implements Transitions, AutoCloseable {
         try {
             PrivateFile.write(file, text.toString());
         } catch (IOException e) {
-            LOG.warn("what was moved today cannot be kept in {}; a restart counts anew: {}", file, e.toString());
+            LOG.warn("today's move counters cannot be saved in {}, so a restart resets them: {}", file, e.toString());
         }
     }
 

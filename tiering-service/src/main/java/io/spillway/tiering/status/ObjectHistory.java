@@ -324,7 +324,7 @@ public final class ObjectHistory {
             String commands = BucketLifecycles.isOne(policy.name())
                     ? String.join(", and ", policies.lifecycles().ending(policy.name()))
                     : "spillway policy resume " + policy.name();
-            return Optional.of(new Waits("policy " + policy.name() + " is paused; let it go on with: " + commands,
+            return Optional.of(new Waits("policy " + policy.name() + " is paused; resume it with: " + commands,
                     Optional.empty()));
         }
         if (next.filter(due -> due.then() instanceof Action.Store).isPresent()) {

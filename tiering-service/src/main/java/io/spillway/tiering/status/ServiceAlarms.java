@@ -58,8 +58,8 @@ public final class ServiceAlarms {
             if (bad && !standing.containsKey(subject)) {
                 alarms.raise(subject, full
                         ? "is nearly full: " + new DataSize(volume.freeBytes())
-                                + " are left for objects. Free room on its disk, add a volume, or let a policy move more."
-                                + " What rules have deleted takes room too: spillway expired list"
+                                + " are left for objects. Free some space on its disk, add a volume, or let a policy"
+                                + " move more. Expired objects use space too: spillway expired list"
                         : "takes no objects: " + volume.state());
             } else if (!bad && standing.containsKey(subject)) {
                 alarms.clear(subject);

@@ -80,7 +80,7 @@ public final class MountMonitor implements AutoCloseable {
                 .toList();
         if (!better.isEmpty()) {
             LOG.warn(
-                    "the folder of a target is not mounted on this node, so another one is to lead. Mount it here too");
+                    "the folder of a target is not mounted on this node, so it gives up leadership. Mount it here too");
             resting = REST;
             directory.handOver(better::contains);
         }

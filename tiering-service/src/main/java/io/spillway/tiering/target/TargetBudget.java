@@ -87,8 +87,8 @@ public final class TargetBudget implements AutoCloseable {
             } catch (IllegalArgumentException _) {
                 // As one that does not look like a limit at all.
             }
-            throw new TierException("\"" + written + "\" is no budget; write it like \"500GiB/day, 10TiB/month,"
-                    + " 100000 calls/day\"; none lifts it");
+            throw new TierException("\"" + written
+                    + "\" is not a valid budget; write it like \"500GiB/day, 10TiB/month, 100000 calls/day\"; none lifts it");
         }
     }
 

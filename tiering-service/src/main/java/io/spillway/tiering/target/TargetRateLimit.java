@@ -84,7 +84,7 @@ public final class TargetRateLimit {
         });
         if (own.containsKey(CALLS) && !own.getOrDefault(CALLS, "").matches("[1-9]\\d{0,5}")) {
             throw new TierException(
-                    "\"" + own.get(CALLS) + "\" is no number of calls a second; write 1 to 999999, or none");
+                    "\"" + own.get(CALLS) + "\" is not a valid number of calls a second; write 1 to 999999, or none");
         }
         return new TargetRateLimit(own);
     }
@@ -109,7 +109,7 @@ public final class TargetRateLimit {
         } catch (ZoneRulesException e) {
             throw new TierException("there is no time zone \"" + written + "\"; write one like Europe/Paris", e);
         } catch (DateTimeException e) {
-            throw new TierException("\"" + written + "\" is no time zone; write one like Europe/Paris", e);
+            throw new TierException("\"" + written + "\" is not a valid time zone; write one like Europe/Paris", e);
         }
     }
 

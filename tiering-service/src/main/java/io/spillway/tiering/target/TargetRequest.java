@@ -171,7 +171,7 @@ public record TargetRequest(String name, String type, Map<String, String> settin
         String layout = setting(TargetOptions.LAYOUT).orElse("packs");
         if (!List.of("packs", "native").contains(layout)) {
             throw new TierException(
-                    "--layout " + layout + " means nothing; write --layout packs or --layout native");
+                    "--layout " + layout + " is not valid; write --layout packs or --layout native");
         }
         return layout(settings);
     }
@@ -183,9 +183,9 @@ public record TargetRequest(String name, String type, Map<String, String> settin
     public Encryption encryption(Encryption usual) throws TierException {
         if (layout() == Layout.NATIVE) {
             if (setting(ENCRYPTION).filter("on"::equals).isPresent()) {
-                throw new TierException("target " + name + " cannot have --layout native and --encryption on: other"
-                        + " programs could not read what is there. Add --encryption off, and names and bytes come there in"
-                        + " plain, or --layout packs");
+                throw new TierException("target " + name
+                        + " cannot have --layout native and --encryption on: other programs could not read what is"
+                        + " there. Add --encryption off, and names and data are stored as plaintext, or --layout packs");
             }
             return Encryption.OFF;
         }
@@ -194,7 +194,7 @@ public record TargetRequest(String name, String type, Map<String, String> settin
             case "off" -> Encryption.OFF;
             case "" -> usual;
             case String other -> throw new TierException(
-                    "--encryption " + other + " means nothing; write --encryption on or --encryption off");
+                    "--encryption " + other + " is not valid; write --encryption on or --encryption off");
         };
     }
 
@@ -203,7 +203,7 @@ public record TargetRequest(String name, String type, Map<String, String> settin
         String wanted = setting(COMPRESSION).orElse("on");
         if (!wanted.equals("on") && !wanted.equals("off")) {
             throw new TierException(
-                    "--compression " + wanted + " means nothing; write --compression on or --compression off");
+                    "--compression " + wanted + " is not valid; write --compression on or --compression off");
         }
         return wanted;
     }

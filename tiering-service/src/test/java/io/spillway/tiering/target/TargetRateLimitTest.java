@@ -54,10 +54,10 @@ class TargetRateLimitTest {
             "bandwidth | 20Mb/s | means bits", "bandwidth | 100KiB/s | too little",
             "bandwidth | 5MiB/s mun-fri | are no days",
             "bandwidth | 5MiB/s 25:00-26:00 | is no bandwidth", "bandwidth | 5MiB/s, 6MiB/s | hold at all times",
-            "calls | 0 | is no number of calls", "calls | -3 | is no number of calls",
-            "budget | 500GiB | is no budget", "budget | 5GiB/week | is no budget",
-            "budget | 0 calls/day | is no budget",
-            "budget | 5GiB/day, x calls/day | is no budget", "zone | Paris | time zone"})
+            "calls | 0 | is not a valid number of calls", "calls | -3 | is not a valid number of calls",
+            "budget | 500GiB | is not a valid budget", "budget | 5GiB/week | is not a valid budget",
+            "budget | 0 calls/day | is not a valid budget",
+            "budget | 5GiB/day, x calls/day | is not a valid budget", "zone | Paris | time zone"})
     void whatCannotBeUnderstoodIsNamed(String name, String value, String message) {
         assertThatExceptionOfType(TierException.class).isThrownBy(() -> FREE.with(Map.of(name, value)))
                 .withMessageContaining(message).withMessageContaining("write");

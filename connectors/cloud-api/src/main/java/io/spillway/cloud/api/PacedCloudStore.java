@@ -38,7 +38,7 @@ public final class PacedCloudStore extends ForwardingCloudStore {
         public Pace {
             if (!(bytes > 0) || !(calls > 0)) {
                 throw new IllegalArgumentException(
-                        "a pace is above 0, not " + bytes + " bytes and " + calls + " calls");
+                        "a rate limit must be above 0, not " + bytes + " bytes and " + calls + " calls");
             }
         }
     }

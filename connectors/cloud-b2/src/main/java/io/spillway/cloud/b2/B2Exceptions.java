@@ -109,7 +109,7 @@ final class B2Exceptions {
     private static CloudException forbidden(String doing, Effect effect, B2Exception e) {
         if (effect == Effect.NONE || e.getCode().endsWith("cap_exceeded")) {
             return new CloudException.Refused(doing, describe(e)
-                    + "; a cap of the account is reached: raise it under Caps & Alerts, or wait until it begins anew",
+                    + "; a cap of the account is reached: raise it under Caps & Alerts, or wait until it resets",
                     e);
         }
         return new CloudException.AccessDenied(

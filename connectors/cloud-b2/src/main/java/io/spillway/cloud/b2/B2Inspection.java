@@ -90,7 +90,7 @@ final class B2Inspection {
             findings.add(new TargetFinding(Severity.NOTE,
                     name + "cancels uploads that are unfinished after "
                             + days(rule.getDaysFromStartingToCancelingUnfinishedLargeFiles()),
-                    "nothing, if a large object never takes that long: its upload begins anew"));
+                    "nothing, if a large object never takes that long: its upload restarts"));
         }
     }
 

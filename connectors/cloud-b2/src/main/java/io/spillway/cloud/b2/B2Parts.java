@@ -62,7 +62,7 @@ final class B2Parts {
         } catch (CloudException e) {
             if (uploads.isOver(upload, e)) {
                 throw new CloudException.Unavailable(
-                        place.doing("storing", upload.key()) + ": its upload was removed; it begins anew", ANEW_AFTER,
+                        place.doing("storing", upload.key()) + ": its upload was removed; it restarts", ANEW_AFTER,
                         e);
             }
             for (SentPart part : sent) {

@@ -254,7 +254,7 @@ public final class DirectoryCloudStore implements CloudStore {
             FileStore disk = Files.getFileStore(folder.root());
             return Optional.of(new Room(disk.getUsableSpace(), disk.getTotalSpace()));
         } catch (IOException e) {
-            throw DirectoryExceptions.of("asking for the room of " + folder.root(), e);
+            throw DirectoryExceptions.of("checking the free space of " + folder.root(), e);
         }
     }
 

@@ -33,7 +33,7 @@ final class DirectoryExceptions {
             return new CloudException.Refused(doing, "the file system has no hard links; take one that has", e);
         }
         if (full(reason)) {
-            return new CloudException.Unavailable(doing + ": the file system is full; make room in it", RETRY_AFTER,
+            return new CloudException.Unavailable(doing + ": the file system is full; free some space", RETRY_AFTER,
                     e);
         }
         return new CloudException.Unavailable(doing + ": " + e, RETRY_AFTER, e);

@@ -129,7 +129,7 @@ final class DirectoryPut {
         try {
             uploads.end(upload);
         } catch (IOException e) {
-            throw new CloudException.OutcomeUnknown("\"" + stored.key() + "\" stands, but its upload in "
+            throw new CloudException.OutcomeUnknown("\"" + stored.key() + "\" was written, but its upload in "
                     + folder.uploads() + " could not be removed: " + e.getMessage(), e);
         }
     }
@@ -150,8 +150,8 @@ final class DirectoryPut {
         try {
             TargetFolder.sync(folderOf(to));
         } catch (IOException e) {
-            throw new CloudException.OutcomeUnknown("\"" + upload.key() + "\" stands, but its folder was not synced: "
-                    + "a power cut may lose it; look at the disk", e);
+            throw new CloudException.OutcomeUnknown("\"" + upload.key()
+                    + "\" was written, but its folder was not synced: a power cut may lose it; check the disk", e);
         }
         return stored;
     }

@@ -101,7 +101,7 @@ public final class DirectoryTargetProvider implements TargetProvider {
             Path theirs = Path.of(setting(other.getValue(), TargetOptions.PATH));
             if (!isApart(path, theirs)) {
                 throw new InvalidTargetException("--path " + path + " and the folder of target " + other.getKey() + ", "
-                        + theirs + ", lie in each other; take a folder beside it, or the same one with a --prefix");
+                        + theirs + ", are nested; use a folder beside it, or the same one with a --prefix");
             }
         }
     }
@@ -135,7 +135,7 @@ public final class DirectoryTargetProvider implements TargetProvider {
             }
             return path;
         } catch (IOException e) {
-            throw new InvalidTargetException("--path " + given + " cannot be followed: " + e + "; take another", e);
+            throw new InvalidTargetException("--path " + given + " cannot be resolved: " + e + "; use another path", e);
         } catch (InvalidPathException e) {
             throw new InvalidTargetException("--path " + given + " is no path: " + e.getReason(), e);
         }

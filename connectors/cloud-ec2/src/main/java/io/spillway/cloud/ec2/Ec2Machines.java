@@ -91,7 +91,7 @@ final class Ec2Machines implements RentedMachines {
                     e.getMessage() + "; give the address with --from, such as 203.0.113.7/32", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new CloudException.Unavailable("the question for the address of this site was cut off", RETRY_AFTER,
+            throw new CloudException.Unavailable("the lookup of this site's address was interrupted", RETRY_AFTER,
                     e);
         }
     }

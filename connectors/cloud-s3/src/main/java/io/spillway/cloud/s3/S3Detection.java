@@ -123,8 +123,9 @@ public final class S3Detection {
         if (answersIds && versions == Versions.NONE) {
             known = known.with(Deviation.STRAY_VERSION_IDS);
         } else if (!answersIds && versions == Versions.KEPT) {
-            throw new CloudException.Refused("using bucket " + bucket.name(), "it keeps versions, but the service does"
-                    + " not name them, so that nothing could be removed for good; take a bucket without versioning");
+            throw new CloudException.Refused("using bucket " + bucket.name(),
+                    "it keeps versions, but the service returns no version ids, so nothing could be deleted"
+                            + " permanently; use a bucket without versioning");
         }
     }
 

@@ -147,7 +147,7 @@ final class S3Inspection {
             findings.add(new TargetFinding(Severity.NOTE,
                     name + " removes uploads that are unfinished after "
                             + rule.abortIncompleteMultipartUpload().daysAfterInitiation() + " days",
-                    "nothing, if a large object never takes that long: its upload begins anew"));
+                    "nothing, if a large object never takes that long: its upload restarts"));
         }
     }
 }

@@ -268,7 +268,7 @@ final class S3LargePuts {
                         () -> bucket.client().uploadPart(request.build(), SentBytes.body(bytes)));
             } catch (CloudException.NotFound e) {
                 throw new CloudException.Unavailable(
-                        bucket.doing("storing", upload.key()) + ": its upload was removed; it begins anew", AT_ONCE,
+                        bucket.doing("storing", upload.key()) + ": its upload was removed; it restarts", AT_ONCE,
                         e);
             } catch (CloudException e) {
                 bytes.rethrow();

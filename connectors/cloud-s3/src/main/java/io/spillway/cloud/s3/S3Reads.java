@@ -216,7 +216,7 @@ final class S3Reads {
         }
         if (ref.generation() instanceof Generation.Tagged(String etag) && answered != null
                 && !S3Bucket.unquoted(answered).equals(etag)) {
-            throw new CloudException.PreconditionFailed(doing + ": another object stands there");
+            throw new CloudException.PreconditionFailed(doing + ": a different object has that key");
         }
     }
 

@@ -65,7 +65,7 @@ final class S3Removals {
                         : new Removal.Gone(ref);
             }
             return new Removal.Failed(ref, new CloudException.PreconditionFailed(
-                    bucket.doing("removing", ref.key()) + ": another object stands there"));
+                    bucket.doing("removing", ref.key()) + ": a different object has that key"));
         } catch (CloudException.NotFound _) {
             return withoutEarlyOne(ref);
         } catch (CloudException e) {

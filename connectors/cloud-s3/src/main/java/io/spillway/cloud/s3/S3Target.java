@@ -18,7 +18,7 @@ public record S3Target(String bucket, String region, Optional<URI> endpoint, Str
 
     public S3Target {
         if (!bucket.matches("[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]")) {
-            throw new IllegalArgumentException("bucket: \"" + bucket + "\" is no name of a bucket");
+            throw new IllegalArgumentException("bucket: \"" + bucket + "\" is not a valid bucket name");
         }
         if (region.isBlank() || endpoint.isEmpty() && !region.matches("[A-Za-z0-9]([A-Za-z0-9-]*[A-Za-z0-9])?")) {
             throw new IllegalArgumentException("region: name the bucket's region, for instance eu-central-1");

@@ -63,8 +63,8 @@ public final class S3Gateway implements AutoCloseable {
                     address, configuration.limits(), certificates.map(CertificateFiles::keyManager), clock);
             if (certificates.isEmpty() && !server.address().getAddress().isLoopbackAddress()) {
                 LOG.warn(
-                        "the S3 port {}:{} speaks plain HTTP to other machines: whoever is on the way can read and change"
-                                + " what is sent. Set s3.tls.certificate and s3.tls.key",
+                        "the S3 port {}:{} speaks plain HTTP to other machines: traffic can be read and"
+                                + " changed in transit. Set s3.tls.certificate and s3.tls.key",
                         configuration.host(),
                         server.address().getPort());
             }

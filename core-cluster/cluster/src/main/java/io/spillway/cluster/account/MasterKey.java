@@ -70,7 +70,7 @@ public final class MasterKey {
         if (!Files.exists(file)) {
             if (!mayCreate) {
                 throw new IOException("the master key " + file
-                        + " is missing, and secrets are sealed with it; restore the file from its backup");
+                        + " is missing, and secrets are encrypted with it; restore the file from its backup");
             }
             create(file, random);
         }

@@ -83,7 +83,7 @@ public final class QuotaCheck implements Authoriser {
         held.merge(Limit.BYTES, deleted, Long::sum);
         Verdict fresh = new Verdict(now, refusal(account, Limit.BYTES, "bytes", most, held).map(reason -> deleted == 0
                 ? reason
-                : reason + "; " + deleted + " of the bytes are deleted and still read by somebody"),
+                : reason + "; " + deleted + " of the bytes belong to deleted objects that are still being read"),
                 refusal(account, Limit.OBJECTS, "objects", most, held),
                 refusal(account, Limit.UPLOADS, "open multipart uploads", most, held));
         verdicts.put(account, fresh);

@@ -47,7 +47,8 @@ public final class Quotas {
      */
     public AccountQuota limit(AccountName account, Map<Limit, Optional<Long>> changes) throws ObjectStoreException {
         if (!directory.accounts().contains(account)) {
-            throw new IllegalArgumentException("there is no account " + account + "; its first key makes it");
+            throw new IllegalArgumentException(
+                    "there is no account " + account + "; create it with spillway key create");
         }
         for (Map.Entry<Limit, Optional<Long>> change : new EnumMap<>(changes).entrySet()) {
             Outcome.Applied _ = directory.propose(new LimitAccount(account, change.getKey(), change.getValue()))

@@ -189,8 +189,8 @@ public final class SealedAccessKeys implements AccessKeyRegister {
         List<String> its = keys.now().values().stream().map(OpenKey::key).filter(key -> key.account().equals(account))
                 .map(AccessKey::id).toList();
         if (its.contains(first)) {
-            throw new IllegalArgumentException("account " + account + " has the first access key, which the file"
-                    + " credentials in the data directory names; it stays");
+            throw new IllegalArgumentException("account " + account
+                    + " has the root access key, which the file credentials in the data directory names; it stays");
         }
         Outcome.Applied _ = directory.propose(new RemoveAccount(account)).appliedTo("account " + account, "removed");
         its.forEach(keys.now()::remove);
@@ -212,9 +212,9 @@ public final class SealedAccessKeys implements AccessKeyRegister {
     private OpenKey known(String id) {
         if (id.equals(first)) {
             throw new IllegalArgumentException("access key " + id
-                    + " is the first one, which the file credentials in the"
-                    + " data directory names; it stays, so that nobody is locked out by accident. To replace it, remove"
-                    + " that file and restart, which makes a new first key; then delete this one");
+                    + " is the root key, named in the file credentials in the data directory, and is protected to"
+                    + " prevent a lockout. To replace it, remove that file and restart, which creates a new root key;"
+                    + " then delete this one");
         }
         OpenKey known = keys.now().get(id);
         if (known == null) {

@@ -52,8 +52,8 @@ final class VolumeIdentityFile {
                     new VolumeId(UUID.fromString(field(file, fields, "volume"))));
         } catch (NoSuchFileException e) {
             throw new ChunkException.VolumeAbsent("no volume is at " + root + ": the file " + NAME
-                    + " is missing; mount the volume's disk there. If it is lost, take it out of \"volumes\" in the configuration, and what it had"
-                    + " is made anew from other copies. For a new volume: spillway init", e);
+                    + " is missing; mount the volume's disk there. If it is lost, take it out of \"volumes\" in the"
+                    + " configuration, and its data is rebuilt from other copies. For a new volume: spillway init", e);
         } catch (IOException | IllegalArgumentException e) {
             throw new ChunkException.VolumeAbsent("the volume at " + root + " cannot be identified: " + e.getMessage(),
                     e);

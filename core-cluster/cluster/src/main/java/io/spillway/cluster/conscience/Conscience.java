@@ -331,7 +331,7 @@ public final class Conscience {
         NodeFacts facts = node.facts.orElse(NodeFacts.NOTHING);
         if (!node.answers) {
             return new NodeScore(id, facts, 0, 0, true,
-                    node.isAway ? "away, and its copies are made anew" : "does not answer");
+                    node.isAway ? "unreachable, and its replicas are being rebuilt" : "does not answer");
         }
         Statistics statistics = new Statistics(0, 0, node.behind, facts, Set.of());
         Optional<Mark> mark = mark(id);
@@ -429,7 +429,7 @@ public final class Conscience {
                 return "its node: " + node.why;
             }
             if (status.state() instanceof VolumeStatus.State.Fenced(String reason)) {
-                return reason + (hasFailed ? "; its copies are made anew" : "");
+                return reason + (hasFailed ? "; its replicas are being rebuilt" : "");
             }
             return free + " % free" + switch (recent.size()) {
                 case 0 -> "";

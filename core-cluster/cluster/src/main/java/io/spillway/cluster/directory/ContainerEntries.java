@@ -48,7 +48,7 @@ public interface ContainerEntries {
      * @return {@link Outcome.Created}, or {@link Refusal.NameTaken}, or unknown
      */
     default Outcome adoptContainer(ContainerEntry container) {
-        throw new UnsupportedOperationException("this directory follows no other site");
+        throw new UnsupportedOperationException("this site is not a secondary");
     }
 
     /**

@@ -100,7 +100,7 @@ public sealed interface Outcome {
                 throw new ObjectStoreException.UpgradeUnfinished("this change", level);
             case Refused(Refusal.Damaged(String reason)) -> throw new ObjectStoreException.Damaged(reason);
             case Refused(Refusal refusal) -> throw new ObjectStoreException.Unavailable(
-                    "the directory refused: " + refusal.reason(), Duration.ofSeconds(5));
+                    "the metadata store refused: " + refusal.reason(), Duration.ofSeconds(5));
         };
     }
 

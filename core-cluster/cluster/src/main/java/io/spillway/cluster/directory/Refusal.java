@@ -8,7 +8,7 @@ public sealed interface Refusal {
     default String reason() {
         return switch (this) {
             case AccessKeyTaken _ -> "another access key has this id";
-            case Following _ -> "another site takes the writes";
+            case Following _ -> "another site is the primary";
             case KeepsCopy _ -> "another site relies on this copy";
             case NoSuchAccessKey _ -> "it is no longer there";
             case NoSuchAccount _ -> "there is no account of this name";
@@ -17,8 +17,8 @@ public sealed interface Refusal {
             case AccountNotEmpty(long containers) -> containers == 1
                     ? "it has 1 bucket; empty and delete it first"
                     : "it has " + containers + " buckets; empty and delete them first";
-            case TargetTaken(String kind, String fingerprint) -> "the name stands for a target of kind " + kind
-                    + " with the fingerprint " + fingerprint + "; another place needs another name";
+            case TargetTaken(String kind, String fingerprint) -> "the name belongs to a target of kind " + kind
+                    + " with the fingerprint " + fingerprint + "; another location needs another name";
             case OwnerSuperseded(long epoch) -> "it was claimed with the higher epoch " + epoch;
             case TooLarge(int bytes, int limit) -> "it takes " + bytes + " bytes of the log; at most " + limit
                     + " are possible";
@@ -29,7 +29,7 @@ public sealed interface Refusal {
             case Locked(String reason) -> reason;
             case WrongVersioning(String reason) -> reason;
             case Damaged(String reason) -> reason;
-            case Defect(String reason) -> "a defect, see the appliance's log: " + reason;
+            case Defect(String reason) -> "an internal error, see the appliance's log: " + reason;
             case Refusal other -> other.toString();
         };
     }

@@ -220,7 +220,7 @@ public final class NodeCertificates {
 
             @Override
             public void checkClientTrusted(X509Certificate[] chain, String type) throws CertificateException {
-                throw new CertificateException("a node that joins answers nobody");
+                throw new CertificateException("a joining node accepts no connections");
             }
 
             @Override

@@ -47,14 +47,14 @@ public final class Placement {
         if (places.chosen.size() < least) {
             if (conscience.missesNode()) {
                 throw new ObjectStoreException.Unavailable(
-                        policy + " needs " + least + " nodes that take writes, and one does not answer now",
+                        policy + " needs " + least + " writable nodes, and one does not answer now",
                         RETRY_AFTER);
             }
             long takers = conscience.scores().stream().filter(volume -> volume.score() > 0).count();
-            throw new ObjectStoreException.InsufficientStorage(policy + " needs " + least
-                    + " volumes that take writes" + (apart ? ", each on another node" : "") + "; of "
-                    + conscience.volumes().size() + " there are " + takers + ", and " + places.chosen.size()
-                    + " of them suit. Free space on them, mend them, or add volumes"
+            throw new ObjectStoreException.InsufficientStorage(policy + " needs " + least + " writable volumes"
+                    + (apart ? ", each on another node" : "") + "; of " + conscience.volumes().size() + " there are "
+                    + takers + ", and " + places.chosen.size()
+                    + " of them qualify. Free space on them, repair them, or add volumes"
                     + (policy.spread().isPresent() ? "; cluster.location says where a node is" : ""));
         }
         return places.chosen.stream().map(VolumeScore::volume).toList();

@@ -60,13 +60,13 @@ public final class SealedWebhooks {
         public Webhook {
             if (!name.matches("[A-Za-z0-9][A-Za-z0-9_-]{0,62}")) {
                 throw new IllegalArgumentException("\"" + name
-                        + "\" is no name of a webhook; write 1 to 63 letters, digits, - and _, a letter or digit first");
+                        + "\" is not a valid webhook name; write 1 to 63 letters, digits, - and _, a letter or digit first");
             }
             String scheme = String.valueOf(url.getScheme());
             if (!(scheme.equals("https") || scheme.equals("http")) || url.getHost() == null
                     || url.getUserInfo() != null || url.getFragment() != null) {
                 throw new IllegalArgumentException(
-                        "\"" + url + "\" is no address of a webhook; write https://HOST/PATH, without a user or #");
+                        "\"" + url + "\" is not a valid webhook address; write https://HOST/PATH, without a user or #");
             }
         }
 

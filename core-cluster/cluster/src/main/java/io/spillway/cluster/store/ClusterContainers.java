@@ -116,7 +116,7 @@ abstract class ClusterContainers implements Containers {
     public void setVersioning(RequestContext context, ContainerName name, Versioning versioning)
             throws ObjectStoreException {
         if (versioning == Versioning.OFF) {
-            throw new IllegalArgumentException("versioning can be suspended, and never be as if it had not been");
+            throw new IllegalArgumentException("versioning can be suspended, but not turned off once enabled");
         }
         ContainerEntry container = access.enter(context, Action.SET_VERSIONING, name);
         node.proposals().apply(context, new ContainerCommand.SetVersioning(container.ref(), versioning),

@@ -73,7 +73,7 @@ final class MetachunkReader implements AutoCloseable {
             return true;
         }
         failure = Optional.of(new ObjectStoreException.Damaged("no good copy is left: " + (bytes.length() == 0
-                ? "the bytes were in the directory of the former node, which was restored from backups without them"
+                ? "the data was stored inline on the former node, which was restored from backups without it"
                 : "the bytes in the bucket's file fail their checksum") + "; put the object again, or delete it"));
         return false;
     }

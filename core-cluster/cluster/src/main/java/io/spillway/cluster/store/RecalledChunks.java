@@ -172,7 +172,7 @@ public final class RecalledChunks implements LocalChunks {
 
     private ContainerEntry container(ContainerRef ref) throws ObjectStoreException {
         return directory.findContainer(ref).orElseThrow(() -> new ObjectStoreException.Unavailable(
-                "the directory lists no bucket " + ref, Duration.ofMinutes(1)));
+                "the metadata store lists no bucket " + ref, Duration.ofMinutes(1)));
     }
 
     private ObjectVersion version(ContainerEntry container, Generation generation) throws ObjectStoreException {

@@ -40,8 +40,7 @@ record Subject(ContainerName container, Optional<ObjectKey> key, Optional<Versio
             case Refusal.NoSuchContainer _ -> new ObjectStoreException.NoSuchContainer(container);
             case Refusal.NameTaken _ -> new ObjectStoreException.ContainerExists(container, false);
             case Refusal.Following _ -> new ObjectStoreException.Unavailable(
-                    "bucket " + container
-                            + " takes no writes just now: they are going to another site, or come from it",
+                    "bucket " + container + " accepts no writes just now: a site failover is in progress",
                     SOON);
             case Refusal.KeepsCopy _ -> ObjectStoreException.ReadOnly.keeps(container);
             case Refusal.ContainerNotEmpty _ -> new ObjectStoreException.ContainerNotEmpty(container);

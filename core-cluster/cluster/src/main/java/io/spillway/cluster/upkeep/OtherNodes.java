@@ -117,8 +117,8 @@ public final class OtherNodes implements AutoCloseable {
         long without = others.values().stream().filter(other -> other.isWithoutThis && !other.isSilent(SILENCE))
                 .count();
         if (directory.leads() && 2 * without > members) {
-            LOG.warn("this node reaches the others, and they do not reach it: another one is to lead."
-                    + " Look at the network, and at firewalls");
+            LOG.warn(
+                    "the other nodes cannot reach this node, so it gives up leadership. Check the network and firewalls");
             directory.handOver();
         }
     }

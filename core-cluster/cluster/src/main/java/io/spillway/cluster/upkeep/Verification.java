@@ -239,7 +239,7 @@ public final class Verification implements AutoCloseable {
                         clock.millis() + "\n" + of(container, copies.owner()).replace('\n', ' ') + "\n" + what);
             }
         } catch (ObjectStoreException e) {
-            LOG.warn("this is not kept, and found again by the next look: {}", e.getMessage());
+            LOG.warn("this finding was not saved; the next scrub will report it again: {}", e.getMessage());
         }
     }
 

@@ -81,8 +81,8 @@ public final class NodeView implements ClusterView {
 
     private List<String> troubles(NodeFacts node) {
         Stream<String> absent = node.absent().stream().map(folder -> "it runs without the volume at " + folder
-                + ". Mount its disk and restart the node. If the disk is lost, take it out of \"volumes\" in the configuration;"
-                + " what it had is made anew from other copies");
+                + ". Mount its disk and restart the node. If the disk is lost, take it out of \"volumes\" in the"
+                + " configuration; its data is rebuilt from other copies");
         Stream<String> policies = node.policies().isEmpty() || node.policies().equals(this.policies.digest())
                 ? Stream.empty()
                 : Stream.of("its storage policies are not those of node " + identity.node()
@@ -99,7 +99,7 @@ public final class NodeView implements ClusterView {
                                 lost.getValue().since(), 1)),
                 repair.counted().filter(pass -> pass.count(Repair.LOST) > 0).stream()
                         .map(pass -> new DamageReport("objects without a copy",
-                                "%,d parts of objects went with a node or volume"
+                                "%,d parts of objects were lost with a node or volume"
                                         .formatted(pass.count(Repair.LOST))
                                         + ". \"spillway lost\" names them; put them again, or delete them",
                                 pass.begun(), 1)),
@@ -141,8 +141,8 @@ public final class NodeView implements ClusterView {
             case VolumeStatus.State.Serving _ -> "in service";
             case VolumeStatus.State.ReadOnly(String reason) -> "read-only: " + reason;
             case VolumeStatus.State.Fenced(String reason) -> "fenced: " + reason
-                    + ". After a minute, what it has is copied anew from other volumes. Mend the disk and restart, or if it is lost:"
-                    + " spillway services lost " + volume.volume().id();
+                    + ". After a minute, its replicas are rebuilt from other volumes. Repair the disk and restart, or"
+                    + " if it is lost: spillway services lost " + volume.volume().id();
         };
     }
 

@@ -122,7 +122,7 @@ class KeyRightsAndQuotasTest {
 
     private static void assertBeyondRights(Call call) {
         assertThatExceptionOfType(ObjectStoreException.BeyondKeyRights.class).isThrownBy(call::run)
-                .withMessageContaining("SPWYKEY may not do this; its rights are: read");
+                .withMessageContaining("SPWYKEY may not do this; its permissions are: read");
     }
 
     @Test
@@ -201,7 +201,7 @@ class KeyRightsAndQuotasTest {
             store.delete(OWNER, large, WriteCondition.ALWAYS);
             node.collector().run();
             assertExceeded(Map.of(Limit.BYTES, Optional.of(100_000L)), () -> put(OWNER, OTHER, "more", 1),
-                    "100000 of the bytes are deleted and still read by somebody");
+                    "100000 of the bytes belong to deleted objects that are still being read");
         }
         node.collector().run();
         Thread.sleep(Duration.ofMillis(1100));

@@ -85,7 +85,7 @@ public record BillRequest(Map<String, String> targets, Optional<String> staying,
                 .map(tariff -> tariff.book().currency()).distinct().toList();
         if (currencies.size() > 1) {
             throw new TierException("the prices are in " + String.join(" and ", currencies)
-                    + "; a bill has one currency: give the others in it with --prices FILE");
+                    + "; an estimate has one currency: give the others in it with --prices FILE");
         }
         Optional<Tariff> here = place.or(() -> staying.map(amount -> Tariff.disks(Double.parseDouble(amount),
                 currencies.stream().findFirst().orElse("USD"))));
@@ -103,7 +103,7 @@ public record BillRequest(Map<String, String> targets, Optional<String> staying,
                 .map(PriceNotice::text).limit(MOST_WARNINGS).toList());
         if (prices.isPresent()
                 && used.stream().allMatch(tariff -> before.find(tariff.place()).equals(Optional.of(tariff)))) {
-            warnings.addFirst("the price book changes no price that this bill uses; the bill is for "
+            warnings.addFirst("the price book changes no price that this estimate uses; the estimate is for "
                     + (places.isEmpty()
                             ? "unknown"
                             : places.stream().map(Place::toString).distinct().sorted()
@@ -118,8 +118,8 @@ public record BillRequest(Map<String, String> targets, Optional<String> staying,
             case PriceBooks.Read.Accepted(PriceBooks more, _) -> more;
             case PriceBooks.Read.Rejected(List<Problem> problems) -> {
                 Problem first = problems.getFirst();
-                throw new TierException("the price book is not in order, beginning with line " + first.line() + ": "
-                        + first.message() + "; look at it with: spillway prices check FILE");
+                throw new TierException("the price book is invalid, beginning with line " + first.line() + ": "
+                        + first.message() + "; check it with: spillway prices check FILE");
             }
         };
     }

@@ -119,8 +119,8 @@ public record Evacuations(TargetAdministration targets, PolicyRegistry policies,
         List<String> waits = new ArrayList<>();
         if (shredded > 0) {
             waits.add(
-                    "nobody can read " + Plural.count(shredded, "object") + " of shredded accounts any more. They stay"
-                            + " there until they are deleted");
+                    Plural.count(shredded, "object")
+                            + " of shredded accounts can no longer be read. They stay there until they are deleted");
         }
         Set<String> subjects = Set.of("target " + from, "target " + to, "room in target " + to,
                 "restores in target " + from, "objects missing in target " + from, "objects altered in target " + from,

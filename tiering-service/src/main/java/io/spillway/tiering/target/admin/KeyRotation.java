@@ -85,8 +85,7 @@ public final class KeyRotation {
     public synchronized void renewMasterKey() throws IOException, TierException {
         if (!keys.damaged().isEmpty()) {
             throw new TierException("the master key was not renewed: the key files " + keys.damaged()
-                    + " are damaged, and only the master key of now opens good copies of them; put those back and"
-                    + " restart first");
+                    + " are damaged, and only the current master key opens good copies of them; put those back and restart first");
         }
         masterKey.run();
     }
@@ -100,9 +99,9 @@ public final class KeyRotation {
         Optional<ObjectRef> kept = locked.anyOf(account);
         if (kept.isPresent()) {
             throw new TierException("nothing was destroyed: account " + account + " has locked objects, such as "
-                    + kept.get().container() + "/" + kept.get().key() + ", and what S3 object lock protects nobody may"
-                    + " destroy. Try again when the retention is over or the legal hold is taken away (spillway explain"
-                    + " shows them)");
+                    + kept.get().container() + "/" + kept.get().key()
+                    + ", which S3 object lock protects. Try again when the retention is over or the legal hold is"
+                    + " removed (spillway explain shows them)");
         }
         if (!keys.damaged().isEmpty()) {
             throw new TierException(
@@ -110,9 +109,9 @@ public final class KeyRotation {
                             + " be of this account; put back good copies and restart first");
         }
         if (!keys.destroy(account)) {
-            throw new TierException("account " + account + " has no encryption key, so nothing was destroyed: it is"
-                    + " written otherwise (spillway account list), was shredded before, or has nothing in an encrypted"
-                    + " target");
+            throw new TierException("account " + account
+                    + " has no encryption key, so nothing was destroyed: it is misspelled (spillway account list), was"
+                    + " shredded before, or has nothing in an encrypted target");
         }
         Set<String> destroyed = keys.destroyed();
         List<String> left = everywhere(target -> {

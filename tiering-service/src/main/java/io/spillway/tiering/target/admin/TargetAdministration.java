@@ -244,7 +244,7 @@ public final class TargetAdministration {
 
     private TierException elsewhere(TargetRecord known) {
         return new TierException("target " + known.name() + " is " + providers.of(known).where(known.settings())
-                + ", and a target never becomes another place; add the new one under a name of its own");
+                + ", and a target's location cannot change; add the new one under a name of its own");
     }
 
     private static void requireName(TargetRequest request) throws TierException {
@@ -300,7 +300,7 @@ public final class TargetAdministration {
         accounts.get().forEach(account -> unknown.remove(account.value()));
         if (!unknown.isEmpty()) {
             throw new TierException("there is no account " + unknown.iterator().next()
-                    + "; its first key makes it. See which there are with: spillway account list");
+                    + "; create it with spillway key create, or list the accounts with: spillway account list");
         }
         return checked;
     }
@@ -497,8 +497,8 @@ public final class TargetAdministration {
         return target.layout() == Layout.NATIVE
                 && report.capabilities().filter(can -> can.versions() == Versions.NONE).isPresent()
                         ? report.with(new TargetFinding(TargetFinding.Severity.DANGER,
-                                "objects stand there under their own names, and a new one would replace a former one, which"
-                                        + " backups still need",
+                                "objects are stored there under their own names, and a new one would replace"
+                                        + " a former one, which backups still need",
                                 VERSIONS))
                         : report;
     }
@@ -557,10 +557,9 @@ public final class TargetAdministration {
 
     private Owner ownerOfOthers(CloudStore store) throws CloudException, TierException {
         Owner owner = TargetOwnership.of(store).owner().orElseThrow(() -> new TierException(
-                "it is no target of a Spillway node yet; add it at the site that takes the writes first, or leave out"
-                        + " --read-only"));
+                "it is no target of a Spillway node yet; add it at the primary site first, or leave out --read-only"));
         if (owner.cluster().equals(cluster.value())) {
-            throw new TierException("it belongs to this very site; leave out --read-only");
+            throw new TierException("it belongs to this site; leave out --read-only");
         }
         return owner;
     }

@@ -39,9 +39,9 @@ public record TargetReferences(PolicyRegistry policies, Candidates candidates, R
         AtomicLong notes = new AtomicLong();
         eachNote(target, (_, note) -> notes.incrementAndGet());
         if (notes.get() > 0) {
-            uses.add(notes + " deleted or recalled objects still have bytes there (they are removed after"
-                    + " tier.garbage-grace; if the target is lost for good: spillway target remove " + target
-                    + " --lost)");
+            uses.add(notes
+                    + " deleted or recalled objects still have bytes there (they are removed after tier.garbage-grace;"
+                    + " if the target is permanently lost: spillway target remove " + target + " --lost)");
         }
         return uses;
     }
@@ -81,7 +81,7 @@ public record TargetReferences(PolicyRegistry policies, Candidates candidates, R
         }
         if (moves > 0) {
             uses.add(Plural.count(moves, "object", "is", "are")
-                    + " on the way there, or away from it with the last proof still to come (wait for that)");
+                    + " on the way there, or away from it with the final verification still to come (wait for that)");
         }
         return uses;
     }

@@ -239,7 +239,7 @@ final class FullProbe {
             return Optional.empty();
         } catch (CloudException e) {
             return Optional
-                    .of("objects under \"" + folder + "/\" may still stand, remove them by hand: " + e.getMessage());
+                    .of("objects under \"" + folder + "/\" may still exist; remove them by hand: " + e.getMessage());
         }
     }
 

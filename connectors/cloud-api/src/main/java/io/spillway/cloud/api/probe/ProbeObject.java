@@ -105,10 +105,10 @@ final class ProbeObject {
             boolean mayCome = uncertain && standing.isEmpty();
             remove();
             return mayCome
-                    ? Optional.of("\"" + key + "\" may still come to stand: remove it if it does")
+                    ? Optional.of("\"" + key + "\" may still appear: remove it if it does")
                     : Optional.empty();
         } catch (CloudException e) {
-            return Optional.of("\"" + key + "\" may still stand, remove it by hand: " + e.getMessage());
+            return Optional.of("\"" + key + "\" may still exist; remove it by hand: " + e.getMessage());
         }
     }
 

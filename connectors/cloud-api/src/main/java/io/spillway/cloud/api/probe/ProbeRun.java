@@ -176,7 +176,7 @@ final class ProbeRun {
             return key;
         }
         throw new CloudException.Refused("putting \"" + key + "\" if absent",
-                "the target stored over the object that is there, although it says that it decides conditions");
+                "the target overwrote an existing object, although it claims to support conditional writes");
     }
 
     private CloudKey seeGone(ProbeObject object, StoredObject stored) throws CloudException {
@@ -186,7 +186,7 @@ final class ProbeRun {
         } catch (CloudException.NotFound _) {
             return key;
         }
-        throw new CloudException.Corrupt("the target answered that it had removed \"" + key + "\", which still stands");
+        throw new CloudException.Corrupt("the target answered that it had removed \"" + key + "\", which still exists");
     }
 
     <T> Optional<T> step(Action action, Attempt<T> attempt, Function<T, String> words) {
@@ -243,18 +243,19 @@ final class ProbeRun {
         static String of(Action action, CloudException fault, boolean letIn) {
             return switch (fault) {
                 case CloudException.AccessDenied _ -> letIn
-                        ? "the target lets us in, but not to " + action.words() + ": allow that under its prefix "
+                        ? "the credentials are valid, but lack the permission to " + action.words()
+                                + ": allow that under its prefix "
                                 + RIGHTS
-                        : "the target does not let us in: correct its credentials, or allow them to use it " + RIGHTS;
+                        : "the target denies access: correct its credentials, or allow them to use it " + RIGHTS;
                 case CloudException.Refused _ when action == Action.CONDITION ->
-                    "two appliances could come to own such a target: take a service that keeps the conditions of a put";
-                case CloudException.Refused _ -> "mend what is named: make the bucket or folder, or correct the target";
+                    "two appliances could come to own such a target: use a service that enforces conditional writes";
+                case CloudException.Refused _ -> "create the bucket or folder, or correct the target's settings";
                 case CloudException.Unavailable away -> "see that the target can be reached from here (address, proxy,"
                         + " mount), and try again in " + away.retryAfter().toSeconds() + " s";
                 case CloudException.OutcomeUnknown _ ->
                     "see why no answer comes (network, proxy, time-outs), and try again";
                 case CloudException.PreconditionFailed _ ->
-                    "somebody else writes under the target's prefix: give every cluster a prefix of its own";
+                    "another program writes under the target's prefix: give every cluster a prefix of its own";
                 case CloudException.NotFound _ -> "do not use the target: what was put is not there; see whether"
                         + " something else removes objects under its prefix";
                 case CloudException.Corrupt _ -> "do not use the target: it does not answer what it was given; see"

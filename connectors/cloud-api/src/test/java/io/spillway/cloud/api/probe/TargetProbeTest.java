@@ -83,7 +83,7 @@ final class TargetProbeTest {
         ProbeReport report = probe(FaultRule.onEvery(denied, Fault.denied()));
         ProbeStep.Failed failure = failure(report, step);
         assertThat(failure.problem()).contains("403");
-        assertThat(failure.remedy()).contains("lets us in, but not to " + step.words());
+        assertThat(failure.remedy()).contains("credentials are valid, but lack the permission to " + step.words());
         assertThat(failed(report)).contains(step).doesNotContain(Action.INSPECT, Action.PUT);
         assertThat(report.left()).isEmpty();
         holdsNothing();
@@ -155,7 +155,7 @@ final class TargetProbeTest {
     void aPutThatMayStillComeIsNamed() {
         ProbeReport report = probe(FaultRule.onCall(1, CloudOperation.PUT, Fault.lostRequest()));
         assertThat(report.left())
-                .hasValueSatisfying(words -> assertThat(words).contains("spillway-probe/", "may still come"));
+                .hasValueSatisfying(words -> assertThat(words).contains("spillway-probe/", "may still appear"));
     }
 
     @Test

@@ -123,7 +123,7 @@ record SignatureClaim(Scope scope, List<String> signedHeaders, String signature,
                 .orElseThrow(() -> malformedQuery("Error parsing the X-Amz-Credential parameter; the Credential is"
                         + " mal-formed; expecting \"<YOUR-AKID>/YYYYMMDD/REGION/SERVICE/aws4_request\"."));
         if (query.has("X-Amz-Content-Sha256") && head.headers().has("x-amz-content-sha256")) {
-            throw malformedQuery("X-Amz-Content-Sha256 stands in the query and in the headers; give it once");
+            throw malformedQuery("X-Amz-Content-Sha256 is both in the query and in the headers; give it once");
         }
         String payload = head.headers().single("x-amz-content-sha256").or(() -> query.get("X-Amz-Content-Sha256"))
                 .orElse("UNSIGNED-PAYLOAD");

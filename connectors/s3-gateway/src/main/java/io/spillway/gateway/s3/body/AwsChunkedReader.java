@@ -104,7 +104,7 @@ final class AwsChunkedReader implements BodyReader {
             requireEmptyLine();
         }
         if (!in.atEnd()) {
-            throw new BodyException(S3ErrorCode.INVALID_REQUEST, "The body goes on behind its last chunk");
+            throw new BodyException(S3ErrorCode.INVALID_REQUEST, "The body continues after its last chunk");
         }
         done = true;
     }

@@ -271,7 +271,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         if (cause instanceof IOException || cause.getCause() instanceof IOException) {
             LOG.debug("a connection failed: {}", cause.getMessage());
         } else {
-            LOG.warn("a connection is closed because of a defect", cause);
+            LOG.warn("a connection was closed because of an internal error", cause);
         }
         body.ifPresent(incoming -> incoming.fail(new EOFException("the connection failed: " + cause.getMessage())));
         var _ = ctx.close();

@@ -165,7 +165,7 @@ final class RequestRunner {
             } catch (BodyException e) {
                 return fail(e.error());
             } catch (RuntimeException e) {
-                LOG.error("request {} ({} {}) failed by a defect of the gateway or the store", id,
+                LOG.error("request {} ({} {}) failed because of an internal error in the gateway or the store", id,
                         exchange.request().method(), path(), e);
                 return fail(new S3Exception(S3ErrorCode.INTERNAL_ERROR,
                         "We encountered an internal error. Please try again."));

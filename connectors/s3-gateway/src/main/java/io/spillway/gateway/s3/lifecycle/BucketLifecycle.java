@@ -97,8 +97,8 @@ public final class BucketLifecycle {
                             + target + " --add " + account);
             case Destination.Missing _ -> throw S3Exception.invalidArgument("StorageClass", storageClass,
                     "No target here has the storage class " + storageClass
-                            + ". The operator can add one, or say which target stands for the class:"
-                            + " s3.storage-classes." + storageClass + " in the configuration");
+                            + ". The operator can add one, or map the class to a target: s3.storage-classes."
+                            + storageClass + " in the configuration");
         }
     }
 

@@ -49,7 +49,7 @@ public record CopySource(ObjectRef ref, ObjectStat stat, boolean exact) {
         int query = header.indexOf('?');
         if (query >= 0 && !header.startsWith(VERSION, query)) {
             throw S3Exception.invalidArgument("x-amz-copy-source", header,
-                    "Behind the key of a copy source, only " + VERSION + " may stand; write a ? of the key as %3F");
+                    "Only " + VERSION + " may follow the key of a copy source; write a ? of the key as %3F");
         }
         String named = query < 0 ? header : header.substring(0, query);
         String path = PercentCoding.decodePath(named.startsWith("/") ? named.substring(1) : named);

@@ -22,7 +22,7 @@ public final class PercentCoding {
             if (c == '%') {
                 if (i + 2 >= raw.length() || !isHex(raw.charAt(i + 1)) || !isHex(raw.charAt(i + 2))) {
                     throw new S3Exception(S3ErrorCode.INVALID_URI,
-                            "The URI holds a % that two hex digits do not follow");
+                            "The URI contains a % that is not followed by two hex digits");
                 }
                 bytes.write((Character.digit(raw.charAt(i + 1), 16) << 4) | Character.digit(raw.charAt(i + 2), 16));
                 i += 2;

@@ -104,7 +104,7 @@ public final class CertificateFiles implements AutoCloseable {
             Pair newest = parse(now, name);
             former = pair;
             pair = newest;
-            LOG.info("the new certificate in {} is in service; it ends on {}", certificateFile,
+            LOG.info("the new certificate in {} is in service; it expires on {}", certificateFile,
                     newest.chain()[0].getNotAfter().toInstant());
         } catch (CertificateException e) {
             LOG.warn("the certificate files changed and cannot be used, so the former certificate stays in service: {}",

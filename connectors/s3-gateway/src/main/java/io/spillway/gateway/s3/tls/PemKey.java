@@ -22,7 +22,7 @@ import java.util.regex.Pattern;
 final class PemKey {
     private static final Pattern BLOCK = Pattern
             .compile("-----BEGIN ([A-Z0-9 ]*PRIVATE KEY)-----([^-]+)-----END \\1-----");
-    private static final String REMEDY = "write it anew: openssl pkey -in OLD -out NEW";
+    private static final String REMEDY = "convert it: openssl pkey -in OLD -out NEW";
     private static final byte[] VERSION = {2, 1, 0};
     /** The algorithm identifiers of RFC 5280: rsaEncryption with its NULL, and id-ecPublicKey without its curve. */
     private static final byte[] RSA = HexFormat.of().parseHex("06092a864886f70d0101010500");

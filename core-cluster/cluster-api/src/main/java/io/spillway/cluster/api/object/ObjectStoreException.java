@@ -119,7 +119,7 @@ public abstract sealed class ObjectStoreException extends Exception {
     /** The account may do this, but not with the key that was used. */
     public static final class BeyondKeyRights extends ObjectStoreException {
         public BeyondKeyRights(String accessKeyId, KeyRights rights) {
-            super("the access key " + accessKeyId + " may not do this; its rights are: " + rights);
+            super("the access key " + accessKeyId + " may not do this; its permissions are: " + rights);
         }
     }
 
@@ -131,7 +131,7 @@ public abstract sealed class ObjectStoreException extends Exception {
 
         /** @param writer the site where clients write */
         public static ReadOnly follows(String writer) {
-            return new ReadOnly("this site follows another one and can be read only; write to " + writer);
+            return new ReadOnly("this site is a secondary and read only; write to " + writer);
         }
 
         /** The other site deletes objects because they are in this container. */

@@ -40,7 +40,7 @@ public final class CommandCodec {
     /** @throws io.spillway.cluster.api.format.FormatTooNewException if it was proposed at a level that this release lacks */
     public static Operation decodeOperation(byte[] bytes) {
         if (bytes.length > 2 && bytes[0] == LEVELLED) {
-            FormatLevel level = FormatLevel.of(Byte.toUnsignedInt(bytes[1]), "an entry of the directory's log");
+            FormatLevel level = FormatLevel.of(Byte.toUnsignedInt(bytes[1]), "an entry of the Raft log");
             return decodeBody(bytes, 2).at(level);
         }
         return decodeBody(bytes, 0).at(FormatLevel.BASE);

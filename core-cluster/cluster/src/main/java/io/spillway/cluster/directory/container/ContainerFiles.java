@@ -133,7 +133,7 @@ public final class ContainerFiles implements AutoCloseable {
 
     private Open acquire(ContainerRef ref) {
         if (closed) {
-            throw new VolumeFailedException("the directory of this node is closed", new IOException("closed"));
+            throw new VolumeFailedException("the metadata store of this node is closed", new IOException("closed"));
         }
         if (!open.containsKey(ref) && open.size() >= most) {
             closeCold(1);

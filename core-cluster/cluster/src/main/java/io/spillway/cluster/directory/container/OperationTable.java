@@ -70,7 +70,7 @@ public final class OperationTable {
             throw e;
         } catch (RuntimeException e) {
             String name = operation.command().getClass().getSimpleName();
-            LOG.error("{} {} is refused, since Spillway has a defect; please report it", name, operation.id(), e);
+            LOG.error("{} {} was refused because of an internal error; please report it", name, operation.id(), e);
             // Without the exception's message, which may differ at a replay.
             return new Outcome.Refused(new Refusal.Defect("Spillway has a defect that " + name
                     + " met; nothing was changed, and the node's log says more"));

@@ -63,8 +63,9 @@ final class DirectoryBackups implements ContainerBackups, NamespaceBackups {
 
     private static ObjectStoreException noRoom(long needed, long room, Path file) {
         return new ObjectStoreException.InsufficientStorage(
-                "a copy of its metadata needs %,d bytes for a moment, and %,d are left for it on the disk of %s; make room there"
-                        .formatted(needed, room, file.getParent()));
+                ("a copy of its metadata needs %,d bytes for a moment, and %,d are left for it on the disk of"
+                        + " %s; free some space there")
+                                .formatted(needed, room, file.getParent()));
     }
 
     private static long checked(ContainerRef container, Path copy) throws ObjectStoreException, IOException {

@@ -152,7 +152,7 @@ final class DirectoryCopy {
             for (long left = in.readLong(); left > 0;) {
                 int read = in.read(buffer, 0, (int) Math.min(buffer.length, left));
                 if (read < 0) {
-                    throw new EOFException("the copy of the directory has broken off");
+                    throw new EOFException("the metadata transfer was interrupted");
                 }
                 out.write(buffer, 0, read);
                 left -= read;

@@ -287,7 +287,7 @@ public final class DirectoryEngine implements Directory, AutoCloseable {
         return switch (group.propose(new DrawTerm())) {
             case Outcome.Drawn(long term) -> term;
             case Outcome.Applied _,Outcome.Refused _,Outcome.Unknown _ ->
-                throw new IOException("the directory's log did not answer; see the log for what its volume said");
+                throw new IOException("the Raft log did not answer; check the node's log for disk errors");
         };
     }
 

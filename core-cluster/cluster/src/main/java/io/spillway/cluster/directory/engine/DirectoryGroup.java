@@ -144,7 +144,7 @@ final class DirectoryGroup implements AutoCloseable {
         try {
             return GroupFiles.open(settings, clock);
         } catch (DamagedFileException | VolumeFailedException | FormatTooNewException e) {
-            throw new IOException("the directory cannot be opened: " + e.getMessage(), e);
+            throw new IOException("the metadata store cannot be opened: " + e.getMessage(), e);
         }
     }
 
@@ -252,7 +252,7 @@ final class DirectoryGroup implements AutoCloseable {
     /** Has the member that leads do something that begins with a command, and waits until its effects are here. */
     Outcome elsewhere(String path, Command command) {
         Operation operation = time().operation(newOperation(), Origin.APPLIANCE, command);
-        Outcome last = new Outcome.Refused(new Refusal.Busy("no node leads the directory now"));
+        Outcome last = new Outcome.Refused(new Refusal.Busy("the cluster has no leader now"));
         long deadline = System.nanoTime() + Directory.PATIENCE.toNanos();
         do {
             try {
@@ -296,7 +296,7 @@ final class DirectoryGroup implements AutoCloseable {
         do {
             boolean isHere = leads();
             if (onlyIn.isPresent() && (!isHere || term() != onlyIn.getAsLong())) {
-                refusal = new Refusal.Busy("another node leads the directory now");
+                refusal = new Refusal.Busy("another node is the leader now");
                 break;
             }
             if (!room.forLog()) {
@@ -315,7 +315,7 @@ final class DirectoryGroup implements AutoCloseable {
                     return answer.get();
                 }
                 entered |= answer.isPresent();
-                refusal = new Refusal.Busy("no node leads the directory now");
+                refusal = new Refusal.Busy("the cluster has no leader now");
             } catch (ProposalOutcomeUnknown | IOException e) {
                 entered = true;
                 refusal = new Refusal.Busy(String.valueOf(e.getMessage()));
@@ -353,16 +353,16 @@ final class DirectoryGroup implements AutoCloseable {
                 return;
             } catch (ObjectStoreException.Unavailable e) {
                 if (System.nanoTime() - end > 0) {
-                    throw new IOException("this node has not reached enough of the others in "
+                    throw new IOException("this node has not reached a quorum of the nodes in "
                             + START_LIMIT.toMinutes() + " minutes; start them", e);
                 }
                 if (others.isPresent() && others.get().isRemoved(running.log)) {
                     throw new IOException(
                             "the other nodes have removed or replaced this one. To use this machine again,"
-                                    + " empty its data directory and join anew; \"spillway cluster invite\" on another node tells how",
+                                    + " empty its data directory and join again; \"spillway cluster invite\" on another node tells how",
                             e);
                 }
-                LOG.info("waiting for the other nodes, more than half of which must run ({})",
+                LOG.info("waiting for a quorum of the nodes ({})",
                         Optional.ofNullable(e.getCause()).map(Throwable::getCause).map(Throwable::toString)
                                 .orElse("no answer yet"));
             }
@@ -430,13 +430,13 @@ final class DirectoryGroup implements AutoCloseable {
 
     private synchronized void copy() {
         Running old = running;
-        LOG.info("this node was away for longer than the others keep their log, and copies their directory");
+        LOG.info("this node is too far behind to catch up from the Raft log, and is copying the cluster's metadata");
         try {
             old.flusher.close();
             old.log.close();
             old.files.close();
         } catch (IOException | RuntimeException e) {
-            LOG.warn("the old directory did not close cleanly; it is replaced", e);
+            LOG.warn("the old metadata store did not close cleanly; it is replaced", e);
         }
         while (!closed.get()) {
             try {
@@ -450,10 +450,10 @@ final class DirectoryGroup implements AutoCloseable {
                     running.log.close();
                     running.files.close();
                 }
-                LOG.info("the copy is whole, and this node goes on");
+                LOG.info("the metadata copy is complete; this node resumes");
                 return;
             } catch (IOException | RuntimeException e) {
-                LOG.warn("the directory cannot be copied now, and is tried again: {}", e.getMessage());
+                LOG.warn("the metadata cannot be copied now; retrying: {}", e.getMessage());
                 if (!pause(BETWEEN_REPAIRS)) {
                     return;
                 }
@@ -527,10 +527,11 @@ final class DirectoryGroup implements AutoCloseable {
     Optional<ContainerFiles.Damage> standstill() {
         Optional<String> why = running.log.takesProposals()
                 ? room.refusalOfGrowth().map(Refusal.NoRoom::reason)
-                : Optional.of("the log has stopped, and the messages tell why; mend the disk, then restart");
+                : Optional.of(
+                        "the Raft log has stopped; see the node's log for the cause, repair the disk, then restart");
         Instant since = why.isEmpty() ? null : Objects.requireNonNullElseGet(standsSince, clock::instant);
         standsSince = since;
-        return why.map(reason -> new ContainerFiles.Damage("it takes no writes: " + reason,
+        return why.map(reason -> new ContainerFiles.Damage("it accepts no writes: " + reason,
                 Objects.requireNonNull(since, "set with the reason"), 1));
     }
 
@@ -558,7 +559,7 @@ final class DirectoryGroup implements AutoCloseable {
         try {
             open.log.durableUpTo(open.flusher.flush());
         } catch (IOException | VolumeFailedException e) {
-            LOG.warn("the directory's files could not be flushed; the next start applies the log's last entries again",
+            LOG.warn("the metadata files could not be flushed; the next start applies the log's last entries again",
                     e);
         }
         open.log.close();

@@ -77,8 +77,8 @@ final class DirectoryRoom {
 
     /** What is said when not even a delete can be written. */
     Refusal full() {
-        return new Refusal.NoRoom("the disk is full: make room of " + forLog / MIB
-                + " MiB on it, and writes and deletes go on by themselves");
+        return new Refusal.NoRoom("the disk is full: free " + forLog / MIB
+                + " MiB on it, and writes and deletes resume automatically");
     }
 
     /**
@@ -99,7 +99,7 @@ final class DirectoryRoom {
     void requireForStart() throws IOException {
         if (!forLog()) {
             throw new IOException("the disk of " + kept.getParent() + " is full: " + usable() / MIB
-                    + " MiB are left, and a start needs " + forLog / MIB + " MiB; make room, then start again");
+                    + " MiB are left, and a start needs " + forLog / MIB + " MiB; free some space, then start again");
         }
     }
 
@@ -113,13 +113,13 @@ final class DirectoryRoom {
         try {
             boolean gone = Files.deleteIfExists(kept);
             if (gone) {
-                LOG.warn("the disk of {} is full: the {} MiB that were kept for deletes are in use now; make room",
+                LOG.warn("the disk of {} is full: the {} MiB reserved for deletes are in use now; free some space",
                         kept.getParent(), keptBytes / MIB);
                 askedAt = System.nanoTime() - FRESH_NANOS;
             }
             return gone;
         } catch (IOException e) {
-            LOG.warn("{} cannot be removed to make room", kept, e);
+            LOG.warn("{} cannot be removed to free space", kept, e);
             return false;
         }
     }

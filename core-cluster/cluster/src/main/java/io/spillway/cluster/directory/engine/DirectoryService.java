@@ -39,7 +39,7 @@ public final class DirectoryService implements NodeCall.Service {
     @Override
     public void serve(NodeCall call) throws IOException {
         if (!group.leads()) {
-            throw new RefusedCall(RefusedCall.CONFLICT, "this node does not lead the directory");
+            throw new RefusedCall(RefusedCall.CONFLICT, "this node is not the leader");
         }
         switch (call.path()) {
             case PROPOSE -> {

@@ -26,7 +26,7 @@ public record DirectorySettings(Path folder, int openFiles, ReplicatedLogSetting
     public DirectorySettings {
         accountLimits = Map.copyOf(accountLimits);
         if (openFiles < 8) {
-            throw new IllegalArgumentException("the directory needs at least 8 open files, not " + openFiles);
+            throw new IllegalArgumentException("the metadata store needs at least 8 open files, not " + openFiles);
         }
     }
 

@@ -73,7 +73,7 @@ final class Flusher implements AutoCloseable {
                 } catch (IOException | VolumeExhaustedException e) {
                     // What is in the files stays there; only the log stays longer than it need. Told once, not every round.
                     if (!behind) {
-                        LOG.warn("the directory's log could not be purged; every round tries again: {}",
+                        LOG.warn("the Raft log could not be purged; retrying: {}",
                                 e.getMessage());
                     }
                     behind = true;

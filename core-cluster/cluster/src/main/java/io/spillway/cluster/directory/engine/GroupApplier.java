@@ -121,7 +121,7 @@ final class GroupApplier implements BatchApplier {
     /** Stops the node's use of the directory's volume, for good. */
     void fence(RuntimeException cause) {
         fence = cause;
-        LOG.error("the directory's volume has failed; nothing more is written to it until the next start", cause);
+        LOG.error("the metadata disk has failed; nothing more is written to it until the next start", cause);
     }
 
     @Override

@@ -20,7 +20,7 @@ record GroupFiles(ContainerFiles containers, WorkIndex index, NamespaceFile name
         NamespaceFile namespace = NamespaceFile.open(folder.resolve("directory.db"), fresh, clock);
         try {
             if (fresh && namespace.hasApplied()) {
-                throw new IOException("the directory's log " + folder.resolve("raft")
+                throw new IOException("the Raft log " + folder.resolve("raft")
                         + " is missing although its files have been written; restore the folder");
             }
             return new GroupFiles(new ContainerFiles(containers, settings.openFiles(), clock),

@@ -133,7 +133,7 @@ final class GroupTime {
                         .formatted(time(lastClock), time(certain))
                         + " S3 clients whose clocks are right are refused, and policies run by the wrong time. If it is"
                         + " right, it was ahead for long: then this ends by itself"
-                : "the clock was ahead once, and the directory's time still is, at %s. New objects get the right date,"
+                : "the clock was ahead once, and the metadata store's time still is, at %s. New objects get the right date,"
                         .formatted(time(now))
                         + " but deleted bytes are freed up to twice as late, until the clock has caught up. If the clock"
                         + " is wrong now, set it right";

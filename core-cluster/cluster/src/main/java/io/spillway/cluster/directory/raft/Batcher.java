@@ -46,7 +46,7 @@ final class Batcher implements AutoCloseable {
                 long now = System.nanoTime();
                 Stream.concat(taken.stream(), waiting.stream()).filter(proposal -> now - proposal.deadline() >= 0)
                         .forEach(proposal -> proposal.answer().completeExceptionally(
-                                new ProposalOutcomeUnknown("the directory's log gave no answer in time")));
+                                new ProposalOutcomeUnknown("the Raft log gave no answer in time")));
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -60,14 +60,14 @@ final class Batcher implements AutoCloseable {
                     + " bytes does not fit a log entry of " + settings.maxEntryBytes() + "; stage it in pieces");
         }
         if (closed) {
-            throw new ProposalRefused("the directory's log is closed");
+            throw new ProposalRefused("the Raft log is closed");
         }
         if (!waiting.offer(proposal)) {
             throw new ProposalRefused(
-                    settings.maxWaiting() + " operations wait for the directory's log already; try again later");
+                    settings.maxWaiting() + " operations wait for the Raft log already; try again later");
         }
         if (closed && waiting.remove(proposal)) {
-            throw new ProposalRefused("the directory's log is closed");
+            throw new ProposalRefused("the Raft log is closed");
         }
     }
 
@@ -104,7 +104,7 @@ final class Batcher implements AutoCloseable {
             batch.forEach(proposal -> proposal.answer().completeExceptionally(e));
         } catch (InterruptedException e) {
             batch.forEach(proposal -> proposal.answer()
-                    .completeExceptionally(new ProposalOutcomeUnknown("the directory's log was closed meanwhile")));
+                    .completeExceptionally(new ProposalOutcomeUnknown("the Raft log was closed meanwhile")));
             throw e;
         } finally {
             taken = next == null ? List.of() : List.of(next);

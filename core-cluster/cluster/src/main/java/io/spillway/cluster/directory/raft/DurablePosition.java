@@ -34,7 +34,7 @@ final class DurablePosition {
         if (words.length != 4 || !words[0].equals(FORMAT) || !words[3].equals(checksum(words[1] + " " + words[2]))) {
             throw new IOException(
                     file + " is damaged or of another version; without it the log cannot be replayed safely."
-                            + " Restore it, or the whole directory, from a backup");
+                            + " Restore it, or all metadata, from a backup");
         }
         return Optional.of(new LogPosition(Long.parseLong(words[1]), Long.parseLong(words[2])));
     }

@@ -86,7 +86,7 @@ final class LogTail {
         if (tail.hasRemaining()) {
             long lastDamaged = Math.max(lastIndex + 1, lastWholeEntry(tail));
             if (lastDamaged <= durable.index()) {
-                LOG.warn("{} is damaged at byte {}. Nothing is lost: the directory's files hold what stood there",
+                LOG.warn("{} is damaged at byte {}. Nothing is lost: the metadata files already contain those entries",
                         segment,
                         end);
             } else if (lastDamaged == lastIndex + 1 && isTorn(tail)) {
@@ -202,7 +202,7 @@ final class LogTail {
     }
 
     private void giveUp(long lastDamaged) throws IOException {
-        String what = "the directory's log is damaged: " + segment + " at byte " + end + ", entries " + (lastIndex + 1)
+        String what = "the Raft log is damaged: " + segment + " at byte " + end + ", entries " + (lastIndex + 1)
                 + " to " + lastDamaged;
         if (!Files.exists(consent)) {
             throw new IOException(what + ". They may hold writes and deletes that were answered in the last seconds"

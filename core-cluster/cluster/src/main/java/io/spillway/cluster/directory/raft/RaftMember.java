@@ -93,8 +93,8 @@ final class RaftMember implements AutoCloseable {
         } catch (RuntimeException e) {
             server.close();
             throw new IOException(
-                    "the directory's log under " + directory + " cannot be read; it is damaged, or of another"
-                            + " version. Restore it, or the whole directory, from a backup",
+                    "the Raft log under " + directory
+                            + " cannot be read; it is damaged, or of another version. Restore it, or all metadata, from a backup",
                     e);
         }
     }
@@ -178,19 +178,19 @@ final class RaftMember implements AutoCloseable {
                 throwIfStopped();
                 long now = System.nanoTime();
                 if (now - begun > START_LIMIT.toNanos()) {
-                    throw new IOException("the directory's log did not become ready in " + START_LIMIT.toMinutes()
+                    throw new IOException("the Raft log did not become ready in " + START_LIMIT.toMinutes()
                             + " minutes; the last entry that was applied is " + machine.getLastAppliedTermIndex(), e);
                 }
                 if (now - told > TELL_EVERY.toNanos()) {
                     told = now;
-                    LOG.info("still applying the directory's log, since the last stop was not a clean one; at entry {}",
+                    LOG.info("still applying the Raft log, since the last stop was not a clean one; at entry {}",
                             machine.getLastAppliedTermIndex().getIndex());
                 }
             } catch (ExecutionException e) {
-                throw new IOException("the directory's log did not start", e.getCause());
+                throw new IOException("the Raft log did not start", e.getCause());
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-                throw new IOException("interrupted while the directory's log started", e);
+                throw new IOException("interrupted while the Raft log started", e);
             }
         }
     }
@@ -198,7 +198,7 @@ final class RaftMember implements AutoCloseable {
     private void throwIfStopped() throws IOException {
         Throwable fault = machine.fault();
         if (fault != null) {
-            throw new IOException("an entry of the directory's log could not be applied: " + fault.getMessage(), fault);
+            throw new IOException("an entry of the Raft log could not be applied: " + fault.getMessage(), fault);
         }
     }
 

@@ -180,7 +180,7 @@ public final class ReplicatedLog implements AutoCloseable {
             throw unknown(e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new ProposalOutcomeUnknown("interrupted while the directory's log was writing", e);
+            throw new ProposalOutcomeUnknown("interrupted while the Raft log was writing", e);
         }
     }
 
@@ -197,7 +197,7 @@ public final class ReplicatedLog implements AutoCloseable {
                 .snapshotManagement(SnapshotManagementRequest.newCreate(client, running.id(), LogFolder.GROUP,
                         calls.incrementAndGet(), PURGE_LIMIT.toMillis(), 1));
         if (!reply.isSuccess()) {
-            throw new IOException("the directory's log could not be purged", reply.getException());
+            throw new IOException("the Raft log could not be purged", reply.getException());
         }
     }
 
@@ -225,7 +225,7 @@ public final class ReplicatedLog implements AutoCloseable {
             try {
                 RaftMember running = running();
                 if (membership instanceof Membership.Member && !running.leads()) {
-                    throw new ProposalOutcomeUnknown("this node does not lead", last);
+                    throw new ProposalOutcomeUnknown("this node is not the leader", last);
                 }
                 RaftClientReply reply = running.server()
                         .submitClientRequestAsync(request(entry, RaftClientRequest.writeRequestType()))
@@ -241,7 +241,7 @@ public final class ReplicatedLog implements AutoCloseable {
             }
             Thread.sleep(RETRY_PAUSE);
         } while (System.nanoTime() < deadline);
-        throw new ProposalOutcomeUnknown("the directory's log gave no answer in " + settings.retryFor(), last);
+        throw new ProposalOutcomeUnknown("the Raft log gave no answer in " + settings.retryFor(), last);
     }
 
     /**
@@ -265,22 +265,22 @@ public final class ReplicatedLog implements AutoCloseable {
         }
         reopenedAt = System.nanoTime();
         if (closed || last.machine().isLogBroken() || !applier.canGoOn()) {
-            throw new ProposalOutcomeUnknown("the directory's log has stopped: " + fault.getMessage(), fault);
+            throw new ProposalOutcomeUnknown("the Raft log has stopped: " + fault.getMessage(), fault);
         }
         try {
             last.close();
             member = start();
-            LOG.info("the directory's log goes on after it had stopped: {}", fault.getMessage());
+            LOG.info("the Raft log has resumed after a failure: {}", fault.getMessage());
             return member;
         } catch (IOException e) {
-            throw new ProposalOutcomeUnknown("the directory's log has stopped and could not be opened again", e);
+            throw new ProposalOutcomeUnknown("the Raft log has stopped and could not be opened again", e);
         }
     }
 
     private static ProposalOutcomeUnknown unknown(ExecutionException e) {
         return e.getCause() instanceof ProposalOutcomeUnknown unknown
                 ? unknown
-                : new ProposalOutcomeUnknown("the directory's log failed", e);
+                : new ProposalOutcomeUnknown("the Raft log failed", e);
     }
 
     private RaftClientRequest request(byte[] entry, RaftClientRequest.Type type) {
@@ -350,7 +350,7 @@ public final class ReplicatedLog implements AutoCloseable {
             Thread.currentThread().interrupt();
             last = e;
         }
-        throw new ProposalOutcomeUnknown("this node does not reach enough of the others", last);
+        throw new ProposalOutcomeUnknown("this node cannot reach a quorum", last);
     }
 
     private CompletableFuture<RaftClientReply> askWhatIsCurrent() {
@@ -425,7 +425,7 @@ public final class ReplicatedLog implements AutoCloseable {
                     .transferLeadershipAsync(new TransferLeadershipRequest(client, leading.id(), LogFolder.GROUP,
                             calls.incrementAndGet(), RaftPeerId.valueOf(next.get().name()), HANDING_OVER.toMillis()));
         } catch (IOException e) {
-            LOG.warn("the directory's log cannot be handed over to another node: {}", e.getMessage());
+            LOG.warn("leadership cannot be transferred to another node: {}", e.getMessage());
         }
     }
 

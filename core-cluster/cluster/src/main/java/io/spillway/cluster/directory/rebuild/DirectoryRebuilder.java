@@ -196,7 +196,7 @@ public final class DirectoryRebuilder implements DirectoryRebuild {
             new RestoredMark(now, rebuilt.lostVolumes()).write(scratch);
             return rebuilt;
         } catch (DamagedFileException | VolumeFailedException e) {
-            throw new IOException("the directory could not be put together: " + e.getMessage(), e);
+            throw new IOException("the metadata could not be rebuilt: " + e.getMessage(), e);
         }
     }
 

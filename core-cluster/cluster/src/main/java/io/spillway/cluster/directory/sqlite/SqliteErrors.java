@@ -38,6 +38,6 @@ final class SqliteErrors {
     }
 
     private static VolumeExhaustedException exhausted(Path file, SQLException error) {
-        return new VolumeExhaustedException("there was no room to write " + file + ": " + error.getMessage(), error);
+        return new VolumeExhaustedException("there was no space to write " + file + ": " + error.getMessage(), error);
     }
 }
