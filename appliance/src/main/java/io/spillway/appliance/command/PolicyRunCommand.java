@@ -30,9 +30,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-@Command(name = "run", description = {"Runs a policy in force now, besides its runs by the clock.",
+@Command(name = "run", description = {"Runs an active policy now, in addition to its scheduled runs.",
         "Deprecated: given a file instead of a name, it registers the text and runs it once, without a schedule.",
-        "What it plans is durable and goes on in the background, over restarts too: Ctrl-C ends nothing but this command."}, footer = {
+        "Planned moves continue in the background, even after a restart. Ctrl-C stops only this command."}, footer = {
                 "%nExamples:", "  spillway policy run archive", "  spillway policy run archive --wait"})
 final class PolicyRunCommand implements Callable<Integer> {
     private static final int PATIENCE_SECONDS = 2;
@@ -42,8 +42,8 @@ final class PolicyRunCommand implements Callable<Integer> {
     @Parameters(paramLabel = "NAME", description = "The policy's name; or (deprecated) a policy file, whose path has a dot or a slash.")
     private String name = "";
 
-    @Option(names = "--at", paramLabel = "INSTANT", converter = InstantConverter.class, description = "Decide as if it were then: "
-            + InstantConverter.FORMS + ". Releases that are due then are done too.")
+    @Option(names = "--at", paramLabel = "INSTANT", converter = InstantConverter.class, description = "Evaluate the rules as of this time: "
+            + InstantConverter.FORMS + ". Also releases the local copies that are due by then.")
     private Optional<Instant> at = Optional.empty();
 
     @Option(names = "--dry-run", description = "Deprecated: use \"policy plan\". With a file, show what would move and change nothing.")
@@ -79,8 +79,8 @@ final class PolicyRunCommand implements Callable<Integer> {
                 throw new RefusedException("the run ended early: " + result.problem());
             }
             if (result.isOpen() || Boolean.FALSE.equals(result.settled())) {
-                throw new RefusedException("it was not over within " + waiting.limit() + waitsFor(result)
-                        + ". It goes on; look at it with: spillway policy history " + result.policy());
+                throw new RefusedException("it did not finish within " + waiting.limit() + waitsFor(result)
+                        + " and is still running; check it with: spillway policy history " + result.policy());
             }
             return result.problems().isEmpty() && givenUp(result) == 0 ? ExitCode.DONE : ExitCode.PARTLY;
         }
@@ -161,8 +161,8 @@ final class PolicyRunCommand implements Callable<Integer> {
                         ? "%s in %s, %d stay"
                                 .formatted(Plural.count(run.objects(), "object"),
                                         Plural.count(run.containers(), "bucket"), run.staying())
-                        : ("looked at %d of %s in %s; the others have not changed or come of age since "
-                                + "the last run. Of those looked at, %d stay")
+                        : ("looked at %d of %s in %s; the others have not changed or become due since the last"
+                                + " run. Of those looked at, %d stay")
                                 .formatted(run.looked(), Plural.count(run.objects(), "object"),
                                         Plural.count(run.containers(), "bucket"), run.staying()))))
                 .append('\n');
@@ -186,7 +186,7 @@ final class PolicyRunCommand implements Callable<Integer> {
         }
         rule.states().forEach((state, count) -> parts.add(count + " " + state));
         if (rule.unknown() > 0) {
-            parts.add("nobody knows whether it applies to " + rule.unknown());
+            parts.add("cannot check whether it applies to " + rule.unknown());
         }
         return rule.rule() + (rule.action().isEmpty() ? "" : " (" + rule.action() + ")") + ": "
                 + (parts.isEmpty() ? "nothing to do" : String.join(", ", parts));

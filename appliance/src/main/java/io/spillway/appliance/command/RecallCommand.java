@@ -36,10 +36,11 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.TypeConversionException;
 
-@Command(name = "recall", description = {"Brings the bytes of tiered objects back to local volumes.",
-        "Rules leave them here for 30 days, or as long as --stay says. A move out that is under way is given up. The copy in the target is deleted after tier.garbage-grace.",
-        "Many objects are counted first. If the way back costs money or takes hours, you are asked before it begins. Then"
-                + " it goes on in the background, over restarts too; see \"spillway recalls\"."}, footer = {
+@Command(name = "recall", description = {"Recalls tiered objects to local volumes.",
+        "Rules leave them local for 30 days, or as long as --stay says. A running move to a target is"
+                + " cancelled. The copy in the target is deleted after tier.garbage-grace.",
+        "A bulk recall is estimated first, and asks for confirmation if it costs money or takes hours. It"
+                + " continues in the background, even after a restart; see \"spillway recalls\"."}, footer = {
                         "%nExamples:",
                         "  spillway recall photos/2026/07/beach.jpg",
                         "  spillway recall photos --prefix 2026/ --stay 90d --wait",
@@ -50,32 +51,33 @@ final class RecallCommand implements Callable<Integer> {
     private static final Duration COUNTING = Duration.ofDays(1);
     private static final int NOT_FOUND = 404;
 
-    @Parameters(arity = "0..1", paramLabel = "BUCKET[/KEY]", description = "The object; or the bucket of many.")
+    @Parameters(arity = "0..1", paramLabel = "BUCKET[/KEY]", description = "The object, or the bucket for a bulk recall.")
     private String what = "";
 
-    @Option(names = "--prefix", paramLabel = "PREFIX", description = "Every object whose key begins so.")
+    @Option(names = "--prefix", paramLabel = "PREFIX", description = "Every object with this key prefix.")
     private Optional<String> prefix = Optional.empty();
 
     @Option(names = "--rule", paramLabel = "POLICY[/RULE]", description = "Every object that this rule has moved, or any rule of the policy.")
     private Optional<String> rule = Optional.empty();
 
-    @Option(names = "--moved-since", paramLabel = "TIME", converter = PastConverter.class, description = "Every object that was moved by a run since then: so long ago (7d), or "
+    @Option(names = "--moved-since", paramLabel = "TIME", converter = PastConverter.class, description = "Every object moved by a run since this time: a duration ago (7d), or "
             + PastConverter.FORMS + ".")
     private Optional<Instant> since = Optional.empty();
 
-    @Option(names = "--moved-before", paramLabel = "TIME", converter = PastConverter.class, description = "Every object that was moved by a run before then.")
+    @Option(names = "--moved-before", paramLabel = "TIME", converter = PastConverter.class, description = "Every object moved by a run before this time.")
     private Optional<Instant> before = Optional.empty();
 
-    @Option(names = "--tag", paramLabel = "KEY[=VALUE]", description = "Every object that has this tag. Give it again for objects that have several.")
+    @Option(names = "--tag", paramLabel = "KEY[=VALUE]", description = "Every object with this tag. Repeat it to require several tags.")
     private List<String> tags = new ArrayList<>();
 
-    @Option(names = "--speed", paramLabel = "SPEED", defaultValue = "bulk", description = "How fast objects of an archive class are restored: bulk, standard or expedited (default: ${DEFAULT-VALUE}, which costs least).")
+    @Option(names = "--speed", paramLabel = "SPEED", defaultValue = "bulk", description = "The retrieval tier for archive classes: bulk, standard or expedited (default: ${DEFAULT-VALUE}, which costs least).")
     private String speed = "";
 
-    @Option(names = "--stay", paramLabel = "DURATION", converter = StayConverter.class, description = "How long rules leave the objects here, such as 12h, 90d, 1y or forever (default: 30d). It replaces an earlier stay, and 0s ends that.")
+    @Option(names = "--stay", paramLabel = "DURATION", converter = StayConverter.class, description = "How long rules leave the objects local, such as 12h, 90d, 1y or forever (default: 30d). It replaces an"
+            + " earlier stay, and 0s ends that.")
     private Optional<String> stays = Optional.empty();
 
-    @Option(names = "--plan", description = "Only count the objects, and tell what the way back takes.")
+    @Option(names = "--plan", description = "Only count the objects and estimate the time and cost.")
     private boolean plan;
 
     @Mixin
@@ -178,7 +180,7 @@ final class RecallCommand implements Callable<Integer> {
             }
             int slash = what.indexOf('/');
             throw new RefusedException(
-                    e.getMessage() + "; to recall all objects whose keys begin so, say: spillway recall "
+                    e.getMessage() + "; to recall all objects with this prefix, run: spillway recall "
                             + Shell.quote(what.substring(0, slash)) + " "
                             + Shell.option("--prefix", what.substring(slash + 1)),
                     e.status());
@@ -187,8 +189,8 @@ final class RecallCommand implements Callable<Integer> {
 
     private RefusedException late(String what) {
         return new RefusedException(what + " not here after " + waiting.limit()
-                + "; the recall goes on. Objects in an archive class take hours. spillway status tells whether a target is away,"
-                + " and spillway lost names objects whose bytes are gone");
+                + "; the recall continues. Objects in an archive class take hours. spillway status tells whether a"
+                + " target is unreachable, and spillway lost names objects whose data is lost");
     }
 
     private static String text(RecallAnswer result) {
@@ -196,12 +198,12 @@ final class RecallCommand implements Callable<Integer> {
             return "it is here%n".formatted();
         }
         if (result.lost() > 0) {
-            return "its bytes went with the former node; put the object again, or delete it%n".formatted();
+            return "its data was lost with the former node; put the object again, or delete it%n".formatted();
         }
         return result.busy() > 0
                 ? "another move of it is under way; ask again%n".formatted()
-                : ("it is on its way; if its target is away, which spillway status tells, it comes when that answers"
-                        + " again%n").formatted();
+                : ("the recall has started; if its target is unreachable (see spillway status), it continues"
+                        + " when the target is back%n").formatted();
     }
 
     private int job(AdminClient client, Map<String, Object> request) throws Exception {
@@ -261,10 +263,10 @@ final class RecallCommand implements Callable<Integer> {
     private static String plan(RecallJobAnswer job) {
         if (job.objects() == 0 && job.staying() == 0) {
             return "nothing of this is in a target%s%n".formatted(
-                    job.policy() == null ? "" : "; \"spillway policy list\" shows how policies are called");
+                    job.policy() == null ? "" : "; \"spillway policy list\" lists the policies");
         }
         String stay = job.stays().equals(RecallJobAnswer.FOREVER)
-                ? "for good"
+                ? "indefinitely"
                 : "until " + Instant.parse(job.stays()).truncatedTo(ChronoUnit.SECONDS);
         StringBuilder text = new StringBuilder();
         for (RecallJobAnswer.Part part : job.targets()) {

@@ -40,9 +40,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 @Command(name = "restore", description = {
-        "Rebuilds a lost appliance from the backups in one of its targets, and reports what could not be"
-                + " restored.%nFor a dead node of a cluster that still has a quorum, use \"spillway cluster replace\""
-                + " instead: a restore would stop the surviving nodes from writing to the target.",
+        "Rebuilds a lost appliance from the backups in one of its targets, and reports what could not be restored.",
+        "For a dead node of a cluster that still has a quorum, use \"spillway cluster replace\" instead:"
+                + " a restore would stop the surviving nodes from writing to the target.",
         "The data directory must be empty. After confirmation, the restore takes over the target, so that"
                 + " the old appliance can no longer change it.",
         "--rehearse only reads the target, and is safe while the appliance runs. It reports what a restore"

@@ -20,7 +20,7 @@ final class UpgradeCommand {
         this.out = out;
     }
 
-    @Command(name = "status", description = "Shows the format level in force, and the level that each node supports.", footer = {
+    @Command(name = "status", description = "Shows the active format level, and the level that each node supports.", footer = {
             "%nExample:", "  spillway upgrade status"})
     int status(@Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         try (AdminClient client = appliance.connect()) {
