@@ -23,7 +23,9 @@ cp -r "$target/spillway/lib-ec2" "$tree/lib-ec2"
 touch -d "@$(date +%s)" "$tree"/lib/*.jar
 install -m 755 "$top/spillway" "$tree/spillway"
 install -m 644 "$sources/spillway.service" "$tree/spillway.service"
-install -m 644 "$top"/{README.md,CHANGELOG.md,LICENSE} "$top"/docs/*.md "$tree/doc"
+install -m 644 "$top"/{README.md,CHANGELOG.md,SECURITY.md,LICENSE} "$tree/doc"
+cp -r "$top"/docs "$tree/doc"
+chmod -R u=rwX,go=rX "$tree/doc"
 "$tree/runtime/bin/java" -XX:+UseSerialGC -Xmx512m "-XX:AOTCacheOutput=$tree/startup.aot" -Xlog:disable -Xlog:all=error:stderr \
     -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching \
     --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -cp "$tree/lib/*" \

@@ -12,6 +12,7 @@ import io.micronaut.serde.annotation.Serdeable;
 import io.spillway.appliance.admin.AccessFilter.Needs;
 import io.spillway.appliance.admin.AdminServer.Facts;
 import io.spillway.appliance.credentials.AdminKeys.Role;
+import io.spillway.appliance.node.Bootstrap;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.view.ClusterView;
 import io.spillway.cluster.api.view.ClusterView.ClusterStatus;
@@ -24,8 +25,10 @@ class HealthController {
     private final ClusterView view;
     private final Facts facts;
     private final Optional<ClusterMembership> nodes;
+    private final Optional<Bootstrap> bootstrap;
 
-    HealthController(ClusterView view, Facts facts, Optional<ClusterMembership> nodes) {
+    HealthController(ClusterView view, Facts facts, Optional<ClusterMembership> nodes, Optional<Bootstrap> bootstrap) {
+        this.bootstrap = bootstrap;
         this.facts = facts;
         this.view = view;
         this.nodes = nodes;
@@ -46,6 +49,9 @@ class HealthController {
             if (nodes.isPresent() && !nodes.get().isCurrent()) {
                 return unready(
                         "this node does not reach more than half of the nodes; spillway cluster status shows them");
+            }
+            if (nodes.isPresent() && bootstrap.isPresent() && bootstrap.get().isForming(nodes.get())) {
+                return unready("the cluster is still forming; see the logs of the other peers");
             }
             ClusterStatus status = view.status();
             if (status.nodes().stream().anyMatch(one -> one.node().equals(facts.node()) && one.reading() == 0)) {

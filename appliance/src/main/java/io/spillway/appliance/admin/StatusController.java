@@ -118,7 +118,7 @@ public class StatusController {
         return new StatusAnswer.Warning("lost objects",
                 ("the bytes of %,d objects (%s) were lost with the former node; %s in the data directory"
                         + " names them. Put them again, or delete them")
-                                .formatted(count.lostObjects(), new DataSize(count.lostBytes()), LostObjectList.NAME),
+                        .formatted(count.lostObjects(), new DataSize(count.lostBytes()), LostObjectList.NAME),
                 count.at(), 1);
     }
 

@@ -137,7 +137,7 @@ final class RestoreCommand implements Callable<Integer> {
                 problems.isEmpty(), rehearse, seconds);
     }
 
-    private static String text(RestoreAnswer restored, Path data) {
+    private String text(RestoreAnswer restored, Path data) {
         TextTable buckets = new TextTable("BUCKET", "ACCOUNT", "OBJECTS", "BYTES");
         restored.buckets().forEach(bucket -> buckets.add(bucket.name(), bucket.account(), bucket.objects(),
                 new DataSize(bucket.bytes())));
@@ -154,7 +154,7 @@ final class RestoreCommand implements Callable<Integer> {
                 ? "it would take about %s; nothing was changed in the target%n"
                         .formatted(
                                 Duration.ofSeconds(restored.seconds()).toString().substring(2).toLowerCase(Locale.ROOT))
-                : "start it with: spillway serve --data " + Shell.quote(data) + "\n");
+                : "start it with: spillway serve --data " + Shell.quote(data) + options.repeated() + "\n");
         return text.toString();
     }
 

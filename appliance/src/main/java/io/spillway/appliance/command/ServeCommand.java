@@ -8,11 +8,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
+import java.util.stream.Collectors;
 
 import io.spillway.appliance.command.SpillwayCommand.Release;
 import io.spillway.appliance.configuration.Configuration;
 import io.spillway.appliance.configuration.Configuration.ConfigurationException;
 import io.spillway.appliance.wiring.Appliance;
+import io.spillway.cluster.api.name.Shell;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -82,6 +84,12 @@ final class ServeCommand implements Callable<Integer> {
 
         @Option(names = "--set", paramLabel = "KEY=VALUE", description = "Sets a key of the configuration, over the file's; may be repeated.")
         private List<String> assignments = new ArrayList<>();
+
+        /** Returns {@code --config} and {@code --set} as they were given, for a command that must repeat them. */
+        String repeated() {
+            return file.map(path -> " --config " + Shell.quote(path)).orElse("") + assignments.stream()
+                    .map(assignment -> " --set " + Shell.quote(assignment)).collect(Collectors.joining());
+        }
 
         Configuration.Builder builder() throws ConfigurationException {
             Configuration.Builder builder = new Configuration.Builder().environment(System.getenv());

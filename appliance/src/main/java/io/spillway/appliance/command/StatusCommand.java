@@ -144,7 +144,7 @@ final class StatusCommand implements Callable<Integer> {
                 text.append(Paragraph.of(
                         ("%s in %s are garbage (deleted, moved or repacked). They are removed with their"
                                 + " packs, or by the tier.erase-within deadline")
-                                        .formatted(new DataSize(target.deadBytes()), target.target())));
+                                .formatted(new DataSize(target.deadBytes()), target.target())));
             }
             if (target.shredded() > 0) {
                 text.append(

@@ -330,7 +330,7 @@ final class TargetCommand {
                 confirmation.require(
                         ("%,d deleted objects, %s, wait in target %s for their removal. Spillway will forget"
                                 + " them. If the target is still there, they stay, and may still be charged; then delete them yourself.")
-                                        .formatted(left.objects(), new DataSize(left.bytes()), name));
+                                .formatted(left.objects(), new DataSize(left.bytes()), name));
             }
             client.execute(TargetCalls.remove(name, lost));
             out.print(Paragraph.of("target " + name + " is removed. " + (lost

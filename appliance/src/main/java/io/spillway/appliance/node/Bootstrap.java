@@ -7,6 +7,7 @@ import java.util.Optional;
 
 import io.spillway.appliance.configuration.Configuration;
 import io.spillway.appliance.configuration.NodeConfiguration;
+import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.api.text.TextFile;
 import io.spillway.cluster.datadirectory.DataDirectory;
 import io.spillway.cluster.datadirectory.DataDirectory.DataDirectoryException;
@@ -18,12 +19,16 @@ import io.spillway.membership.PeerDiscovery.Disks;
 
 /** The steps before and after a node's start that carry out its {@link BootstrapConfiguration}. */
 public final class Bootstrap {
+    /** The number of nodes from which the default storage policy has two replicas. */
+    private static final int REDUNDANT_FROM = 3;
+
     private final Configuration configuration;
     private final Clock clock;
     private final Optional<Peering> peering;
     private final Optional<String> invitation;
+    private volatile boolean formed;
 
-    private record Peering(NodeAddress self, ClusterSecret secret) {}
+    private record Peering(NodeAddress self, ClusterSecret secret, boolean firstStart) {}
 
     private Bootstrap(Configuration configuration, Clock clock, Optional<Peering> peering,
             Optional<String> invitation) {
@@ -48,11 +53,10 @@ public final class Bootstrap {
         PeerDiscovery discovery = new PeerDiscovery(configuration.bootstrap().peers(), secret);
         Path data = configuration.node().data();
         try {
-            Optional<NodeAddress> member = DataDirectory.isComplete(data)
-                    ? PeerDiscovery.memberAddress(data)
-                    : Optional.empty();
+            boolean firstStart = !DataDirectory.isComplete(data);
+            Optional<NodeAddress> member = firstStart ? Optional.empty() : PeerDiscovery.memberAddress(data);
             NodeAddress self = discovery.awaitOwnAddress(member.or(() -> configuredAddress(configuration)));
-            return new Bootstrap(configuration, clock, Optional.of(new Peering(self, secret)),
+            return new Bootstrap(configuration, clock, Optional.of(new Peering(self, secret, firstStart)),
                     member.isPresent() || given.isPresent()
                             ? given
                             : discover(discovery, self, configuration.node(), clock));
@@ -108,10 +112,23 @@ public final class Bootstrap {
         return invitation;
     }
 
+    /** Whether this node is new, and its cluster still lacks the members that make writes redundant. */
+    public boolean isForming(ClusterMembership nodes) {
+        if (formed || peering.filter(Peering::firstStart).isEmpty()) {
+            return false;
+        }
+        formed = nodes.cluster().directory().members().size() >= Math.min(REDUNDANT_FROM,
+                configuration.bootstrap().peers().size());
+        return !formed;
+    }
+
+    /** Creates the configured buckets. Call it before the S3 port opens. */
+    public void createBuckets(ClusterNode cluster) {
+        InitialBuckets.create(configuration.bootstrap().buckets(), cluster.store(), cluster.directory().texts(), clock);
+    }
+
     /** Call it once the node has started: peers that join copy its keys. */
     public void finish(ClusterMembership nodes) throws StartException {
-        InitialBuckets.create(configuration.bootstrap().buckets(), nodes.cluster().store(),
-                nodes.cluster().directory().texts(), clock);
         if (peering.isPresent()) {
             try {
                 nodes.admitPeers(peering.get().self, peering.get().secret);

@@ -52,7 +52,9 @@ public final class Appliance implements AutoCloseable {
             MountMonitor.class,
             PolicyScheduler.class, PolicyPlans.class, CostEstimates.class, BackupScheduler.class, Webhooks.class,
             TransferRequests.class,
-            SiteHistory.class, S3Gateway.class, AdminServer.ConnectionRules.class, AdminServer.class);
+            SiteHistory.class);
+    private static final List<Class<?>> PORTS = List.of(S3Gateway.class, AdminServer.ConnectionRules.class,
+            AdminServer.class);
 
     private final ShutdownStack shutdown;
     private final RunFile endpoints;
@@ -62,6 +64,8 @@ public final class Appliance implements AutoCloseable {
     private Appliance(ApplicationContext context) throws StartException {
         START_ORDER.forEach(context::getBean);
         context.getBean(BackReferences.class).resolve();
+        context.getBean(Bootstrap.class).createBuckets(context.getBean(ClusterNode.class));
+        PORTS.forEach(context::getBean);
         context.getBean(Bootstrap.class).finish(context.getBean(ClusterMembership.class));
         // Data moves only once nothing can fail the start.
         context.getBean(TieringEngine.class).start();

@@ -109,7 +109,7 @@ public final class TargetCircuitBreaker {
                 alarms.raise(subject,
                         ("is short: what is left of its disk (%d MiB) is reserved for backups. Objects wait"
                                 + " here. Free some space there, or let their policy name another target")
-                                        .formatted(room.free() >> 20));
+                                .formatted(room.free() >> 20));
             }
             // A little more than what waits has to fit, or the alarm would come and go.
         } else if (lacking != null && room.free() - lacking >= kept + kept / 4) {

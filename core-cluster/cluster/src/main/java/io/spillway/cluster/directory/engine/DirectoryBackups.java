@@ -65,7 +65,7 @@ final class DirectoryBackups implements ContainerBackups, NamespaceBackups {
         return new ObjectStoreException.InsufficientStorage(
                 ("a copy of its metadata needs %,d bytes for a moment, and %,d are left for it on the disk of"
                         + " %s; free some space there")
-                                .formatted(needed, room, file.getParent()));
+                        .formatted(needed, room, file.getParent()));
     }
 
     private static long checked(ContainerRef container, Path copy) throws ObjectStoreException, IOException {
