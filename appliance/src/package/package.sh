@@ -21,6 +21,8 @@ cp -r "$target/spillway/lib" "$tree/lib"
 cp -r "$target/spillway/lib-ec2" "$tree/lib-ec2"
 # Archives keep whole seconds, and the cache below is refused where a jar's time has changed.
 touch -d "@$(date +%s)" "$tree"/lib/*.jar
+# For the launcher: the directory order, in which the training JVM below expands lib/*.
+find "$tree/lib" -name '*.jar' -printf '%f\n' >"$tree/classpath"
 install -m 755 "$top/spillway" "$tree/spillway"
 install -m 644 "$sources/spillway.service" "$tree/spillway.service"
 install -m 644 "$top"/{README.md,CHANGELOG.md,LICENSE} "$top"/docs/*.md "$tree/doc"
