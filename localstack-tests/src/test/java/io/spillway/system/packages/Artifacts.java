@@ -25,7 +25,8 @@ final class Artifacts {
 
     /** Installs missing tools, and returns the folder of helm and docker-compose. */
     static Path tools() throws IOException, InterruptedException {
-        return Path.of(succeed(TOP.resolve("appliance/src/package/tools.sh"), "skopeo", "umoci").lines().toList().getLast());
+        return Path.of(
+                succeed(TOP.resolve("appliance/src/package/tools.sh"), "skopeo", "umoci").lines().toList().getLast());
     }
 
     static String succeed(Object... command) throws IOException, InterruptedException {
@@ -33,7 +34,8 @@ final class Artifacts {
     }
 
     static Said run(Object... command) throws IOException, InterruptedException {
-        Process process = new ProcessBuilder(Stream.concat(Stream.of("timeout", "10m"), Stream.of(command).map(String::valueOf)).toList())
+        Process process = new ProcessBuilder(
+                Stream.concat(Stream.of("timeout", "10m"), Stream.of(command).map(String::valueOf)).toList())
                 .directory(FOLDER.toFile()).redirectErrorStream(true).start();
         String output = new String(process.getInputStream().readAllBytes(), UTF_8);
         return new Said(process.waitFor(), output);

@@ -45,7 +45,8 @@ final class Containers implements AutoCloseable {
      * @param files the content of mounted files, by path
      * @param volumes the names of volumes, by mount point
      */
-    record Spec(String host, List<String> arguments, Map<String, String> environment, Map<String, String> files, Map<String, String> volumes) {}
+    record Spec(String host, List<String> arguments, Map<String, String> environment, Map<String, String> files,
+            Map<String, String> volumes) {}
 
     Containers(Path folder) throws IOException, InterruptedException {
         Assumptions.assumeTrue(Artifacts.run("unshare", "--mount", "true").code() == 0, "not run: mounts need root");
@@ -53,7 +54,9 @@ final class Containers implements AutoCloseable {
         this.folder = folder;
         root = folder.resolve("rootfs");
         Path archive = Artifacts.endingIn(".oci.tar");
-        image = new ObjectMapper().readTree(Artifacts.succeed("skopeo", "inspect", "--config", "--raw", "docker-archive:" + archive)).get("config");
+        image = new ObjectMapper()
+                .readTree(Artifacts.succeed("skopeo", "inspect", "--config", "--raw", "docker-archive:" + archive))
+                .get("config");
         String layout = folder.resolve("layout") + ":test";
         Artifacts.succeed("skopeo", "copy", "oci-archive:" + archive, "oci:" + layout);
         Artifacts.succeed("umoci", "raw", "unpack", "--image", layout, root);
@@ -116,13 +119,15 @@ final class Containers implements AutoCloseable {
         Container start() throws IOException, InterruptedException {
             List<String> command = strings(image.get("Entrypoint"));
             command.addAll(spec.arguments.isEmpty() ? strings(image.get("Cmd")) : spec.arguments);
-            process = new ProcessBuilder(inside(command)).redirectErrorStream(true).redirectOutput(log.toFile()).start();
+            process = new ProcessBuilder(inside(command)).redirectErrorStream(true).redirectOutput(log.toFile())
+                    .start();
             return this;
         }
 
         /** Waits for a text in the output of the latest start, and returns all output. */
         String await(String text) throws IOException {
-            Poll.until(TIMEOUT, () -> Optional.of(Files.readString(log)).filter(output -> output.contains(text)), process::isAlive);
+            Poll.until(TIMEOUT, () -> Optional.of(Files.readString(log)).filter(output -> output.contains(text)),
+                    process::isAlive);
             String output = Files.readString(log);
             assertThat(output).as(spec.host).contains(text);
             return output;
@@ -143,7 +148,9 @@ final class Containers implements AutoCloseable {
 
         Bucket bucket(String name) {
             return new Bucket(URI.create("http://" + address + ":9320"),
-                    StaticCredentialsProvider.create(AwsBasicCredentials.create(Deployments.ACCESS_KEY, Deployments.SECRET_KEY)), name, 10);
+                    StaticCredentialsProvider.create(
+                            AwsBasicCredentials.create(Deployments.ACCESS_KEY, Deployments.SECRET_KEY)),
+                    name, 10);
         }
 
         int exitCode() throws InterruptedException {
@@ -166,7 +173,8 @@ final class Containers implements AutoCloseable {
         }
 
         private List<String> inside(List<String> command) throws IOException, InterruptedException {
-            List<String> words = new ArrayList<>(List.of(SCRIPT.toString(), root.toString(), image.get("User").asText(), image.get("WorkingDir").asText()));
+            List<String> words = new ArrayList<>(List.of(SCRIPT.toString(), root.toString(), image.get("User").asText(),
+                    image.get("WorkingDir").asText()));
             for (Map.Entry<String, String> mount : spec.volumes.entrySet()) {
                 Path volume = folder.resolve("volume-" + mount.getValue());
                 if (!Files.exists(volume)) {
@@ -176,7 +184,8 @@ final class Containers implements AutoCloseable {
                 words.add(volume + ":" + mount.getKey());
             }
             for (Map.Entry<String, String> file : spec.files.entrySet()) {
-                words.add(Files.writeString(folder.resolve("file-" + UUID.randomUUID()), file.getValue()) + ":" + file.getKey());
+                words.add(Files.writeString(folder.resolve("file-" + UUID.randomUUID()), file.getValue()) + ":"
+                        + file.getKey());
             }
             words.add("--");
             strings(image.get("Env")).forEach(variable -> words.add(variable.replace("0.0.0.0", address)));

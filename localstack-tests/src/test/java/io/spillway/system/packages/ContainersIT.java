@@ -39,7 +39,8 @@ class ContainersIT {
     @Test
     void onePodTiersWithoutRootOnAReadOnlyFileSystem() throws Exception {
         Container pod = containers.create(Deployments.chart(1)).getFirst();
-        assertThat(pod.shell("id -un; touch /mnt/archive/file").output()).startsWith("spillway\n").contains("Read-only file system");
+        assertThat(pod.shell("id -un; touch /mnt/archive/file").output()).startsWith("spillway\n")
+                .contains("Read-only file system");
         pod.shell("SPILLWAY_JAVA_OPTS=-XX:AOTMode=on spillway version").successful();
         pod.start().awaitHealthy();
         try (Bucket bucket = pod.bucket("kept")) {
@@ -115,7 +116,8 @@ class ContainersIT {
         pods.get(2).start().awaitHealthy();
         String output = first.await("spillway cluster replace ");
         first.shell("test ! -e $SPILLWAY_DATA/identity").successful();
-        String remedy = Pattern.compile("spillway cluster replace [0-9a-f-]+").matcher(output).results().findFirst().orElseThrow().group();
+        String remedy = Pattern.compile("spillway cluster replace [0-9a-f-]+").matcher(output).results().findFirst()
+                .orElseThrow().group();
         pods.get(2).shell(remedy).successful();
         first.awaitHealthy();
 

@@ -129,7 +129,8 @@ class PackageIT {
         succeed("mkdir", "/opt/spillway");
         succeed("tar", "-C", "/opt/spillway", "--strip-components=1", "-xzf", Artifacts.endingIn(".tar.gz").toString());
         serve(bucket -> tier(bucket, "export PATH=/opt/spillway:$PATH SPILLWAY_DATA=/var/lib/spillway\n"),
-                "/opt/spillway/spillway", "serve", "--data", "/var/lib/spillway", "--s3", "127.0.0.1:0", "--admin", "127.0.0.1:0");
+                "/opt/spillway/spillway", "serve", "--data", "/var/lib/spillway", "--s3", "127.0.0.1:0", "--admin",
+                "127.0.0.1:0");
     }
 
     private void tier(Bucket bucket, String profile) throws Exception {

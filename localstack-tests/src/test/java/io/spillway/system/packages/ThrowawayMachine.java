@@ -59,7 +59,8 @@ final class ThrowawayMachine {
     /** Runs a command beside one that {@link #start} began: an overlay must not be mounted twice. */
     Said runBeside(Process started, String script) throws IOException, InterruptedException {
         long command = started.children().flatMap(ProcessHandle::children).findFirst().orElseThrow().pid();
-        return Artifacts.run("nsenter", "--target", command, "--mount", "--pid", "--root", "--wd", "bash", "-c", script);
+        return Artifacts.run("nsenter", "--target", command, "--mount", "--pid", "--root", "--wd", "bash", "-c",
+                script);
     }
 
     /** Begins a command; its end, or that of this process, ends all that it has started. */

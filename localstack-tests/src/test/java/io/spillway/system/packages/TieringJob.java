@@ -42,7 +42,8 @@ final class TieringJob {
                 spillway policy run archive --at +33d --wait
                 spillway explain kept/%s --json
                 """.formatted(target, KEY)).successful();
-        assertThat(explained.replaceAll("\\s", "")).contains("\"remote\":{\"target\":\"cold\"").doesNotContain("\"volume\":");
+        assertThat(explained.replaceAll("\\s", "")).contains("\"remote\":{\"target\":\"cold\"")
+                .doesNotContain("\"volume\":");
         assertThat(bucket.read(KEY)).contains(body());
     }
 }
