@@ -19,23 +19,24 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-@Command(name = "serve", description = {"Runs the appliance until it is told to stop (SIGTERM, Ctrl-C).",
-        "Makes the data directory, with one volume inside, if there is none yet.",
-        "When it serves, it prints: ready s3=URL admin=URL data=DIR",
-        "and the address of its web pages."}, footer = {"%nExamples:",
+@Command(name = "serve", description = {"Runs the appliance until SIGTERM or Ctrl-C.",
+        "Creates the data directory, with one volume inside, if it does not exist.",
+        "When ready, it prints: ready s3=URL admin=URL data=DIR",
+        "and the URL of the dashboard."}, footer = {"%nExamples:",
                 "  spillway serve", "  spillway serve --data /srv/spillway --s3 0.0.0.0:9320",
                 "  spillway serve --config spillway.yaml --set tier.release-grace=10m"})
 final class ServeCommand implements Callable<Integer> {
     @Mixin
     private final ConfigurationOptions options = new ConfigurationOptions();
 
-    @Option(names = "--s3", paramLabel = "HOST:PORT", description = "Where the S3 gateway listens (default: 127.0.0.1:9320); port 0 takes any that is free.")
+    @Option(names = "--s3", paramLabel = "HOST:PORT", description = "Where the S3 gateway listens (default: 127.0.0.1:9320); port 0 picks a free port.")
     private Optional<String> s3 = Optional.empty();
 
-    @Option(names = "--admin", paramLabel = "HOST:PORT", description = "Where the administration API listens (default: 127.0.0.1:9321).")
+    @Option(names = "--admin", paramLabel = "HOST:PORT", description = "Where the admin API listens (default: 127.0.0.1:9321).")
     private Optional<String> admin = Optional.empty();
 
-    @Option(names = "--join", paramLabel = "TOKEN", description = "Joins the nodes that have made this token (see \"spillway cluster invite\"). The data directory must be new; the next start needs no token.")
+    @Option(names = "--join", paramLabel = "TOKEN", description = "Joins the cluster that issued this token (see \"spillway cluster invite\"). The data directory must be"
+            + " new; the next start needs no token.")
     private Optional<String> join = Optional.empty();
 
     private final PrintWriter out;
@@ -82,7 +83,7 @@ final class ServeCommand implements Callable<Integer> {
         @Option(names = "--data", paramLabel = "DIR", description = "The data directory (default: ${env:SPILLWAY_DATA:-spillway-data}).")
         private Optional<String> data = Optional.empty();
 
-        @Option(names = "--set", paramLabel = "KEY=VALUE", description = "Sets a key of the configuration, over the file's; may be repeated.")
+        @Option(names = "--set", paramLabel = "KEY=VALUE", description = "Sets a configuration key, overriding the file; may be repeated.")
         private List<String> assignments = new ArrayList<>();
 
         /** Returns {@code --config} and {@code --set} as they were given, for a command that must repeat them. */

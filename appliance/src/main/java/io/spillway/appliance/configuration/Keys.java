@@ -21,40 +21,43 @@ import static io.spillway.appliance.configuration.Key.Shape.SINGLE;
 /** Every key that the appliance knows, with its default. The table in {@code docs/configuration.md} is made from it. */
 final class Keys {
     static final Key<Path> DATA = new Key<>("data", SINGLE, ValueType.PATH, "spillway-data",
-            "The data directory: identity, directory of objects, credentials. One node each.");
+            "The node's data directory: identity, metadata and credentials. Each node needs its own.");
     static final Key<Path> VOLUMES = new Key<>("volumes", LIST, ValueType.PATH, "",
-            "Folders that hold chunks, best one per disk. Without any, one volume inside the data directory.");
+            "Folders that hold chunks, ideally one per disk. Without any, one volume inside the data directory.");
     static final Key<ContainerName> BUCKETS = new Key<>("buckets", LIST, new ValueType<>("name", ContainerName::new),
             "",
             "Buckets to create in the root key's account. Each is created once, at the first start that lists it.");
     static final Key<Profile> PROFILE = new Key<>("profile", SINGLE, ValueType.PROFILE, "auto",
-            "How much memory the parts may take: small for a Java heap under 256MiB, normal, or auto by the heap.");
+            "The memory profile: small for a Java heap under 256MiB, normal, or auto to choose by heap size.");
     static final Key<List<Path>> SLOTS = new Key<>("slots.NAME", FAMILY, ValueType.PATHS, "",
-            "Which of the volumes have the name NAME, such as flash. Storage policies choose volumes by these names.");
+            "The volumes of the device class NAME, such as flash. Storage policies select volumes by these names.");
     static final Key<StoragePolicy> STORAGE_POLICIES = new Key<>("storage-policies.NAME", FAMILY,
             ValueType.STORAGE_POLICY,
             "single: copies(1), double: copies(2)",
-            "How objects of the storage policy NAME are kept: copies(N), each on another volume, and on another node if there are several."
-                    + " \"copies(2) on flash or disk, at most 1 a rack\" takes volumes of the first slot that has room, in two racks.");
+            "The replicas of the storage policy NAME: copies(N), each on a different volume and, in a"
+                    + " cluster, a different node. \"copies(2) on flash or disk, at most 1 a rack\" uses the first"
+                    + " device class with free space, in two racks.");
     static final Key<Optional<String>> DEFAULT_STORAGE_POLICY = new Key<>("storage-policy.default", SINGLE,
             ValueType.optional(ValueType.text("name", ".+", "write the name of one of the storage-policies")), "",
-            "The storage policy of objects whose request and bucket name none. Without it, single, and double from three nodes on.");
+            "The storage policy of objects whose request and bucket name none. If unset: single, or double"
+                    + " with three or more nodes.");
     static final Key<DataSize> METACHUNK_SIZE = new Key<>("metachunk.size", SINGLE, ValueType.SIZE, "64MiB",
             "Objects are cut into slices of this size, a multiple of 64KiB up to 64MiB.");
     static final Key<DataSize> INLINE_MAX = new Key<>("store.inline-max", SINGLE, ValueType.SIZE, "8KiB",
-            "Objects up to this size, of copies(1), are kept in their bucket's file, without a chunk file; 0B to 16KiB.");
+            "Objects up to this size are stored inline with the metadata, on every node, unless their"
+                    + " storage policy needs more copies than there are nodes; 0B to 16KiB.");
     static final Key<Duration> IDLE_UPLOADS = new Key<>("store.idle-uploads", SINGLE, ValueType.DURATION, "7d",
-            "A multipart upload that got no part for so long is aborted, and its parts go; at least 1d.");
+            "A multipart upload that receives no part for this long is aborted, and its parts are deleted; at least 1d.");
     static final Key<Integer> KEPT_CHANGES = new Key<>("store.kept-changes", SINGLE,
             ValueType.number(1000, 1_000_000_000), "10000000",
-            "How many changes are kept for webhooks that are behind, in all buckets; about 300 bytes each. The slowest webhook"
-                    + " misses what is more.");
+            "The maximum webhook backlog across all buckets, in changes of about 300 bytes each. Beyond it,"
+                    + " the slowest webhook loses events.");
     static final Key<Duration> LONGEST_RETENTION = new Key<>("store.longest-retention", SINGLE, ValueType.DURATION,
             "36500d",
-            "For how long a request can lock an object at most; at least 1d. Nobody can free the disk of what is locked in"
-                    + " compliance mode before its date.");
+            "The longest object lock retention that a request can set; at least 1d. Space locked in"
+                    + " compliance mode cannot be freed early.");
     static final Key<Duration> VERIFY_EVERY = new Key<>("store.verify-every", SINGLE, ValueType.DURATION, "30d",
-            "Within this time, each file with bytes of objects is read and compared with its checksums; at least 1d.");
+            "The scrub interval: every chunk is read and verified against its checksums within this time; at least 1d.");
     static final Key<Integer> ACCOUNT_BUCKETS = new Key<>("account.buckets", SINGLE,
             ValueType.number(1, 1_000_000), "1000",
             "How many buckets an account may have. \"spillway account quota\" sets this and the next three for one account.");
@@ -62,55 +65,57 @@ final class Keys {
             ValueType.number(1, 1_000_000), "10000", "How many multipart uploads an account may have open.");
     static final Key<Optional<Integer>> ACCOUNT_OBJECTS = new Key<>("account.objects", SINGLE,
             ValueType.optional(ValueType.number(0, 999_999_999)), "",
-            "How many objects an account may have; without it any number.");
+            "How many objects an account may have; unlimited if unset.");
     static final Key<Optional<DataSize>> ACCOUNT_BYTES = new Key<>("account.bytes", SINGLE,
             ValueType.optional(ValueType.SIZE), "",
-            "How many bytes an account's objects may have; without it any number.");
+            "How many bytes an account's objects may have; unlimited if unset.");
     static final Key<Duration> READERS_GRACE = new Key<>("store.readers-grace", SINGLE, ValueType.DURATION, "1h",
             "Deprecated and ignored: chunk files are kept for exactly as long as a client reads them.");
     static final Key<Duration> RELEASE_GRACE = new Key<>("tier.release-grace", SINGLE, ValueType.DURATION, "1h",
-            "How long local bytes stay after their copy in a target is committed, besides what a rule keeps.");
+            "How long the local copy is kept after the copy in a target is committed, in addition to a rule's keep time.");
     static final Key<Duration> GARBAGE_GRACE = new Key<>("tier.garbage-grace", SINGLE, ValueType.DURATION, "7d",
             "How long deleted objects stay in a target at least, so that a restored backup still finds them.");
     static final Key<Duration> LONGEST_UPLOAD = new Key<>("tier.longest-upload", SINGLE, ValueType.DURATION, "1d",
-            "The longest that an upload may take; what was seen absent twice, further apart than this, is absent.");
+            "The maximum duration of an upload. An object counts as absent once two checks, further apart"
+                    + " than this, do not find it.");
     static final Key<Duration> ERASE_WITHIN = new Key<>("tier.erase-within", SINGLE, ValueType.DURATION, "90d",
-            "After this time a deleted object has left its target, also if others share its pack.");
+            "The deadline for erasing a deleted object from its target, even if it shares a pack.");
     static final Key<Integer> PARALLEL_MOVES = new Key<>("tier.parallel-moves", SINGLE,
             ValueType.number(1, 256), "8",
-            "How many objects or packs of them move from one place to another at a time, at most. "
-                    + "A place is a target, or the local volumes.");
+            "The maximum number of concurrent moves of objects or packs for each source and destination (a"
+                    + " target or the local volumes).");
     static final Key<Optional<DataSize>> BESIDE_CLIENTS = new Key<>("tier.beside-clients", SINGLE,
             ValueType.optional(ValueType.SIZE), "",
-            "How much of small objects moves in a second while clients use the appliance; without it, as much as keeps the clients' p99 within 1.5 times the quiet one."
-                    + " Large ones are read eight times as fast."
-                    + " Moves go at full speed when no client is there, or the disks are 90 % full."
-                    + " With 0B, nothing begins to move until clients have been quiet for a second.");
+            "The rate limit, per second, for moving small objects while clients are active. If unset, it"
+                    + " adapts to keep client p99 latency within 1.5 times its baseline. Large objects are read eight"
+                    + " times as fast. There is no limit while clients are idle or the disks are 90 % full. With 0B,"
+                    + " moves start only after a second without client requests.");
     static final Key<Duration> TIER_INTERVAL = new Key<>("tier.interval", SINGLE, ValueType.DURATION, "30s",
-            "How often releases and garbage that have become due are looked for.");
+            "How often to check for due releases and garbage.");
     static final Key<Duration> BACKUP_INTERVAL = new Key<>("tier.backup-interval", SINGLE, ValueType.DURATION, "1d",
             "How often all metadata that changed is backed up to each target.");
     static final Key<Duration> AUDIT_EVERY = new Key<>("tier.audit-every", SINGLE, ValueType.DURATION, "30d",
-            "How often the proofs of objects in each target are renewed, as far as the next two allow. Between audits it is listed, with a quarter of the requests.");
+            "How often the objects in each target are verified, within the next two limits. Between audits,"
+                    + " a quarter of the requests is used to list the target.");
     static final Key<Integer> AUDIT_REQUESTS = new Key<>("tier.audit-requests", SINGLE,
             ValueType.number(10, 1_000_000_000), "100000",
-            "How many requests that may make in this time, for each target. A thousand objects take at least one.");
+            "The request budget per target and audit interval. A thousand objects need at least one request.");
     static final Key<DataSize> AUDIT_BYTES = new Key<>("tier.audit-bytes", SINGLE, ValueType.SIZE, "10GiB",
-            "How many bytes it may read from each target in this time.");
+            "The download budget per target and audit interval.");
     static final Key<Optional<Path>> PRICES_CONTRACT = new Key<>("prices.contract", SINGLE, ValueType.FILE, "",
-            "A price book with what your own contracts change; \"spillway prices check\" tells whether it is in order.");
+            "A price book with your contract prices; validate it with \"spillway prices check\".");
     static final Key<Optional<String>> PRICES_DISKS = new Key<>("prices.disks", SINGLE,
             ValueType.optional(ValueType.text("amount", "[0-9]{1,6}([.][0-9]{1,6})?",
                     "write an amount of money, such as 20 or 12.50")),
-            "", "What a TiB on the disks here costs you a month. Without it, bills do not say when a move pays.");
+            "", "Your local storage cost per TiB-month. If unset, cost estimates show no break-even point.");
     static final Key<Path> IMPORT_FOLDERS = new Key<>(TransferConfiguration.IMPORT_FOLDERS, LIST, ValueType.PATH, "",
             "Folders from which operators may import through the API or the dashboard. A local command line may name any folder.");
     static final Key<Path> EXPORT_FOLDERS = new Key<>(TransferConfiguration.EXPORT_FOLDERS, LIST, ValueType.PATH, "",
             "Folders to which operators may export through the API or the dashboard.");
     static final Key<Optional<HostPort>> CLUSTER_ADDRESS = new Key<>("cluster.address", SINGLE,
             ValueType.optional(ValueType.HOST_PORT), "",
-            "Where other nodes reach this one, if there are several; they use the next port too. Without it, the first address of this"
-                    + " machine, with port 9322.");
+            "The address at which other nodes reach this node; they also use the next port. If unset: this"
+                    + " machine's first address, port 9322.");
     static final Key<NodeAddress> CLUSTER_PEERS = new Key<>("cluster.peers", LIST,
             new ValueType<>("host:port", NodeAddress::parse), "",
             "The cluster addresses of all nodes, in the same order on each. New nodes then form a cluster without invitations.");
@@ -120,67 +125,67 @@ final class Keys {
             ValueType.text("site.room.rack", "(" + NodeFacts.NAME + "([.]" + NodeFacts.NAME + "){0,2})?",
                     "write up to three names with dots between them, the widest first, such as paris.room1.rack3"),
             "",
-            "Where this node stands, such as paris.room1.rack3, for storage policies that say \"at most 1 a rack\".");
+            "This node's failure domain, such as paris.room1.rack3, for storage policies that say \"at most 1 a rack\".");
     static final Key<String> CLUSTER_TAGS = new Key<>("cluster.tags.NAME", FAMILY,
             ValueType.text("name", NodeFacts.NAME, "write a name of a-z 0-9 - _"), "",
-            "What else is worth knowing of this node. The formulas of scores can ask for it as tags[\"NAME\"].");
+            "A label for this node, available to score formulas as tags[\"NAME\"].");
     /** A formula for each score. */
     static final Map<Score, Key<String>> SCORES = Map.of(
             Score.VOLUME_WRITE, score("score.volume.write", Score.VOLUME_WRITE,
-                    "How fit a volume is for new bytes, from 0 (takes none) to 100, in CEL. It may name free (percent), faults (in ten"
-                            + " minutes), cpu (percent that is busy), slots, location and tags."),
+                    "A volume's write score, from 0 (no new data) to 100, in CEL. Variables: free (percent),"
+                            + " faults (in ten minutes), cpu (percent busy), slots, location and tags."),
             Score.VOLUME_READ, score("score.volume.read", Score.VOLUME_READ,
-                    "The same for reading: of several copies, the best is read. A copy on the node itself comes first."),
+                    "A volume's read score. Reads prefer a local replica, then the one with the best score."),
             Score.NODE_WRITE, score("score.node.write", Score.NODE_WRITE,
-                    "How fit a node is for new bytes. Its volumes are no better. It may name cpu, behind (entries of the directory's log"
-                            + " that the node lacks), location and tags."),
+                    "A node's write score, which also caps the scores of its volumes. Variables: cpu, behind"
+                            + " (Raft log entries that the node lacks), location and tags."),
             Score.NODE_READ, score("score.node.read", Score.NODE_READ,
-                    "The same for reading. At 0, /health/ready says no, so that load balancers send nobody there."));
+                    "A node's read score. At 0, /health/ready fails, so that load balancers avoid the node."));
     static final Key<HostPort> S3_ADDRESS = new Key<>("s3.address", SINGLE, ValueType.HOST_PORT, "127.0.0.1:9320",
-            "Where the S3 gateway listens; port 0 takes any that is free.");
+            "Where the S3 gateway listens; port 0 picks a free port.");
     static final Key<Optional<String>> S3_DOMAIN = new Key<>("s3.domain", SINGLE, ValueType.DOMAIN, "",
-            "Serves buckets as BUCKET.DOMAIN too; without it buckets are in the path only.");
+            "Enables virtual-hosted addressing as BUCKET.DOMAIN. If unset, only path-style requests work.");
     static final Key<String> S3_REGION = new Key<>("s3.region", SINGLE, ValueType.REGION, "us-east-1",
             "The region that clients sign for.");
     static final Key<Optional<Path>> S3_TLS_CERTIFICATE = new Key<>("s3.tls.certificate", SINGLE, ValueType.FILE, "",
-            "PEM file with the S3 port's certificate and those that signed it; read again when it changes.");
+            "PEM file with the S3 port's TLS certificate chain; reloaded when it changes.");
     static final Key<Optional<Path>> S3_TLS_KEY = new Key<>("s3.tls.key", SINGLE, ValueType.FILE, "",
             "PEM file with the certificate's private key. Without both files the S3 port speaks plain HTTP.");
     static final Key<Boolean> S3_PRESIGNED_V2 = new Key<>("s3.presigned-v2", SINGLE, ValueType.YES_OR_NO, "yes",
-            "Accepts addresses presigned by Signature Version 2, as the AWS CLI and boto3 make them by default.");
+            "Accepts presigned URLs with Signature Version 2, as the AWS CLI and boto3 make them by default.");
     static final Key<String> S3_STORAGE_CLASSES = new Key<>("s3.storage-classes.NAME", FAMILY,
             ValueType.text("target", "[a-z0-9-]+([+][a-z0-9-]+)?", "write the name of a target, or of a pair with a +"),
             "", "The target to which S3 lifecycle rules move objects of the storage class NAME, such as GLACIER."
                     + " Without it, the first target that has the class.");
     static final Key<HostPort> ADMIN_ADDRESS = new Key<>("admin.address", SINGLE, ValueType.HOST_PORT,
             "127.0.0.1:9321",
-            "Where the administration API listens.");
+            "Where the admin API and the dashboard listen.");
     static final Key<Optional<Path>> ADMIN_TLS_CERTIFICATE = new Key<>("admin.tls.certificate", SINGLE, ValueType.FILE,
-            "", "PEM file with the administration port's certificate; read again when it changes.");
+            "", "PEM file with the admin port's TLS certificate; reloaded when it changes.");
     static final Key<Optional<Path>> ADMIN_TLS_KEY = new Key<>("admin.tls.key", SINGLE, ValueType.FILE, "",
-            "PEM file with its private key. Without both files the administration port speaks plain HTTP.");
+            "PEM file with its private key. Without both files the admin port speaks plain HTTP.");
     static final Key<AdminConfiguration.Metrics> ADMIN_METRICS = new Key<>("admin.metrics", SINGLE,
             ValueType.oneOf(AdminConfiguration.Metrics.ALL), "open",
-            "Who may read /metrics: open for everybody who reaches the port, or token for viewers only.");
+            "Access to /metrics: open needs no authentication; token needs at least the viewer role.");
     static final Key<LogConfiguration.Level> LOG_LEVEL = new Key<>("log.level", SINGLE,
             ValueType.oneOf(List.of(LogConfiguration.Level.values())), "info",
-            "How severe a message must be to be written.");
+            "The minimum severity of logged messages.");
     static final Key<LogConfiguration.Form> LOG_FORM = new Key<>("log.format", SINGLE,
             ValueType.oneOf(List.of(LogConfiguration.Form.values())), "text",
-            "How lines look: text for people, json for programs.");
+            "The log format: text or json.");
     static final Key<LogConfiguration.Destination> LOG_MESSAGES = new Key<>("log.messages", SINGLE,
             ValueType.oneOf(LogConfiguration.Destination.NOT_OFF), "stderr",
-            "Where messages of the appliance go; file is spillway.log in log.folder.");
+            "Where the application log goes; file is spillway.log in log.folder.");
     static final Key<LogConfiguration.Destination> LOG_REQUESTS = new Key<>("log.requests", SINGLE,
             ValueType.oneOf(List.of(LogConfiguration.Destination.values())), "file",
-            "Where the line of each S3 request goes; file is requests.log in log.folder.");
+            "Where the S3 request log goes; file is requests.log in log.folder.");
     static final Key<LogConfiguration.Destination> LOG_AUDIT = new Key<>("log.audit", SINGLE,
             ValueType.oneOf(LogConfiguration.Destination.NOT_OFF), "file",
-            "Where the line of each administrative change goes; file is audit.log in log.folder.");
+            "Where the audit log of admin changes goes; file is audit.log in log.folder.");
     static final Key<Optional<Path>> LOG_FOLDER = new Key<>("log.folder", SINGLE, ValueType.optional(ValueType.PATH),
             "", "The folder of the log files. Without it, the folder logs in the data directory.");
     static final Key<DataSize> LOG_MAX_SIZE = new Key<>("log.max-size", SINGLE, ValueType.SIZE, "64MiB",
-            "How much the files of each log may take, older ones included. The oldest lines go first.");
+            "The size limit of each log, including rotated files. The oldest lines are deleted first.");
 
     private static Key<String> score(String name, Score score, String meaning) {
         return new Key<>(name, SINGLE, ValueType.formula(score), score.usual(), meaning);

@@ -138,7 +138,7 @@ public final class NodeRestore {
         } catch (CloudException | RestoreException e) {
             throw new StartException(String.valueOf(e.getMessage()), e);
         } catch (IOException e) {
-            throw new StartException("nothing was restored: " + e.getMessage() + "; run it again when that is mended",
+            throw new StartException("nothing was restored: " + e.getMessage() + "; run it again when that is fixed",
                     e);
         }
     }

@@ -111,8 +111,8 @@ public final class ClusterMembership implements AutoCloseable {
             certificates = NodeCertificates.open(MemberFile.certificates(data));
             NodeAddress known = membership.get().address();
             configured.filter(other -> !other.equals(known)).ifPresent(other -> LOG.warn(
-                    "cluster.address is {}, but the other nodes know this one as {}, so it listens there. To move it, stop it"
-                            + " and let it join anew with its volumes: spillway cluster replace",
+                    "cluster.address is {}, but the other nodes know this one as {}, so it listens there. To"
+                            + " move it, stop it and let it join again with its volumes: spillway cluster replace",
                     other, known));
             listen(known);
         }
@@ -162,7 +162,7 @@ public final class ClusterMembership implements AutoCloseable {
     /** Copies the directory from the others if this node still has to join them; called before it is opened. */
     public void copyDirectory(Path directory) throws IOException {
         if (membership.isPresent() && !membership.get().joining().isEmpty() && !Files.exists(directory)) {
-            LOG.info("copying the directory of the cluster");
+            LOG.info("copying the metadata of the cluster");
             DirectoryEngine.copy(directory, member().orElseThrow(),
                     membership.get().joining());
         }
@@ -191,7 +191,7 @@ public final class ClusterMembership implements AutoCloseable {
 
     private static void tell(int nodes) {
         LOG.info(nodes == 2
-                ? "this node has joined: there are 2 nodes, and reads and writes stop while either is away; a third one ends that"
+                ? "this node has joined: there are 2 nodes, and reads and writes stop while either is down; add a third node"
                 : "this node has joined: there are {} nodes", nodes);
     }
 
@@ -298,7 +298,7 @@ public final class ClusterMembership implements AutoCloseable {
             hasVolumes = asked.readBoolean();
             newest = asked.available() > 0 ? asked.readInt() : oldest;
         } catch (EOFException | UTFDataFormatException | IllegalArgumentException e) {
-            throw new RefusedCall(RefusedCall.BAD, "this is no question of a node that joins");
+            throw new RefusedCall(RefusedCall.BAD, "this is not a valid join request");
         }
         int level = cluster().directory().levels().current().number();
         if (newest < level) {
@@ -366,13 +366,13 @@ public final class ClusterMembership implements AutoCloseable {
         Peer leaving = memberOf(node);
         if (node.equals(identity.node())) {
             throw new IllegalArgumentException(
-                    "this node leads the others now; stop it, and ask another node to remove it");
+                    "this node is the leader; stop it, and ask another node to remove it");
         }
         List<Peer> members = new ArrayList<>(cluster().directory().members());
         members.remove(leaving);
         if (!isCurrent()) {
             throw new IllegalArgumentException(
-                    "too few nodes answer to change who belongs to them; start another one, and try again");
+                    "too few nodes answer to change the cluster's membership; start another one, and try again");
         }
         cluster().directory().change(members);
     }
@@ -412,7 +412,7 @@ public final class ClusterMembership implements AutoCloseable {
 
     /** Has the node that leads answer a call of another site. Such a call may be made twice. */
     public byte[] askForSite(byte[] call) throws IOException {
-        return leader().orElseThrow(() -> new IOException("no node leads the others now; try again in a moment"))
+        return leader().orElseThrow(() -> new IOException("the cluster has no leader now; try again in a moment"))
                 .call("POST", SITE, call, OTHER_SITE);
     }
 
@@ -533,7 +533,7 @@ public final class ClusterMembership implements AutoCloseable {
                 LOG.info("this node has a new certificate, until {}", certificates().expires());
             }
         } catch (IOException e) {
-            LOG.warn("this node's certificate ends at {}, and there is no new one yet: {}", certificates().expires(),
+            LOG.warn("this node's certificate expires at {}, and there is no new one yet: {}", certificates().expires(),
                     e.getMessage());
         }
     }
