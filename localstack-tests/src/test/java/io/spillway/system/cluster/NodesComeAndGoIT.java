@@ -176,7 +176,8 @@ class NodesComeAndGoIT {
                 }
             }
             Poll.awaitThat("the missing copies to be counted", PATIENCE,
-                    () -> nodes.spillway(0, "cluster", "status").replaceAll("\\s+", " ").contains("room: 10"));
+                    () -> nodes.spillway(0, "cluster", "status").replaceAll("\\s+", " ")
+                            .contains("free space allow: 10"));
             nodes.restart(2);
             Poll.awaitThat("the third copies", PATIENCE, () -> chunkFiles(nodes, 2) == 10);
         }

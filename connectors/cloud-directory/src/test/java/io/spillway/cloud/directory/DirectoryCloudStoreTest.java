@@ -131,7 +131,7 @@ final class DirectoryCloudStoreTest {
 
         assertThatThrownBy(() -> store.put(KEY, source, PutCondition.ALWAYS, new InMemoryUploadJournal()))
                 .isInstanceOf(CloudException.OutcomeUnknown.class)
-                .hasMessageContainingAll("\"" + KEY + "\" stands", "its upload in");
+                .hasMessageContainingAll("\"" + KEY + "\" was written", "its upload in");
         assertThat(store.stat(CloudRef.newest(KEY)).length()).isEqualTo(length);
     }
 

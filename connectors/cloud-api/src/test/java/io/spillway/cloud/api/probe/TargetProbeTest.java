@@ -118,7 +118,7 @@ final class TargetProbeTest {
     @Test
     void aDeniedPutEndsTheProbe() {
         ProbeReport report = probe(FaultRule.onEvery(CloudOperation.PUT, Fault.denied()));
-        assertThat(failure(report, Action.PUT).remedy()).contains("not to put an object");
+        assertThat(failure(report, Action.PUT).remedy()).contains("permission to put an object");
         assertThat(failed(report)).containsExactly(Action.PUT);
         assertThat(skipped(report)).hasSize(6);
         assertThat(report.left()).isEmpty();
@@ -128,7 +128,7 @@ final class TargetProbeTest {
     void aDeniedRemovalNamesWhatIsLeft() {
         ProbeReport report = probe(FaultRule.onEvery(CloudOperation.DELETE, Fault.denied()));
         assertThat(failed(report)).containsExactly(Action.DELETE);
-        assertThat(failure(report, Action.DELETE).remedy()).contains("not to remove exactly the object");
+        assertThat(failure(report, Action.DELETE).remedy()).contains("permission to remove exactly the object");
         Listing.Item left = target.list("", ListCursor.START, 10).items().getFirst();
         assertThat(left.key().value()).startsWith("spillway-probe/");
         assertThat(report.left()).hasValueSatisfying(
