@@ -37,7 +37,6 @@
     <!-- Provided, so that it stays out of the folder that the appliance starts from: see gather-ec2 below. -->
     <dependency><groupId>io.spillway</groupId><artifactId>cloud-ec2</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
-    <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId></dependency>
     <dependency><groupId>org.snakeyaml</groupId><artifactId>snakeyaml-engine</artifactId></dependency>
     <!-- The training of the startup cache is a client of the S3 door like any other. -->
     <dependency>

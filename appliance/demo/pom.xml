@@ -16,6 +16,7 @@
     <dependency><groupId>io.spillway</groupId><artifactId>admin-api</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>appliance</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>cluster-api</artifactId></dependency>
+    <dependency><groupId>io.spillway</groupId><artifactId>cluster</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>transfer</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>cloud-api</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>cloud-s3</artifactId></dependency>

@@ -253,7 +253,7 @@ final class S3FaultsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"404,does not exist,make the bucket", "403,status 403,correct its credentials"})
+    @CsvSource({"404,does not exist,create the bucket", "403,status 403,correct its credentials"})
     void aProbeTellsAMissingBucketFromWrongCredentials(int status, String problem, String remedy) throws Exception {
         try (ScriptedServer server = new ScriptedServer(Answer.of(status, Map.of(), ""));
                 CloudStore store = store(server.endpoint(), 1)) {
