@@ -5,7 +5,7 @@
 
   <groupId>io.spillway</groupId>
   <artifactId>spillway</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>1.0.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Spillway</name>
   <description>A multi-cloud tiering and replication appliance</description>

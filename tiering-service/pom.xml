@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.spillway</groupId>
     <artifactId>spillway</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>1.0.0-SNAPSHOT</version>
   </parent>
   <artifactId>tiering-service</artifactId>
   <name>Spillway: tiering service</name>

@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.spillway</groupId>
     <artifactId>spillway</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>1.0.0-SNAPSHOT</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>demo</artifactId>

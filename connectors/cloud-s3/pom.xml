@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.spillway</groupId>
     <artifactId>connectors</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>1.0.0-SNAPSHOT</version>
   </parent>
   <artifactId>cloud-s3</artifactId>
   <name>Spillway: S3 target</name>

@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.spillway</groupId>
     <artifactId>core-cluster</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>1.0.0-SNAPSHOT</version>
   </parent>
   <artifactId>membership</artifactId>
   <name>Spillway: cluster membership</name>

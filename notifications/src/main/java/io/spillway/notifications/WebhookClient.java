@@ -37,23 +37,23 @@ public final class WebhookClient implements AutoCloseable {
     private static final int REASON = 200;
 
     private final Webhook webhook;
-    private final Duration patience;
+    private final Duration timeout;
     private final CloseableHttpClient http;
 
     /**
      * @param connections at most, at a time
-     * @param patience for a whole request
+     * @param timeout for a whole request
      */
-    public WebhookClient(Webhook webhook, int connections, Duration patience) {
+    public WebhookClient(Webhook webhook, int connections, Duration timeout) {
         this.webhook = webhook;
-        this.patience = patience;
+        this.timeout = timeout;
         ConnectionConfig connecting = ConnectionConfig.custom().setConnectTimeout(Timeout.of(CONNECT))
-                .setSocketTimeout(Timeout.of(patience)).build();
+                .setSocketTimeout(Timeout.of(timeout)).build();
         this.http = HttpClients.custom()
                 .setConnectionManager(PoolingHttpClientConnectionManagerBuilder.create()
                         .setDnsResolver(new CheckedAddresses(webhook.inside())).setDefaultConnectionConfig(connecting)
                         .setMaxConnPerRoute(connections).setMaxConnTotal(connections).build())
-                .setDefaultRequestConfig(RequestConfig.custom().setResponseTimeout(Timeout.of(patience)).build())
+                .setDefaultRequestConfig(RequestConfig.custom().setResponseTimeout(Timeout.of(timeout)).build())
                 .disableRedirectHandling().disableAutomaticRetries().disableCookieManagement().disableAuthCaching()
                 .setUserAgent("Spillway").build();
     }
@@ -72,7 +72,7 @@ public final class WebhookClient implements AutoCloseable {
 
     /** Timeouts of the client are for each read, and a receiver may send a byte now and then: so the whole has an end too. */
     private void send(HttpPost request) throws IOException {
-        CompletableFuture<Boolean> late = new CompletableFuture<Boolean>().completeOnTimeout(true, patience.toMillis(),
+        CompletableFuture<Boolean> late = new CompletableFuture<Boolean>().completeOnTimeout(true, timeout.toMillis(),
                 TimeUnit.MILLISECONDS);
         CompletableFuture<Void> _ = late.thenRun(request::cancel);
         try {
@@ -91,7 +91,7 @@ public final class WebhookClient implements AutoCloseable {
             }
         } catch (IOException e) {
             throw late.isDone()
-                    ? new IOException("it did not answer within " + patience.toSeconds() + " seconds", e)
+                    ? new IOException("it did not answer within " + timeout.toSeconds() + " seconds", e)
                     : e;
         } finally {
             late.cancel(false);

@@ -68,7 +68,7 @@ public final class WebhookDelivery implements AutoCloseable {
     private final ChangeLog log;
     private final DirectoryEngine directory;
     private final Listener listener;
-    private final Patience patience;
+    private final Timeouts timeouts;
     private final WebhookClient client;
     private final String follower;
     private final CountDownLatch stop = new CountDownLatch(1);
@@ -100,8 +100,8 @@ public final class WebhookDelivery implements AutoCloseable {
      * @param alone after which an event is given up while the webhook takes others
      * @param look after which a round looks again which buckets have events: in slow turns, new ones have come
      */
-    public record Patience(Duration first, Duration longest, Duration alone, Duration look) {
-        static final Patience USUAL = new Patience(Duration.ofSeconds(1), Duration.ofMinutes(1),
+    public record Timeouts(Duration first, Duration longest, Duration alone, Duration look) {
+        static final Timeouts USUAL = new Timeouts(Duration.ofSeconds(1), Duration.ofMinutes(1),
                 Duration.ofMinutes(30), TURN);
 
         private Duration after(Duration pause) {
@@ -151,13 +151,13 @@ public final class WebhookDelivery implements AutoCloseable {
     }
 
     public WebhookDelivery(Webhook webhook, String region, DirectoryEngine directory, Listener listener,
-            Patience patience) {
+            Timeouts timeouts) {
         this.webhook = webhook;
         this.region = region;
         this.directory = directory;
         this.log = directory.changeLog();
         this.listener = listener;
-        this.patience = patience;
+        this.timeouts = timeouts;
         this.client = new WebhookClient(webhook, AT_ONCE, WebhookClient.ANSWER);
         this.follower = NotificationRule.follower(webhook.name());
         this.thread = Thread.ofVirtual().name("webhook " + webhook.name()).start(this::run);
@@ -175,7 +175,7 @@ public final class WebhookDelivery implements AutoCloseable {
         return Optional.ofNullable(waiting);
     }
 
-    /** Only goes on, and knows no date: a clock that jumps shortens no patience and no pause. */
+    /** Only goes on, and knows no date: a clock that jumps shortens no timeouts and no pause. */
     private static Instant steady() {
         return Instant.ofEpochSecond(0, System.nanoTime());
     }
@@ -192,7 +192,7 @@ public final class WebhookDelivery implements AutoCloseable {
                     pause = directory.leads() && new Round().serveAll() ? Duration.ZERO : LOOK_EVERY;
                 } catch (ObjectStoreException | RuntimeException e) {
                     LOG.warn("delivery to webhook {} failed; retrying", webhook.name(), e);
-                    pause = patience.longest;
+                    pause = timeouts.longest;
                 }
             }
         } catch (InterruptedException _) {
@@ -213,7 +213,7 @@ public final class WebhookDelivery implements AutoCloseable {
         /** Answers whether there may be more to send at once. */
         boolean serveAll() throws ObjectStoreException {
             List<Deque<ContainerRef>> accounts = accounts();
-            Instant end = steady().plus(patience.look);
+            Instant end = steady().plus(timeouts.look);
             while (accounts.stream().anyMatch(buckets -> !served.contains(buckets.getFirst()))) {
                 for (Deque<ContainerRef> buckets : accounts) {
                     if (stops()) {
@@ -225,7 +225,7 @@ public final class WebhookDelivery implements AutoCloseable {
                 accounts.removeIf(Deque::isEmpty);
                 if (!accounts.isEmpty() && !steady().isBefore(end)) {
                     accounts = accounts();
-                    end = steady().plus(patience.look);
+                    end = steady().plus(timeouts.look);
                 }
             }
             backlogs.keySet().retainAll(served);
@@ -339,7 +339,7 @@ public final class WebhookDelivery implements AutoCloseable {
                 moved = true;
                 backlog.pause = Duration.ZERO;
             } else if (away) {
-                backlog.pause = patience.after(backlog.pause);
+                backlog.pause = timeouts.after(backlog.pause);
             }
             backlog.until = steady().plus(backlog.pause);
         }
@@ -349,10 +349,10 @@ public final class WebhookDelivery implements AutoCloseable {
             failure = reason;
             Instant now = steady();
             Failed before = backlog.failed.getOrDefault(key, new Failed(now, 0, now, Duration.ZERO));
-            Duration pause = patience.after(before.pause);
+            Duration pause = timeouts.after(before.pause);
             Failed failed = new Failed(before.since, before.tries + 1, now.plus(pause), pause);
             backlog.failed.put(key, failed);
-            if (!now.isBefore(failed.since.plus(patience.alone)) && takes(EventMessage.test(Instant.now()))) {
+            if (!now.isBefore(failed.since.plus(timeouts.alone)) && takes(EventMessage.test(Instant.now()))) {
                 backlog.failed.remove(key);
                 Change change = Objects.requireNonNull(backlog.open.get(key), "it was sent").removeFirst();
                 // It may have come back between the two.

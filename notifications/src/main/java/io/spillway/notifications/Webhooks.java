@@ -24,7 +24,7 @@ import io.spillway.cluster.directory.engine.DirectoryEngine;
 import io.spillway.cluster.registry.SealedWebhooks;
 import io.spillway.cluster.registry.SealedWebhooks.Webhook;
 import io.spillway.notifications.WebhookClient.CheckedAddresses;
-import io.spillway.notifications.WebhookDelivery.Patience;
+import io.spillway.notifications.WebhookDelivery.Timeouts;
 import io.spillway.tier.alarm.AlarmBook;
 
 /** The webhooks that operators have added, and how each of them is told of events. */
@@ -92,7 +92,7 @@ public final class Webhooks implements AutoCloseable {
     }
 
     private void begin(Webhook webhook) {
-        deliveries.put(webhook.name(), new WebhookDelivery(webhook, region, directory, new Told(), Patience.USUAL));
+        deliveries.put(webhook.name(), new WebhookDelivery(webhook, region, directory, new Told(), Timeouts.USUAL));
     }
 
     private synchronized void end(String name) {

@@ -15,18 +15,18 @@ import io.spillway.replication.site.Intervals;
 final class PeerOutageAlarm {
     private final SiteRoles roles;
     private final Clock clock;
-    private final Duration patience;
+    private final Duration timeout;
     private final Supplier<Optional<String>> problem;
     private final Instant begun;
 
     /**
-     * @param patience after which a site does not answer any more
+     * @param timeout after which a site does not answer any more
      * @param problem why nothing goes on now
      */
-    PeerOutageAlarm(SiteRoles roles, Clock clock, Duration patience, Supplier<Optional<String>> problem) {
+    PeerOutageAlarm(SiteRoles roles, Clock clock, Duration timeout, Supplier<Optional<String>> problem) {
         this.roles = roles;
         this.clock = clock;
-        this.patience = patience;
+        this.timeout = timeout;
         this.problem = problem;
         this.begun = clock.instant();
     }
@@ -59,7 +59,7 @@ final class PeerOutageAlarm {
 
     /** What goes behind the other site's name; empty while it answers. */
     Optional<String> now(Site site) {
-        return longerThan(patience, site);
+        return longerThan(timeout, site);
     }
 
     /** The same, of a silence that has lasted for so long. */

@@ -86,7 +86,7 @@ final class ReplicationSession implements AutoCloseable {
     private Message.Age accountsAsOf = new Message.Age(0, 0);
 
     /** @param doubt for how long it is not sure that the roles are as they were */
-    ReplicationSession(SiteContext members, Site site, ChangeSender.Patience patience, Duration doubt) {
+    ReplicationSession(SiteContext members, Site site, ChangeSender.Timeouts timeouts, Duration doubt) {
         this.members = members;
         this.sites = members.sites();
         this.key = new PairKey(site.secret(), members.random());
@@ -98,13 +98,13 @@ final class ReplicationSession implements AutoCloseable {
         members.node().arriving().forget();
         this.receiver = new ChangeReceiver(members.node(), members.keys(),
                 new PointerVerifier(members.targets().chunks(), threads));
-        this.replicator = new Replicator(members, link, receiver, patience, threads);
+        this.replicator = new Replicator(members, link, receiver, timeouts, threads);
         this.leftBehind = new DivergentWrites(members, link, replicator::hasGoneBack);
-        this.roles = new SiteRoles(members, site, replicator, leftBehind, patience.silence(), doubt);
+        this.roles = new SiteRoles(members, site, replicator, leftBehind, timeouts.silence(), doubt);
         this.link = link;
         this.copies = new RetainedCopies(members, link, roles, replicator);
         this.drill = new FailoverDrill(members, threads);
-        this.silence = new PeerOutageAlarm(roles, members.clock(), patience.silence(),
+        this.silence = new PeerOutageAlarm(roles, members.clock(), timeouts.silence(),
                 () -> Optional.ofNullable(problem));
         this.alarms = new SiteAlarms(members, roles, replicator, leftBehind, silence);
         this.lastComparison = new SwitchoverCheck(this::verify, threads);
@@ -234,7 +234,7 @@ final class ReplicationSession implements AutoCloseable {
                         roles.hearFollower();
                     }
                     reply = Optional.empty();
-                    awaited = System.nanoTime() + LongPollLink.PATIENCE.toNanos();
+                    awaited = System.nanoTime() + LongPollLink.TIMEOUT.toNanos();
                     reply = heard.map(said -> new Numbered<>(said.number(), hear(said.message())));
                 } else if (!Intervals.sleep(Intervals.BEAT)) {
                     return;

@@ -66,7 +66,7 @@ public final class SitePair implements AutoCloseable {
 
     private final SiteContext members;
     private final DirectoryEngine directory;
-    private final ChangeSender.Patience patience;
+    private final ChangeSender.Timeouts timeouts;
     private final SealedSites sites;
     private final FollowerRoleView roles;
     private final LeaderForwarder handed;
@@ -85,13 +85,13 @@ public final class SitePair implements AutoCloseable {
     private record Invitation(PairKey key, Instant until) {}
 
     public SitePair(SiteContext members) {
-        this(members, ChangeSender.Patience.USUAL);
+        this(members, ChangeSender.Timeouts.USUAL);
     }
 
-    SitePair(SiteContext members, ChangeSender.Patience patience) {
+    SitePair(SiteContext members, ChangeSender.Timeouts timeouts) {
         this.members = members;
         this.directory = members.node().directory();
-        this.patience = patience;
+        this.timeouts = timeouts;
         this.sites = members.sites();
         this.roles = new FollowerRoleView(directory, sites);
         this.handed = new LeaderForwarder(members);
@@ -129,7 +129,7 @@ public final class SitePair implements AutoCloseable {
             }
         } else {
             // If no node led for long, the other site may have been chosen meanwhile.
-            converse(sure.plus(patience.silence()).isAfter(members.clock().instant()) ? NO_DOUBT : patience.silence());
+            converse(sure.plus(timeouts.silence()).isAfter(members.clock().instant()) ? NO_DOUBT : timeouts.silence());
             term = now;
         }
     }
@@ -149,7 +149,7 @@ public final class SitePair implements AutoCloseable {
         }
         conversation = closed
                 ? null
-                : sites.find().map(site -> new ReplicationSession(members, site, patience, doubt)).orElse(null);
+                : sites.find().map(site -> new ReplicationSession(members, site, timeouts, doubt)).orElse(null);
     }
 
     /**
@@ -301,7 +301,7 @@ public final class SitePair implements AutoCloseable {
         ReplicationSession _ = conversation();
         boolean settled = site().equals(sites.find());
         sites.change(site -> site.at(endpoints));
-        converse(settled ? Duration.ZERO : patience.silence());
+        converse(settled ? Duration.ZERO : timeouts.silence());
         return sites.find().orElseThrow();
     }
 

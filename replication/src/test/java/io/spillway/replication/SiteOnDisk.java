@@ -88,18 +88,18 @@ import org.jspecify.annotations.Nullable;
 final class SiteOnDisk implements AutoCloseable {
     static final AccountName ACCOUNT = new AccountName("default");
     /** A site that is busy with other tests is not silent; {@link #skip} makes one so. */
-    private static final ChangeSender.Patience QUICK = new ChangeSender.Patience(Duration.ofSeconds(3),
+    private static final ChangeSender.Timeouts QUICK = new ChangeSender.Timeouts(Duration.ofSeconds(3),
             Duration.ofMillis(300),
             Duration.ofSeconds(30), Duration.ofMillis(100), 1 << 20);
 
     /** On a machine that does ten other things, too. */
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     /** What stands, by subject. */
     private final Map<String, String> alarms = new ConcurrentHashMap<>();
     private final Path folder;
     private final int metachunk;
-    private final ChangeSender.Patience patience;
+    private final ChangeSender.Timeouts timeouts;
     private final VolumeOwner owner;
     private final Others others;
     private final HttpServer server;
@@ -158,8 +158,8 @@ final class SiteOnDisk implements AutoCloseable {
         this(folder, QUICK);
     }
 
-    SiteOnDisk(Path folder, ChangeSender.Patience patience) throws Exception {
-        this(folder, patience, 1 << 20);
+    SiteOnDisk(Path folder, ChangeSender.Timeouts timeouts) throws Exception {
+        this(folder, timeouts, 1 << 20);
     }
 
     /** @param metachunk bytes of one */
@@ -167,8 +167,8 @@ final class SiteOnDisk implements AutoCloseable {
         this(folder, QUICK, metachunk);
     }
 
-    private SiteOnDisk(Path folder, ChangeSender.Patience patience, int metachunk) throws Exception {
-        this(folder, patience, metachunk,
+    private SiteOnDisk(Path folder, ChangeSender.Timeouts timeouts, int metachunk) throws Exception {
+        this(folder, timeouts, metachunk,
                 new VolumeOwner(new ClusterId(UUID.randomUUID()), new NodeId(UUID.randomUUID())), Others.NONE);
     }
 
@@ -177,11 +177,11 @@ final class SiteOnDisk implements AutoCloseable {
         this(folder, QUICK, 1 << 20, owner, others);
     }
 
-    private SiteOnDisk(Path folder, ChangeSender.Patience patience, int metachunk, VolumeOwner owner, Others others)
+    private SiteOnDisk(Path folder, ChangeSender.Timeouts timeouts, int metachunk, VolumeOwner owner, Others others)
             throws Exception {
         this.folder = folder;
         this.metachunk = metachunk;
-        this.patience = patience;
+        this.timeouts = timeouts;
         this.owner = owner;
         this.others = others;
         Files.createDirectories(folder);
@@ -215,7 +215,7 @@ final class SiteOnDisk implements AutoCloseable {
         stored = sites;
         pair = new SitePair(new SiteContext(opened, opened.reader(RemoteChunks.NONE), sites, opening,
                 LocalTargets.NONE, owner.cluster(), new PresentChoice(), new AlarmMap(), others::ask,
-                new PairClock(), random), patience);
+                new PairClock(), random), timeouts);
     }
 
     /** What a test has chosen last. */
@@ -454,10 +454,10 @@ final class SiteOnDisk implements AutoCloseable {
     }
 
     static void await(String what, Callable<Boolean> condition) throws Exception {
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (!condition.call()) {
             if (System.nanoTime() > deadline) {
-                throw new AssertionError("not so after " + PATIENCE.toSeconds() + " seconds: " + what);
+                throw new AssertionError("not so after " + TIMEOUT.toSeconds() + " seconds: " + what);
             }
             LockSupport.parkNanos(Duration.ofMillis(20).toNanos());
         }
@@ -465,7 +465,7 @@ final class SiteOnDisk implements AutoCloseable {
 
     /** Waits until both sites show the same of a bucket. */
     static void awaitEqual(SiteOnDisk one, SiteOnDisk other, String bucket) throws Exception {
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         List<String> expected = one.contents(bucket);
         while (true) {
             List<String> found;

@@ -323,7 +323,7 @@ class SitePairTest extends TwoSites {
     /** More of them than are sent at a time, and each always has something new. */
     @Test
     void bucketsThatAreWrittenToAllTheTimeHoldUpNoOther() throws Exception {
-        try (SiteOnDisk busy = new SiteOnDisk(folder.resolve("busy"), ChangeSender.Patience.USUAL);
+        try (SiteOnDisk busy = new SiteOnDisk(folder.resolve("busy"), ChangeSender.Timeouts.USUAL);
                 ExecutorService clients = Executors.newVirtualThreadPerTaskExecutor()) {
             busy.create(BUCKET);
             busy.put(BUCKET, "first", bytes(10, 1));
@@ -349,7 +349,7 @@ class SitePairTest extends TwoSites {
                     await(key + " is there", () -> holds(b, key));
                 }
                 assertThat(Duration.ofNanos(System.nanoTime() - begun))
-                        .isLessThan(ChangeSender.Patience.USUAL.turn().multipliedBy(3));
+                        .isLessThan(ChangeSender.Timeouts.USUAL.turn().multipliedBy(3));
             } finally {
                 end.set(true);
             }

@@ -1,7 +1,4 @@
-/**
- * The wiring of one node: its parts are made here, each from its part of the configuration, started in order and
- * stopped in the opposite order. No part is looked up, and nothing here serves a request.
- */
+/** Prepares a node before it serves: initialisation, bootstrap, migration and restore of its data directory. */
 @NullMarked
 package io.spillway.appliance.node;
 

@@ -404,7 +404,7 @@ class WebhooksTest {
         assertThat(deliver(_ -> receiver.keys().contains("in/1.jpg"))).isEmpty();
     }
 
-    /** Sends what waits, with little patience, and answers what was given up. */
+    /** Sends what waits, with little timeouts, and answers what was given up. */
     private List<MissedEvent> deliver(Predicate<List<MissedEvent>> enough) throws Exception {
         List<MissedEvent> missed = new CopyOnWriteArrayList<>();
         WebhookDelivery.Listener listener = new WebhookDelivery.Listener() {
@@ -422,11 +422,11 @@ class WebhooksTest {
             @Override
             public void waits(Webhook webhook, Optional<Instant> since) {}
         };
-        var patience = new WebhookDelivery.Patience(Duration.ofMillis(10), Duration.ofMillis(20), Duration.ofSeconds(1),
+        var timeouts = new WebhookDelivery.Timeouts(Duration.ofMillis(10), Duration.ofMillis(20), Duration.ofSeconds(1),
                 Duration.ZERO);
         try (WebhookDelivery delivery = new WebhookDelivery(webhook(Optional.empty()), "us-east-1", node.engine(),
                 listener,
-                patience)) {
+                timeouts)) {
             until(() -> enough.test(missed) && delivery.waitingSince().isEmpty());
         }
         return missed;

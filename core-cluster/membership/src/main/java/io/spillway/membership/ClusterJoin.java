@@ -23,7 +23,7 @@ import io.spillway.cluster.link.NodeClient;
 
 /** The joining node's side of an invitation. */
 public final class ClusterJoin {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final NodeIdentity identity;
     private final String name;
@@ -59,7 +59,7 @@ public final class ClusterJoin {
         try (NodeClient client = NodeClient.unknown(invitation.node(), invitation.authority())) {
             DataInputStream granted = new DataInputStream(
                     new ByteArrayInputStream(
-                            client.call("POST", ClusterMembership.JOIN, asked.toByteArray(), PATIENCE)));
+                            client.call("POST", ClusterMembership.JOIN, asked.toByteArray(), TIMEOUT)));
             ClusterId cluster = new ClusterId(UUID.fromString(granted.readUTF()));
             return new ClusterJoin(new NodeIdentity(FormatLevel.BASE.number(), cluster, node,
                     clock.instant().truncatedTo(ChronoUnit.SECONDS)), former.map(GroupMember::anew).orElse(""), address,

@@ -55,7 +55,7 @@ public final class ClusterMembership implements AutoCloseable {
     private static final Duration LOOK_EVERY = Duration.ofSeconds(2);
     /** It is asked for once an hour. */
     private static final long ROUNDS_A_RENEWAL = 1800;
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
     /** How long another node may take to lead when the one that did is gone. */
     private static final Duration ELECTION = Duration.ofSeconds(5);
     private static final Duration ADMINISTRATION = Duration.ofMinutes(2);
@@ -441,7 +441,7 @@ public final class ClusterMembership implements AutoCloseable {
         int have = 1;
         for (NodeClient other : others) {
             try {
-                byte[] _ = other.call("POST", CHANGED, all, PATIENCE);
+                byte[] _ = other.call("POST", CHANGED, all, TIMEOUT);
                 have++;
             } catch (IOException e) {
                 LOG.warn("node at {} has not got the newest keys, and asks for them later: {}", other.address(),
@@ -461,13 +461,13 @@ public final class ClusterMembership implements AutoCloseable {
     public void unite() throws IOException {
         List<NodeClient> others = others();
         for (NodeClient other : others) {
-            with(other, () -> merge(other.call("GET", FILES, new byte[0], PATIENCE)));
+            with(other, () -> merge(other.call("GET", FILES, new byte[0], TIMEOUT)));
         }
         byte[] all = files.read();
         for (NodeClient other : others) {
             with(other, () -> {
-                byte[] _ = other.call("POST", CHANGED, all, PATIENCE);
-                if (!files.isSame(other.call("GET", FILES, new byte[0], PATIENCE))) {
+                byte[] _ = other.call("POST", CHANGED, all, TIMEOUT);
+                if (!files.isSame(other.call("GET", FILES, new byte[0], TIMEOUT))) {
                     throw new IOException("its key files change just now");
                 }
             });
@@ -478,7 +478,7 @@ public final class ClusterMembership implements AutoCloseable {
     public void takeMasterKey() {
         for (NodeClient other : others()) {
             try {
-                boolean _ = files.catchUp(other.call("GET", FILES, new byte[0], PATIENCE));
+                boolean _ = files.catchUp(other.call("GET", FILES, new byte[0], TIMEOUT));
             } catch (IOException e) {
                 LOG.info("the node at {} gives no master key now: {}", other.address(), e.getMessage());
             }
@@ -540,7 +540,7 @@ public final class ClusterMembership implements AutoCloseable {
 
     private void mergeFrom(NodeClient other) {
         try {
-            merge(other.call("GET", FILES, new byte[0], PATIENCE));
+            merge(other.call("GET", FILES, new byte[0], TIMEOUT));
         } catch (IOException e) {
             LOG.debug("the shared files of {} cannot be compared now", other.address(), e);
         }

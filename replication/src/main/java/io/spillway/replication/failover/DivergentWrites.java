@@ -70,7 +70,7 @@ public final class DivergentWrites {
     private static final Duration SILENCE = Duration.ofSeconds(10);
     private static final int PIECE_BYTES = 1 << 20;
     /** For the largest object that one PUT may write, over a slow line. */
-    private static final Duration PATIENCE = Duration.ofDays(1);
+    private static final Duration TIMEOUT = Duration.ofDays(1);
 
     private final SiteContext members;
     private final DirectoryEngine directory;
@@ -357,7 +357,7 @@ public final class DivergentWrites {
     private RequestContext as(AccountName account) {
         return new RequestContext(new Principal.AccountPrincipal(account, ChangesSinceFailover.TAKEN, KeyRights.ALL),
                 "left-behind",
-                members.clock().instant().plus(PATIENCE));
+                members.clock().instant().plus(TIMEOUT));
     }
 
     /** The bytes of one, piece by piece. */

@@ -17,7 +17,7 @@ import io.spillway.cluster.registry.SealedSites.Site;
  *
  * @param reader the store's reads for the appliance's own work
  * @param choice of buckets by policies
- * @param leader the way to the node that leads, for when another one does
+ * @param leader forwards calls while this node is a follower
  */
 public record SiteContext(ClusterNode node, ObjectReader reader, SealedSites sites, SealedAccessKeys keys,
         LocalTargets targets, ClusterId self, BucketSelector choice, AlarmSink alarms, LeaderRelay leader, Clock clock,

@@ -47,7 +47,7 @@ public final class ChangeSender {
 
     private final DirectoryEngine directory;
     private final Link link;
-    private final Patience patience;
+    private final Timeouts timeouts;
     private final Clock clock;
     private final Predicate<ContainerRef> strict;
     private final SharedTargets shared;
@@ -67,8 +67,8 @@ public final class ChangeSender {
      * @param turn until a container that has more to send lets others go first
      * @param large bytes of an object that may take long, and then holds up no smaller one
      */
-    public record Patience(Duration bytes, Duration late, Duration silence, Duration turn, long large) {
-        public static final Patience USUAL = new Patience(Duration.ofSeconds(10), Duration.ofSeconds(30),
+    public record Timeouts(Duration bytes, Duration late, Duration silence, Duration turn, long large) {
+        public static final Timeouts USUAL = new Timeouts(Duration.ofSeconds(10), Duration.ofSeconds(30),
                 Duration.ofSeconds(5), Duration.ofSeconds(10), 16 << 20);
     }
 
@@ -103,14 +103,14 @@ public final class ChangeSender {
     /**
      * @param strict whether a container's changes wait for the bytes of those before them, however long that takes
      */
-    ChangeSender(DirectoryEngine directory, ObjectUploader transfers, Link link, Patience patience, Clock clock,
+    ChangeSender(DirectoryEngine directory, ObjectUploader transfers, Link link, Timeouts timeouts, Clock clock,
             Predicate<ContainerRef> strict, SharedTargets shared) {
         this.shared = shared;
         this.strict = strict;
         this.directory = directory;
         this.transfers = transfers;
         this.link = link;
-        this.patience = patience;
+        this.timeouts = timeouts;
         this.clock = clock;
     }
 
@@ -150,7 +150,7 @@ public final class ChangeSender {
                     Section.common(now.there().epochs(), stream().standing(container).epochs()));
         }
         boolean again = !now.late().isEmpty()
-                && (before == null || now.lateSince().plus(patience.late).isBefore(clock.instant()) || anyArrived(now));
+                && (before == null || now.lateSince().plus(timeouts.late).isBefore(clock.instant()) || anyArrived(now));
         List<LateSlot> wanted = again ? now.late() : List.of();
         Map<VersionId, String> unsendable = new HashMap<>();
         Map<ObjectKey, Integer> tries = new HashMap<>();
@@ -197,7 +197,7 @@ public final class ChangeSender {
                     unsendable.putAll(overtaken);
                     Map<VersionId, String> left = transfers.send(container, section,
                             versions.stream().filter(lacking -> !overtaken.containsKey(lacking.version())).toList(),
-                            inOrder ? patience.turn : patience.bytes);
+                            inOrder ? timeouts.turn : timeouts.bytes);
                     canRest = inOrder;
                     if (!inOrder) {
                         unsendable.putAll(left);
@@ -228,7 +228,7 @@ public final class ChangeSender {
                 return true;
             }
             next = next(container, now, wanted, unsendable);
-            if (canRest && next.isPresent() && System.nanoTime() - begun > patience.turn.toNanos()) {
+            if (canRest && next.isPresent() && System.nanoTime() - begun > timeouts.turn.toNanos()) {
                 return false;
             }
         }

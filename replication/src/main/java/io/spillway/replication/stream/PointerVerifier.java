@@ -33,7 +33,7 @@ public final class PointerVerifier {
     private static final Duration LATELY = Duration.ofMinutes(1);
     private static final int AT_ONCE = 16;
     /** The other site waits for an answer, and no target may keep it. What is not read by then is late, and is tried again. */
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     private final RemoteChunks chunks;
     private final ExecutorService threads;
@@ -54,7 +54,7 @@ public final class PointerVerifier {
                 running.put(object, threads.submit(() -> problem(pointer.first())));
             }
         });
-        long end = System.nanoTime() + PATIENCE.toNanos();
+        long end = System.nanoTime() + TIMEOUT.toNanos();
         Map<RemoteObject, String> problems = new HashMap<>();
         running.forEach((object, proof) -> await(proof, end).ifPresentOrElse(
                 problem -> problems.put(object, "the other site cannot read it: " + problem),

@@ -87,7 +87,7 @@ public final class Replicator implements AutoCloseable {
     private Instant toldAt = Instant.EPOCH;
     private boolean troubled;
 
-    public Replicator(SiteContext members, Link link, ChangeReceiver receiver, ChangeSender.Patience patience,
+    public Replicator(SiteContext members, Link link, ChangeReceiver receiver, ChangeSender.Timeouts timeouts,
             ExecutorService threads) {
         this.members = members;
         this.threads = threads;
@@ -97,10 +97,10 @@ public final class Replicator implements AutoCloseable {
         this.link = link;
         this.chosen = new ReplicatedBuckets(members, this::end);
         this.targets = new SharedTargetSync(members.targets(), link);
-        this.transfers = new ObjectUploader(directory, members.reader(), link, patience.large());
-        this.sender = new ChangeSender(directory, transfers, link, patience, members.clock(), this::isStrict, targets);
-        this.retrieval = new Backfill(stream, receiver, link, patience.late());
-        this.silence = patience.silence();
+        this.transfers = new ObjectUploader(directory, members.reader(), link, timeouts.large());
+        this.sender = new ChangeSender(directory, transfers, link, timeouts, members.clock(), this::isStrict, targets);
+        this.retrieval = new Backfill(stream, receiver, link, timeouts.late());
+        this.silence = timeouts.silence();
     }
 
     public ReplicatedBuckets chosen() {

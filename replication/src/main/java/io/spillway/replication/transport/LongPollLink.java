@@ -24,7 +24,7 @@ import io.spillway.replication.protocol.MessageFormat.Numbered;
  */
 public final class LongPollLink implements Link, AutoCloseable {
     /** Longer than any answer takes while the other site is there. */
-    public static final Duration PATIENCE = Duration.ofSeconds(60);
+    public static final Duration TIMEOUT = Duration.ofSeconds(60);
     /** Proxies close connections on which nothing happens for a minute. */
     private static final Duration HOLD = Duration.ofSeconds(20);
     /** Whether this site is stopping is looked up so often. */
@@ -50,9 +50,9 @@ public final class LongPollLink implements Link, AutoCloseable {
         Numbered<Said> words = new Numbered<>(number, message);
         spoken.add(words);
         try {
-            return answer.get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+            return answer.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
-            throw new IOException("the other site has not asked for " + PATIENCE.toSeconds() + " seconds", e);
+            throw new IOException("the other site has not asked for " + TIMEOUT.toSeconds() + " seconds", e);
         } catch (ExecutionException e) {
             throw new IOException("the other site did not answer", e);
         } catch (InterruptedException e) {

@@ -75,11 +75,11 @@ public final class PeerSiteClient implements AutoCloseable {
     }
 
     /** @throws IOException if no answer came; the call may have been carried out */
-    public ByteBuffer call(String path, Duration patience, ByteBuffer... message) throws IOException {
+    public ByteBuffer call(String path, Duration timeout, ByteBuffer... message) throws IOException {
         for (int tried = 1;; tried++) {
             URI called = endpoint;
             try {
-                return call(called, path, patience, message);
+                return call(called, path, timeout, message);
             } catch (IOException e) {
                 endpoint = endpoints.get((endpoints.indexOf(called) + 1) % endpoints.size());
                 if (!(e instanceof Unreachable) || tried == endpoints.size()) {
@@ -89,9 +89,9 @@ public final class PeerSiteClient implements AutoCloseable {
         }
     }
 
-    private ByteBuffer call(URI endpoint, String path, Duration patience, ByteBuffer... message) throws IOException {
+    private ByteBuffer call(URI endpoint, String path, Duration timeout, ByteBuffer... message) throws IOException {
         for (int i = 0; i < TRIES; i++) {
-            ByteBuffer answer = send(endpoint, path, message, patience);
+            ByteBuffer answer = send(endpoint, path, message, timeout);
             if (answer.get() == DONE) {
                 return answer;
             }
@@ -132,13 +132,13 @@ public final class PeerSiteClient implements AutoCloseable {
         }
     }
 
-    private ByteBuffer send(URI endpoint, String path, ByteBuffer[] message, Duration patience) throws IOException {
+    private ByteBuffer send(URI endpoint, String path, ByteBuffer[] message, Duration timeout) throws IOException {
         Call call = key.seal(path, takePlace(), message);
-        HttpRequest request = HttpRequest.newBuilder(endpoint.resolve(path)).timeout(patience)
+        HttpRequest request = HttpRequest.newBuilder(endpoint.resolve(path)).timeout(timeout)
                 .header("Authorization", PeerCall.SCHEME + call.ticket())
                 .POST(new Sealed(call.sealed())).build();
         try (Body body = new Body()) {
-            int status = statusOf(endpoint, request, body, patience);
+            int status = statusOf(endpoint, request, body, timeout);
             if (status != 200) {
                 Matcher reason = REASON.matcher(body.begin());
                 throw new IOException(endpoint + " answered with status " + status
@@ -199,12 +199,12 @@ public final class PeerSiteClient implements AutoCloseable {
     }
 
     /** Waits for the whole answer. The client's own time limit ends with the head, and a body may never end. */
-    private int statusOf(URI endpoint, HttpRequest request, Body body, Duration patience) throws IOException {
+    private int statusOf(URI endpoint, HttpRequest request, Body body, Duration timeout) throws IOException {
         CompletableFuture<HttpResponse<Void>> answer = http.sendAsync(request,
                 HttpResponse.BodyHandlers.ofByteArrayConsumer(body));
         try {
             // A message may come when the head was waited for as long as is usual, and then takes its time on a slow line.
-            return answer.get(2 * patience.toMillis(), TimeUnit.MILLISECONDS).statusCode();
+            return answer.get(2 * timeout.toMillis(), TimeUnit.MILLISECONDS).statusCode();
         } catch (TimeoutException e) {
             throw new IOException(endpoint + " began to answer and did not end", e);
         } catch (InterruptedException e) {

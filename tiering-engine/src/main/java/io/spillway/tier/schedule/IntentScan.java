@@ -50,7 +50,7 @@ final class IntentScan implements OpenIntents.Visitor {
     private long unreadable;
     private ReleaseCount released = new ReleaseCount(0, 0, 0, 0);
 
-    /** Releases out of one target, apart by whether whoever scans waits for them. */
+    /** Releases out of one target, grouped by whether the caller waits for them. */
     private record ReleaseGroup(String target, boolean awaited) {}
 
     /** Whether such intents wait, as it was a moment ago. */

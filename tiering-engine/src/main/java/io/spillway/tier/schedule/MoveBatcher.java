@@ -43,7 +43,7 @@ final class MoveBatcher {
     }
 
     /**
-     * What the objects of a batch have in common. Recalls are fetched together whoever asked for them.
+     * What the objects of a batch have in common. Recalls are fetched together regardless of their request.
      *
      * @param age 0 in the first month, 1 in the second, then for 2 months, for 4 and so on, so that there are few
      */

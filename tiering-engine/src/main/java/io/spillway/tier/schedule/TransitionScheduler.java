@@ -46,7 +46,7 @@ public final class TransitionScheduler {
     /** Between the first passes of a waiting run; small moves are over by then. Each later pause is twice as long. */
     private static final Duration MIN_BACKOFF = Duration.ofMillis(5);
     private static final Duration MAX_BACKOFF = Duration.ofSeconds(2);
-    /** A scan over a large backlog ends then and begins anew, so that a waiting run and new releases get their turn. */
+    /** A scan over a large backlog yields after this time, so that a waiting run and new releases get their turn. */
     private static final Duration MAX_SCAN = Duration.ofSeconds(10);
 
     /** So long does new work in other buckets wait for a large backlog. */
