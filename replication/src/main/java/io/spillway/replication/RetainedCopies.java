@@ -35,8 +35,8 @@ import io.spillway.replication.stream.ChangeSender;
 import io.spillway.replication.stream.Replicator;
 
 /**
- * Copies at the standby that outlive a deletion at the primary, because their bucket is no longer replicated. The
- * standby reads each copy before it confirms it.
+ * Copies at the secondary that outlive a deletion at the primary, because their bucket is no longer replicated. The
+ * secondary reads each copy before it confirms it.
  */
 final class RetainedCopies {
     /** Short beside what a call may take, so that a large object is read in several. */

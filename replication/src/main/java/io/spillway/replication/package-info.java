@@ -1,5 +1,5 @@
 /**
- * Asynchronous replication between a primary and a standby site. {@link io.spillway.replication.SitePair} is the entry
+ * Asynchronous replication between a primary and a secondary site. {@link io.spillway.replication.SitePair} is the entry
  * point; it runs one session with the peer, which uses the sub-packages. The directory itself produces and applies the
  * change batches.
  */

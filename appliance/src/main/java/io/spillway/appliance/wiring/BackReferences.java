@@ -16,7 +16,7 @@ import jakarta.inject.Singleton;
 
 /**
  * The dependencies that point from a lower layer to one that is built on it: the store reads tiered objects from targets and asks
- * for the site's role, and the tiering engine asks for the standby's copies. None is followed before the services start.
+ * for the site's role, and the tiering engine asks for the secondary's copies. None is followed before the services start.
  */
 @Singleton
 final class BackReferences {

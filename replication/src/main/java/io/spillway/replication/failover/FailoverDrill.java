@@ -28,7 +28,7 @@ import io.spillway.replication.status.DrillReport;
 import io.spillway.replication.stream.ChangeSender;
 
 /**
- * Verifies that the standby could become primary, without interrupting replication. It writes to copies of the bucket
+ * Verifies that the secondary could become primary, without interrupting replication. It writes to copies of the bucket
  * files, and checks a random sample of objects against the primary's checksums.
  */
 public final class FailoverDrill {

@@ -9,7 +9,7 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.object.RequestContext;
 import io.spillway.cluster.registry.SealedSites.Site;
 
-/** Decorates an authoriser to refuse writes at the standby. */
+/** Decorates an authoriser to refuse writes at the secondary. */
 public final class SiteAuthoriser implements Authoriser {
     private static final Duration SOON = Duration.ofSeconds(1);
 

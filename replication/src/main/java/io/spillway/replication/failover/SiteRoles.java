@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Decides which site is primary. The higher epoch wins: an epoch is durable before its first write, and a site that
- * learns of a higher one becomes the standby at once.
+ * learns of a higher one becomes the secondary at once.
  */
 public final class SiteRoles {
     private static final Logger LOG = LoggerFactory.getLogger(SiteRoles.class);

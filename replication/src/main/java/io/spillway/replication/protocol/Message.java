@@ -31,7 +31,7 @@ import io.spillway.cluster.store.ArrivingChunks.Piece;
 import io.spillway.replication.status.DrillReport;
 import io.spillway.replication.status.VerificationReport;
 
-/** The primary's requests and the standby's responses. */
+/** The primary's requests and the secondary's responses. */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "@")
 @JsonSubTypes({@JsonSubTypes.Type(value = Message.Beat.class, name = "beat"),
         @JsonSubTypes.Type(value = Message.Accounts.class, name = "accounts"),

@@ -1,5 +1,5 @@
 /**
- * Provisions a cloud instance as the standby site. It runs in the command line, with the credentials of its user;
+ * Provisions a cloud instance as the secondary site. It runs in the command line, with the credentials of its user;
  * vendor calls are in connectors such as {@code cloud-ec2}.
  */
 @NullMarked

@@ -5,7 +5,7 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * The result of a failover drill at the standby.
+ * The result of a failover drill at the secondary.
  *
  * @param complete up to which time it had everything but what was late
  * @param took how long the drill took

@@ -45,7 +45,7 @@ import io.spillway.replication.protocol.Message;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Applies the primary's account and container changes at the standby. */
+/** Applies the primary's account and container changes at the secondary. */
 public final class ChangeReceiver {
     /** Late slots told with each answer. */
     private static final int LATE = 100;

@@ -32,7 +32,7 @@ import io.spillway.replication.protocol.Link;
 import io.spillway.replication.protocol.Message;
 import io.spillway.replication.status.VerificationReport.OfBucket;
 
-/** Sends a container's changes to the standby: object data first, then the change batch that refers to it. */
+/** Sends a container's changes to the secondary: object data first, then the change batch that refers to it. */
 public final class ChangeSender {
     /** What the other site follows the change logs as. */
     public static final String FOLLOWER = Section.SITE;

@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs on the primary, and streams accounts, buckets and their changes to the standby. */
+/** Runs on the primary, and streams accounts, buckets and their changes to the secondary. */
 public final class Replicator implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Replicator.class);
     /** What went wrong there is tried again so often. */

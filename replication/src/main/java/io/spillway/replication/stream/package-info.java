@@ -1,4 +1,4 @@
-/** The stream of changes and object data from the primary to the standby. */
+/** The stream of changes and object data from the primary to the secondary. */
 @NullMarked
 package io.spillway.replication.stream;
 
