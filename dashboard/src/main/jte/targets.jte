@@ -27,7 +27,7 @@
 @if(row.target().layout().equals("native"))<div><dt>Objects</dt><dd>each under its own name</dd></div>@elseif(row.target().packObjects() > 1)<div><dt>Packs</dt><dd>up to ${Words.size(row.target().packBytes())} and ${Words.count(row.target().packObjects(), "object")}</dd></div>@endif
 <div><dt>Owner</dt><dd>${row.target().owner()}</dd></div>
 <div><dt>Encryption</dt><dd>${row.target().encryption()}</dd></div>
-<div><dt>Compression</dt><dd>${row.target().compression()}@if(row.target().compressedBytes() < row.target().originalBytes()): it made ${Words.size(row.target().compressedBytes())} of ${Words.size(row.target().originalBytes())} since the start@endif</dd></div>
+<div><dt>Compression</dt><dd>${row.target().compression()}@if(row.target().compressedBytes() < row.target().originalBytes()): ${Words.size(row.target().originalBytes())} compressed to ${Words.size(row.target().compressedBytes())} since the node started@endif</dd></div>
 <div><dt>Open to lifecycle rules of</dt><dd>${row.target().accounts().isEmpty() ? "no account" : row.target().accounts().contains("*") ? "all accounts" : "account " + String.join(", ", row.target().accounts())}</dd></div>
 @if(row.target().pace() != null)<div><dt>Rate limit</dt><dd>${row.target().pace()}</dd></div>@endif
 <div><dt>Last backup</dt><dd>@template.part.time(at = row.holds().lastBackup())</dd></div>

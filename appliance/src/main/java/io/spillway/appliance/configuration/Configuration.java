@@ -104,7 +104,7 @@ public record Configuration(NodeConfiguration node, StoreConfiguration store, Ti
                         LogConfiguration.from(all), TransferConfiguration.from(all), BootstrapConfiguration.from(all),
                         all.all());
             } catch (IllegalArgumentException e) {
-                throw new ConfigurationException("the configuration does not hold together: " + e.getMessage(), e);
+                throw new ConfigurationException("invalid configuration: " + e.getMessage(), e);
             }
         }
 

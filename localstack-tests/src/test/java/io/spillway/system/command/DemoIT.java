@@ -78,6 +78,7 @@ class DemoIT {
     }
 
     @Test
+    @Tag("faults")
     void oldFilesComeInWithTheirAgeAndWhatTheBillPromisesMoves() throws Exception {
         tourOfAnArchive();
     }

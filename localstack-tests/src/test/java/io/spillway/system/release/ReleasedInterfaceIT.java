@@ -7,6 +7,8 @@ import java.util.List;
 import java.util.Set;
 
 import io.spillway.system.appliance.PackagedAppliance;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -25,9 +27,19 @@ class ReleasedInterfaceIT {
                 .as("gone since %s; keep an alias", release).isEmpty();
     }
 
+    @Test
+    void theLatestReleasesProgramGetsTheSameExitCodesAndFields(@TempDir Path folder) throws Exception {
+        runProgram(Release.FORMAT_23, folder);
+    }
+
     @ParameterizedTest
-    @EnumSource(Release.class)
-    void itsProgramGetsTheSameExitCodesAndFields(Release release, @TempDir Path folder) throws Exception {
+    @EnumSource(value = Release.class, mode = EnumSource.Mode.EXCLUDE, names = "FORMAT_23")
+    @Tag("releases")
+    void anOlderReleasesProgramGetsTheSameExitCodesAndFields(Release release, @TempDir Path folder) throws Exception {
+        runProgram(release, folder);
+    }
+
+    private static void runProgram(Release release, Path folder) throws Exception {
         ReleaseProgram program = new ReleaseProgram(release, PackagedAppliance.lib(), folder);
         program.run();
         assertThat(missing(release, "answers.txt", program.transcript())).as("changed since %s", release)

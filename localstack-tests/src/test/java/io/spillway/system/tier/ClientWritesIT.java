@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.stream.Stream;
 
 import io.spillway.system.appliance.Poll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
@@ -63,6 +64,7 @@ class ClientWritesIT extends TierScenario {
     }
 
     @Test
+    @Tag("faults")
     void aWriteToATargetThatIsBeingEvacuatedStoresNothing() throws Exception {
         addTarget();
         done(spillway("target", "add", "next", "--type", "directory", "--path", folder.resolve("next")));
@@ -74,6 +76,7 @@ class ClientWritesIT extends TierScenario {
     }
 
     @Test
+    @Tag("faults")
     void aLifecycleRuleMayNameTheClassThatListingsShow() throws Exception {
         addTarget();
         put("old", random(200_000, 1));

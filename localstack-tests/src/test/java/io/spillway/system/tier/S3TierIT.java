@@ -14,6 +14,7 @@ import io.spillway.system.localstack.LocalStack;
 import io.spillway.system.localstack.WithLocalStack;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
@@ -91,6 +92,7 @@ class S3TierIT extends TierContract {
 
     /** What an AWS client sees that knows nothing of Spillway; and what comes back to a node that was lost. */
     @Test
+    @Tag("faults")
     void everyS3ClientReadsObjectsThatStandUnderTheirOwnNames() throws Exception {
         byte[] film = random(3 * MIB + 17, 40);
         client.putObject(put -> put.bucket(BUCKET).key("films/a film.mov").contentType("video/quicktime")

@@ -19,6 +19,7 @@ import java.util.stream.Stream;
 import io.spillway.system.appliance.ApplianceProcess;
 import io.spillway.system.appliance.Poll;
 import io.spillway.system.command.CommandProcess;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.parallel.Execution;
@@ -193,6 +194,7 @@ abstract class TierContract extends TierScenario {
 
     @Test
     @EnabledIf("isTriedWhole")
+    @Tag("faults")
     void aSecondApplianceOnThePlaceIsRefused() throws Exception {
         addTarget();
         ApplianceProcess.Launch other = ApplianceProcess.Launch.on(folder.resolve("other"));
@@ -289,6 +291,7 @@ abstract class TierContract extends TierScenario {
     /** Only with the lost node's own key do its access keys stay; another one is refused before the target is taken over. */
     @Test
     @EnabledIf("isTriedWhole")
+    @Tag("faults")
     void aMasterKeyKeepsTheAccessKeysAndAWrongOneIsRefused() throws Exception {
         byte[] film = random(MIB, 20);
         put("film.mov", film);
@@ -323,6 +326,7 @@ abstract class TierContract extends TierScenario {
 
     /** Contents, names, and who its users are; and every key that opens something. */
     @Test
+    @EnabledIf("isTriedWhole")
     void theTargetLearnsNothingOfItsUsers() throws Exception {
         addTarget();
         S3Client lawyers = account("duval-and-sons");

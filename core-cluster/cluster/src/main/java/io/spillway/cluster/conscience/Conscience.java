@@ -338,7 +338,7 @@ public final class Conscience {
         return new NodeScore(id, facts,
                 Math.min(scoring.of(Score.NODE_WRITE, statistics), mark.map(Mark::mostForWriting).orElse(MAX)),
                 Math.min(scoring.of(Score.NODE_READ, statistics), mark.map(Mark::mostForReading).orElse(MAX)), false,
-                mark.map(Mark::words).orElse(node.behind > 0 ? node.behind + " entries behind" : "answers"));
+                mark.map(Mark::words).orElse(node.behind > 0 ? node.behind + " entries behind" : "online"));
     }
 
     /** What a user of a volume met. */

@@ -218,4 +218,31 @@ class NodeLinkTest {
             return socket.getSession().getPeerCertificates()[0];
         }
     }
+
+    /** Format 23 created the CA with these arguments. */
+    @Test
+    void aCaThatKeytoolCreatedIssuesCertificatesThatTheClusterTrusts() throws Exception {
+        Path store = folder.resolve("keytool.p12");
+        keytool(store,
+                "-alias authority -dname CN=cluster -ext bc:critical=ca:true -ext ku:critical=keyCertSign,cRLSign");
+        keytool(store, "-alias node -signer authority -dname CN=" + FIRST
+                + " -ext eku=serverAuth,clientAuth -ext san=ip:127.0.0.1");
+        NodeCertificates old = NodeCertificates.open(store);
+        NodeCertificates issued = NodeCertificates.accept(folder.resolve("issued.p12"),
+                old.forNode(SECOND, "127.0.0.1"));
+        NodeAddress at = freeAddress();
+        try (NodeServer _ = new NodeServer(at, old, NodeLinkTest::serve);
+                NodeClient client = new NodeClient(at, FIRST, issued)) {
+            assertThat(client.call("GET", "/who", new byte[0], PATIENCE)).asString(StandardCharsets.UTF_8)
+                    .isEqualTo(SECOND.toString());
+        }
+    }
+
+    private static void keytool(Path store, String arguments) throws Exception {
+        List<String> command = new ArrayList<>(
+                List.of(System.getProperty("java.home") + "/bin/keytool", "-keystore", store.toString()));
+        command.addAll(
+                List.of(("-genkeypair -storepass spillway -keyalg EC -groupname secp256r1 " + arguments).split(" ")));
+        assertThat(new ProcessBuilder(command).start().waitFor()).isZero();
+    }
 }
