@@ -26,7 +26,6 @@ import io.spillway.system.appliance.Poll;
 import io.spillway.system.command.CommandProcess;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.core.sync.RequestBody;
@@ -218,7 +217,7 @@ class FolderImportIT {
     }
 
     @Test
-    @Tag("faults")
+    @org.junit.jupiter.api.Tag("faults")
     void anImportBringsBackWhatARestoreHasLost() throws Exception {
         oldFile(share, "inline", 100);
         oldFile(share, "chunked", 100_000);
