@@ -13,7 +13,13 @@ if ! compgen -G "appliance/target/spillway/lib/appliance-*.jar" >/dev/null || ! 
   ./mvnw -B -ntp -q -pl appliance,bench -am package -DskipTests -Dspotless.check.skip >&2
 fi
 
-exec "$java" -XX:+UseSerialGC -Xmx128m -XX:MaxDirectMemorySize=256m --enable-native-access=ALL-UNNAMED -cp "bench/target/*:bench/target/lib/*" \
+# MinIO's nodes refuse loopback addresses, so both sides run in a network namespace that has another address on lo.
+isolated=(env)
+if [[ " $* " =~ [\ ,=](minio|MINIO)[\ ,] ]]; then
+  isolated=(unshare --map-root-user --net sh -c 'ip link set lo up && ip address add 192.0.2.1/32 dev lo && exec "$@"' sh)
+fi
+
+exec "${isolated[@]}" "$java" -XX:+UseSerialGC -Xmx128m -XX:MaxDirectMemorySize=256m --enable-native-access=ALL-UNNAMED -cp "bench/target/*:bench/target/lib/*" \
   io.spillway.bench.Bench measure --launcher ./spillway --work "${BENCH_WORK:-bench/target/work}" \
   --report bench/target/measurements --command "bench/run.sh $*" \
   --label "$(git describe --always --dirty 2>/dev/null || echo unknown)" "$@"

@@ -43,7 +43,9 @@ final class MeasureCommand implements Callable<Integer> {
         SITES,
         /** Three nodes beside one, and the loss of one of them; only if asked for. */
         NODES,
-        /** How fast the copies of a lost volume are made anew; only if asked for. */
+        /** PUT and GET against MinIO; only if asked for. */
+MINIO,
+/** How fast the copies of a lost volume are made anew; only if asked for. */
         REPAIR,
         /** Memory with very many objects that wait for their move; only if asked for. */
         WAITING,
@@ -65,15 +67,24 @@ final class MeasureCommand implements Callable<Integer> {
     private String command = "";
     @Option(names = "--label", defaultValue = "unknown", description = "what is measured, such as a commit")
     private String label = "";
-    @Option(names = "--only", split = ",", description = "some of: ${COMPLETION-CANDIDATES}; default: all but POLICY, SITES, NODES, REPAIR, WAITING, IMPORT, IMPORT_MEMORY and EARLIER")
-    private Set<Part> parts = EnumSet.complementOf(EnumSet.of(Part.POLICY, Part.SITES, Part.NODES, Part.REPAIR,
+    @Option(names = "--only", split = ",", description = "some of: ${COMPLETION-CANDIDATES}; default: all but POLICY, SITES, NODES, MINIO, REPAIR, WAITING, IMPORT, IMPORT_MEMORY and EARLIER")
+    private Set<Part> parts = EnumSet.complementOf(EnumSet.of(Part.POLICY, Part.SITES, Part.NODES, Part.MINIO, Part.REPAIR,
             Part.WAITING, Part.IMPORT, Part.IMPORT_MEMORY, Part.EARLIER));
     @Option(names = "--earlier", description = "for the part EARLIER: ./spillway of a checkout that was built")
     private Optional<Path> earlier = Optional.empty();
     @Option(names = "--rclone", defaultValue = "rclone", description = "for the part IMPORT: the program; default: ${DEFAULT-VALUE}")
     private Path rclone = Path.of("");
 
-    @Option(names = "--rounds", defaultValue = "3", description = "default: ${DEFAULT-VALUE}")
+    @Option(names = "--minio", defaultValue = "minio", description = "for the part MINIO: the server program; default: ${DEFAULT-VALUE}")
+private Path minio = Path.of("");
+
+@Option(names = "--nodes", defaultValue = "3", description = "for the part MINIO: nodes on each side; default: ${DEFAULT-VALUE}")
+private int nodes;
+
+@Option(names = "--storage-policy", description = "for the part MINIO: such as erasure(2+1); also measures GET with one node stopped")
+private Optional<String> storagePolicy = Optional.empty();
+
+@Option(names = "--rounds", defaultValue = "3", description = "default: ${DEFAULT-VALUE}")
     private int rounds;
     @Option(names = "--seconds", defaultValue = "10", description = "of each load of sizes, and of each quiet time of users; default: ${DEFAULT-VALUE}")
     private int seconds;
@@ -135,7 +146,8 @@ final class MeasureCommand implements Callable<Integer> {
             case VERSIONS -> new Versions(bed, objects.orElse(1_000_000L));
             case SITES -> new SecondSite(bed, objects.orElse(100_000L), moved.orElse(16L));
             case NODES -> new SeveralNodes(bed, Duration.ofSeconds(seconds));
-            case REPAIR -> new LostVolume(bed, objects.orElse(20_000L));
+            case MINIO -> new MinioComparison(bed, minio, nodes, storagePolicy, Duration.ofSeconds(seconds));
+case REPAIR -> new LostVolume(bed, objects.orElse(20_000L));
             case WAITING -> new WaitingObjects(bed, objects.orElse(10_000_000L));
             case IMPORT -> new Imports(bed, rclone, objects.orElse(100_000L), moved.orElse(4L));
             case IMPORT_MEMORY -> new ImportMemory(bed, objects.orElse(1_000_000L));

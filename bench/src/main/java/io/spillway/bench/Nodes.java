@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Three nodes of one cluster on this machine. */
+/** The nodes of one cluster on this machine. */
 final class Nodes implements AutoCloseable {
     private static final Pattern TOKEN = Pattern.compile("\"token\" ?: ?\"([^\"]+)\"");
     private static final Pattern LEADER = Pattern
@@ -25,11 +25,16 @@ final class Nodes implements AutoCloseable {
         this.launcher = launcher;
     }
 
-    static Nodes start(Launcher launcher, Path folder) throws IOException, InterruptedException {
+    /** Starts three nodes that keep three copies. */
+static Nodes start(Launcher launcher, Path folder) throws IOException, InterruptedException {
+return start(launcher, folder, 3, List.of("storage-policies.triple=copies(3)", "storage-policies.twice=copies(2)", "storage-policy.default=triple"));
+}
+
+static Nodes start(Launcher launcher, Path folder, int count, List<String> settings) throws IOException, InterruptedException {
         Nodes started = new Nodes(launcher);
         try {
-            for (int i = 0; i < 3; i++) {
-                started.add(folder.resolve("node-" + i));
+            for (int i = 0; i < count; i++) {
+                started.add(folder.resolve("node-" + i), settings);
             }
         } catch (IOException | InterruptedException e) {
             started.close();
@@ -38,10 +43,10 @@ final class Nodes implements AutoCloseable {
         return started;
     }
 
-    private void add(Path data) throws IOException, InterruptedException {
+    private void add(Path data, List<String> common) throws IOException, InterruptedException {
         int port = freePorts();
-        List<String> settings = List.of("cluster.address=127.0.0.1:" + port, "storage-policies.triple=copies(3)",
-                "storage-policies.twice=copies(2)", "storage-policy.default=triple");
+        List<String> settings = new ArrayList<>(common);
+settings.add("cluster.address=127.0.0.1:" + port);
         Optional<String> invitation = nodes.isEmpty()
                 ? Optional.empty()
                 : Optional.of(found(TOKEN, "cluster", "invite", "--json").group(1));
