@@ -82,7 +82,7 @@
     <!-- Where tests put their folders; mvnw names one in memory. -->
     <tests.folder>${java.io.tmpdir}</tests.folder>
     <!-- Otherwise a node in the tests' own process unpacks the native libraries into a folder that goes with one test. -->
-    <tests.folders>-Djava.io.tmpdir=${tests.folder} -DZstdTempFolder=${tests.folder} -Dorg.sqlite.tmpdir=${tests.folder} -Dorg.apache.ratis.thirdparty.io.netty.native.workdir=${tests.folder}</tests.folders>
+    <tests.folders>-Djava.io.tmpdir=${tests.folder} -DZstdTempFolder=${tests.folder} -Dio.netty.native.workdir=${tests.folder} -Dorg.sqlite.tmpdir=${tests.folder} -Dorg.apache.ratis.thirdparty.io.netty.native.workdir=${tests.folder}</tests.folders>
     <!-- True where tests mostly wait: Ratis takes a second to close a log. Then four test classes run at once. -->
     <tests.wait>false</tests.wait>
     <!-- The long fault matrices: named by the profile "faults", left out of a plain run. -->

@@ -1,8 +1,8 @@
 package io.spillway.cluster.chunk;
 
+import io.spillway.cluster.link.OutboundBody;
+import io.spillway.cluster.link.InboundBody;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -39,7 +39,7 @@ public final class ChunkService implements NodeCall.Service {
     /** Answers that tell one {@link ChunkException} from another. */
     static final int CORRUPT = 422;
     static final int READ_ONLY = 423;
-    private static final int BUFFER = 64 << 10;
+    private static final int BUFFER = BlockChecksums.BLOCK_BYTES;
     private static final int MOST_NAMES = 4 << 20;
 
     private final Collection<? extends ChunkVolume> volumes;
@@ -101,11 +101,11 @@ public final class ChunkService implements NodeCall.Service {
 
     private static void write(NodeCall call, ChunkVolume volume, ChunkId chunk) throws ChunkException, IOException {
         try (ChunkWriter writer = call.parameter(COLD).isPresent() ? volume.createCold(chunk) : volume.create(chunk);
-                InputStream body = call.body()) {
-            byte[] buffer = new byte[BUFFER];
-            for (int read = body.readNBytes(buffer, 0, BUFFER); read > 0; read = body.readNBytes(buffer, 0, BUFFER)) {
-                writer.write(ByteBuffer.wrap(buffer, 0, read));
-            }
+                InboundBody body = call.body()) {
+ByteBuffer buffer = call.buffer(BUFFER);
+while (body.fill(buffer.clear()) > 0) {
+writer.write(buffer.flip());
+}
             writer.seal(decode(call.trailer(DESCRIPTION)
                     .orElseThrow(() -> new IllegalArgumentException("the chunk has not come whole"))));
         }
@@ -118,15 +118,14 @@ public final class ChunkService implements NodeCall.Service {
         ChunkDigest expected = new ChunkDigest(Integer.parseInt(call.parameter("size").orElse("0")),
                 BlockChecksums.fromBytes(call.body().readNBytes(ChunkAttributes.MAX_BYTES)));
         try (ChunkReader reader = volume.open(chunk, expected)) {
-            ByteBuffer buffer = ByteBuffer.allocate(Math.min(BUFFER, length));
+            ByteBuffer buffer = call.buffer(Math.min(BUFFER, length));
             // The first bytes before the answer begins, since what is wrong shows there.
             int at = reader.read(from, length, buffer);
-            OutputStream out = call.answer();
-            out.write(buffer.array(), 0, at);
-            while (at < length) {
-                int read = reader.read(from + at, length - at, buffer.clear());
-                out.write(buffer.array(), 0, read);
-                at += read;
+            OutboundBody out = call.answer();
+out.write(buffer.flip());
+while (at < length) {
+at += reader.read(from + at, length - at, buffer.clear());
+out.write(buffer.flip());
             }
             out.close();
         }

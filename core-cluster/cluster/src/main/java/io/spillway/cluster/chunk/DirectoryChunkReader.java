@@ -9,7 +9,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 import java.util.Set;
-import java.util.zip.CRC32C;
 
 import io.spillway.cluster.api.location.Location.ChunkId;
 import io.spillway.cluster.api.object.ObjectContent.FileStretch;
@@ -20,8 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class DirectoryChunkReader implements ChunkReader {
     private static final int BLOCK = BlockChecksums.BLOCK_BYTES;
 
-    /** Stays in the processor's nearest caches between the copy out of the system's cache and the checksum. */
-    private static final int CHECKED_AT_ONCE = 64 << 10;
+    
 
     private static final Set<OpenOption> PLAIN = Set.of(StandardOpenOption.READ);
     private static final Set<OpenOption> DIRECT = direct();
@@ -57,7 +55,7 @@ final class DirectoryChunkReader implements ChunkReader {
         this.chunk = chunk;
         this.expected = expected;
         try {
-            file = FileChannel.open(volume.folders().sealed(chunk), cache == PageCache.USED ? PLAIN : DIRECT);
+            file = volume.threads().call(() -> FileChannel.open(volume.folders().sealed(chunk), cache == PageCache.USED ? PLAIN : DIRECT));
         } catch (NoSuchFileException _) {
             throw new ChunkException.NoSuchChunk(volume.id(), chunk);
         } catch (IOException e) {
@@ -86,7 +84,15 @@ final class DirectoryChunkReader implements ChunkReader {
                 && target.remaining() >= lengthOf(block)) {
             return readStraight(block, wanted, target);
         }
-        return readThroughBlock(block, (int) (offset % BLOCK), wanted, target);
+        if (cache == PageCache.PASSED && offset % BLOCK == 0 && target.isDirect() && target.remaining() >= pagesOf(block) && target.alignmentOffset(target.position(), BlockBuffers.PAGE) == 0) {
+ByteBuffer pages = target.slice();
+fillPages(pages, block);
+check(block, pages.flip());
+int read = Math.min(wanted, lengthOf(block));
+target.position(target.position() + read);
+return read;
+}
+return readThroughBlock(block, (int) (offset % BLOCK), wanted, target);
     }
 
     @Override
@@ -116,22 +122,16 @@ final class DirectoryChunkReader implements ChunkReader {
         }
     }
 
-    /** Compares a block's checksum by way of a small buffer; false if there is no buffer to be had. */
+    /** Compares a block's checksum by way of a pooled buffer; false if there is no buffer to be had. */
     private boolean checkInPlace(int block) throws ChunkException {
         Optional<ByteBuffer> buffer = volume.readBuffers().takeIfFree();
         if (buffer.isEmpty()) {
             return false;
         }
         try {
-            CRC32C crc = new CRC32C();
-            for (int done = 0; done < lengthOf(block); done += CHECKED_AT_ONCE) {
-                ByteBuffer part = buffer.get().clear().limit(Math.min(CHECKED_AT_ONCE, lengthOf(block) - done));
-                fill(part, (long) block * BLOCK + done);
-                crc.update(part.flip());
-            }
-            if (!expected.blocks().matches(block, crc)) {
-                throw corrupt(block);
-            }
+            ByteBuffer bytes = buffer.get().limit(lengthOf(block));
+fill(bytes, (long) block * BLOCK);
+check(block, bytes.flip());
             return true;
         } finally {
             volume.readBuffers().give(buffer.get());
@@ -180,11 +180,11 @@ final class DirectoryChunkReader implements ChunkReader {
     private void fillPages(ByteBuffer bytes, int block) throws ChunkException {
         int length = lengthOf(block);
         long offset = (long) block * BLOCK;
-        bytes.clear().limit(Math.ceilDiv(length, BlockBuffers.PAGE) * BlockBuffers.PAGE);
+        bytes.clear().limit(pagesOf(block));
         try {
             while (bytes.position() < length) {
                 // Only the end of the file stops a read in the middle of a page.
-                if (bytes.position() % BlockBuffers.PAGE != 0 || file.read(bytes, offset + bytes.position()) < 0) {
+                if (bytes.position() % BlockBuffers.PAGE != 0 || readAt(bytes, offset + bytes.position()) < 0) {
                     throw new ChunkException.CorruptChunk(volume.id(), chunk,
                             "it ends before byte " + (offset + length));
                 }
@@ -199,7 +199,7 @@ final class DirectoryChunkReader implements ChunkReader {
         int start = bytes.position();
         try {
             while (bytes.hasRemaining()) {
-                if (file.read(bytes, offset + bytes.position() - start) < 0) {
+                if (readAt(bytes, offset + bytes.position() - start) < 0) {
                     throw new ChunkException.CorruptChunk(volume.id(), chunk,
                             "it ends before byte " + (offset + bytes.limit()));
                 }
@@ -209,7 +209,11 @@ final class DirectoryChunkReader implements ChunkReader {
         }
     }
 
-    private void check(int block, ByteBuffer bytes) throws ChunkException {
+    private int readAt(ByteBuffer bytes, long offset) throws IOException {
+return volume.threads().call(() -> file.read(bytes, offset));
+}
+
+private void check(int block, ByteBuffer bytes) throws ChunkException {
         if (!expected.blocks().matches(block, bytes)) {
             throw corrupt(block);
         }
@@ -219,7 +223,12 @@ final class DirectoryChunkReader implements ChunkReader {
         return new ChunkException.CorruptChunk(volume.id(), chunk, "block " + block + " fails its CRC32C");
     }
 
-    private int lengthOf(int block) {
+    /** The block's length, rounded up to whole pages. */
+private int pagesOf(int block) {
+return Math.ceilDiv(lengthOf(block), BlockBuffers.PAGE) * BlockBuffers.PAGE;
+}
+
+private int lengthOf(int block) {
         return Math.min(BLOCK, expected.length() - block * BLOCK);
     }
 

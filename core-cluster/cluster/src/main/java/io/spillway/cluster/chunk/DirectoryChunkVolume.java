@@ -39,10 +39,8 @@ public final class DirectoryChunkVolume implements ChunkVolume {
     private final Disk disk;
     private final VolumeSettings settings;
     private final UninterruptedCalls calls = new UninterruptedCalls(
-            Thread.ofVirtual().name("chunk-sync-", 0).factory());
-    /** Hundreds at a time, and slow where the disk is told of freed blocks at once: clients' requests do not wait behind them. */
-    private final UninterruptedCalls deletes = new UninterruptedCalls(
-            Thread.ofPlatform().name("chunk-delete-", 0).factory());
+            Thread.ofPlatform().name("chunk-sync-", 0).daemon().factory());
+private final DiskThreads threads = new DiskThreads();
     /** One party for the volume and one for each writer, so that closing waits for those who still write. */
     private final Phaser writers = new Phaser(1);
     private final boolean syncKeepsName;
@@ -170,8 +168,8 @@ public final class DirectoryChunkVolume implements ChunkVolume {
     public ChunkDescription describe(ChunkId chunk) throws ChunkException {
         Path file = folders.sealed(chunk);
         try {
-            return ChunkAttributes.decode(SystemDisk.readAttribute(file, ChunkAttributes.DESCRIPTION),
-                    SystemDisk.readAttribute(file, ChunkAttributes.BLOCKS));
+            return ChunkAttributes.decode(threads.call(() -> SystemDisk.readAttribute(file, ChunkAttributes.DESCRIPTION)),
+                    threads.call(() -> SystemDisk.readAttribute(file, ChunkAttributes.BLOCKS)));
         } catch (IllegalArgumentException e) {
             throw new ChunkException.CorruptChunk(id, chunk, String.valueOf(e.getMessage()));
         } catch (NoSuchFileException _) {
@@ -187,7 +185,7 @@ public final class DirectoryChunkVolume implements ChunkVolume {
     @Override
     public void delete(Collection<ChunkId> chunks) throws ChunkException {
         gate.requireWritable();
-        deletes.run(() -> deleteNow(chunks));
+        calls.run(() -> deleteNow(chunks));
     }
 
     private void deleteNow(Collection<ChunkId> chunks) throws ChunkException {
@@ -212,7 +210,7 @@ public final class DirectoryChunkVolume implements ChunkVolume {
     @Override
     public List<StoredChunk> list(Optional<ChunkId> after, int limit) throws ChunkException {
         try {
-            return folders.list(after, limit);
+            return threads.call(() -> folders.list(after, limit));
         } catch (IOException e) {
             throw gate.failed("listing chunks", e);
         }
@@ -233,7 +231,7 @@ public final class DirectoryChunkVolume implements ChunkVolume {
     public void close() {
         writers.arriveAndAwaitAdvance();
         writers.forceTermination();
-        deletes.close();
+        
         calls.close();
     }
 
@@ -261,7 +259,11 @@ public final class DirectoryChunkVolume implements ChunkVolume {
         writers.arriveAndDeregister();
     }
 
-    VolumeGate gate() {
+    DiskThreads threads() {
+return threads;
+}
+
+VolumeGate gate() {
         return gate;
     }
 

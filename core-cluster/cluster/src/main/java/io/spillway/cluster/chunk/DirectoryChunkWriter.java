@@ -31,7 +31,7 @@ final class DirectoryChunkWriter implements ChunkWriter {
         this.chunk = chunk;
         unsealed = volume.folders().unsealed(chunk);
         try {
-            file = volume.disk().create(unsealed);
+            file = volume.threads().call(() -> volume.disk().create(unsealed));
         } catch (IOException e) {
             throw volume.gate().failed("creating chunk " + chunk, e);
         }
@@ -48,7 +48,10 @@ final class DirectoryChunkWriter implements ChunkWriter {
             volume.requireRoom();
         }
         try {
-            volume.disk().write(file, bytes);
+            var _ = volume.threads().call(() -> {
+volume.disk().write(file, bytes);
+return bytes;
+});
         } catch (IOException e) {
             throw volume.gate().failed("writing chunk " + chunk, e);
         }

@@ -1,5 +1,6 @@
 package io.spillway.cluster.chunk;
 
+import java.io.InterruptedIOException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -23,8 +24,7 @@ import org.jspecify.annotations.Nullable;
 /** A volume of another node, by {@link ChunkService}. What it sends is checked here as if it came from a disk. */
 public final class OtherNodeVolume implements ChunkVolume {
     private static final Duration PATIENCE = Duration.ofSeconds(10);
-    /** Of bytes outside the heap, which have to be copied into it. */
-    private static final int PART = 32 << 10;
+    
 
     private final VolumeId id;
     private final NodeId node;
@@ -83,21 +83,8 @@ public final class OtherNodeVolume implements ChunkVolume {
     }
 
     @Override
-    public ChunkReader open(ChunkId chunk, ChunkDigest expected) throws ChunkException {
-        Reader reader = new Reader(chunk, expected);
-        boolean isOpen = false;
-        try {
-            if (expected.length() > 0) {
-                // What is missing is told when a chunk is opened, so that the next copy is tried.
-                reader.hold(0);
-            }
-            isOpen = true;
-            return reader;
-        } finally {
-            if (!isOpen) {
-                reader.close();
-            }
-        }
+    public ChunkReader open(ChunkId chunk, ChunkDigest expected) {
+return new Reader(chunk, expected);
     }
 
     @Override
@@ -157,7 +144,7 @@ public final class OtherNodeVolume implements ChunkVolume {
     private final class Writer implements ChunkWriter {
         private final ChunkId chunk;
         private final NodeClient.Upload upload;
-        private byte @Nullable [] part;
+        
 
         Writer(ChunkId chunk, NodeClient.Upload upload) {
             this.chunk = chunk;
@@ -167,16 +154,7 @@ public final class OtherNodeVolume implements ChunkVolume {
         @Override
         public void write(ByteBuffer bytes) throws ChunkException {
             try {
-                if (bytes.hasArray()) {
-                    upload.write(bytes.array(), bytes.arrayOffset() + bytes.position(), bytes.remaining());
-                    bytes.position(bytes.limit());
-                }
-                while (bytes.hasRemaining()) {
-                    part = part == null ? new byte[PART] : part;
-                    int length = Math.min(PART, bytes.remaining());
-                    bytes.get(part, 0, length);
-                    upload.write(part, 0, length);
-                }
+                upload.write(bytes);
             } catch (IOException e) {
                 throw failed(chunk, e);
             }
@@ -200,17 +178,17 @@ public final class OtherNodeVolume implements ChunkVolume {
         }
     }
 
-    /** Asks for some blocks at a time, more each time that it reads on, and lets out none that was not checked. */
+    /** Requests all the blocks that the caller wants as one stream, and checks each before it is returned. */
     private final class Reader implements ChunkReader {
         private static final int BLOCK = BlockChecksums.BLOCK_BYTES;
-        private static final int MOST_BLOCKS = 16;
+        
 
         private final ChunkId chunk;
         private final ChunkDigest expected;
         private NodeClient.@Nullable Answer open;
         private int nextBlock;
         private int endBlock;
-        private int blocks = 1;
+        
         private @Nullable ByteBuffer held;
         private int heldBlock = -1;
 
@@ -223,56 +201,75 @@ public final class OtherNodeVolume implements ChunkVolume {
         public int read(long offset, int wanted, ByteBuffer target) throws ChunkException {
             int block = (int) (offset / BLOCK);
             int from = (int) (offset % BLOCK);
-            ByteBuffer bytes = hold(block);
-            int read = Math.min(Math.min(wanted, bytes.limit() - from), target.remaining());
-            target.put(bytes.slice(from, read));
-            return read;
-        }
+            int length = Math.min(BLOCK, expected.length() - block * BLOCK);
+int read = Math.min(Math.min(wanted, length - from), target.remaining());
+if (from == 0 && heldBlock != block && target.remaining() >= length) {
+load(block, offset + wanted, target.slice(target.position(), length));
+target.position(target.position() + read);
+return read;
+}
+if (held == null) {
+held = buffers.take().orElseThrow(ChunkException.TooManyReads::new);
+}
+if (heldBlock != block) {
+heldBlock = -1;
+load(block, offset + wanted, held.slice(0, length));
+heldBlock = block;
+}
+target.put(held.slice(from, read));
+return read;
+}
 
-        private ByteBuffer hold(int block) throws ChunkException {
-            ByteBuffer buffer = held;
-            if (buffer == null) {
-                buffer = buffers.take().orElseThrow(ChunkException.TooManyReads::new);
-                held = buffer;
-            }
-            if (heldBlock != block) {
-                heldBlock = -1;
-                int length = Math.min(BLOCK, expected.length() - block * BLOCK);
-                try {
-                    fill(buffer.clear().limit(length), block);
-                } catch (IOException e) {
-                    hangUp();
-                    throw failed(chunk, e);
-                }
-                if (!expected.blocks().matches(block, buffer.flip())) {
-                    throw new ChunkException.CorruptChunk(id, chunk, "block " + block + " fails its CRC32C");
-                }
-                heldBlock = block;
-            }
-            return buffer;
-        }
+private void load(int block, long end, ByteBuffer buffer) throws ChunkException {
+try {
+if (!continues(block, buffer)) {
+receive(request(block, end), buffer.clear());
+}
+} catch (IOException e) {
+hangUp();
+throw failed(chunk, e);
+}
+if (!expected.blocks().matches(block, buffer.flip())) {
+throw new ChunkException.CorruptChunk(id, chunk, "block " + block + " fails its CRC32C");
+}
+}
 
-        private void fill(ByteBuffer buffer, int block) throws IOException {
-            NodeClient.Answer answer = open;
-            if (answer == null || nextBlock != block || block >= endBlock) {
-                blocks = answer != null && nextBlock == block ? Math.min(2 * blocks, MOST_BLOCKS) : 1;
-                hangUp();
-                endBlock = Math.min(block + blocks, BlockChecksums.blocksOf(expected.length()));
-                int from = block * BLOCK;
-                int length = Math.min(endBlock * BLOCK, expected.length()) - from;
-                answer = client.open("GET",
-                        path(chunk) + "?from=" + from + "&length=" + length + "&size=" + expected.length(),
-                        expected.blocks().toBytes(),
-                        PATIENCE);
-                open = answer;
-            }
-            byte[] bytes = answer.body().readNBytes(buffer.remaining());
-            if (bytes.length < buffer.remaining()) {
-                throw new IOException("the chunk ends early");
-            }
-            buffer.put(bytes);
-            nextBlock = block + 1;
-        }
+/** Reads the block from the open stream, if that delivers it. */
+private boolean continues(int block, ByteBuffer buffer) throws InterruptedIOException {
+if (open == null || nextBlock != block) {
+return false;
+}
+try {
+receive(open, buffer);
+return true;
+} catch (InterruptedIOException e) {
+throw e;
+} catch (IOException _) {
+// The other node aborts a stream at a damaged block, or for a slow reader. A new request tells which.
+return false;
+}
+}
+
+private NodeClient.Answer request(int block, long end) throws IOException {
+hangUp();
+nextBlock = block;
+endBlock = BlockChecksums.blocksOf(Math.min(end, expected.length()));
+int from = block * BLOCK;
+int length = Math.min(endBlock * BLOCK, expected.length()) - from;
+open = client.open("GET", path(chunk) + "?from=" + from + "&length=" + length + "&size=" + expected.length(), expected.blocks().toBytes(), PATIENCE);
+return open;
+}
+
+private void receive(NodeClient.Answer answer, ByteBuffer buffer) throws IOException {
+if (answer.body().fill(buffer) < buffer.limit()) {
+throw new IOException("the chunk ends early");
+}
+if (++nextBlock == endBlock) {
+// The connection is reused only if the end of the response has been read.
+int _ = answer.body().read();
+hangUp();
+}
+}
 
         private void hangUp() {
             if (open != null) {

@@ -14,9 +14,9 @@ import java.util.concurrent.ThreadFactory;
 final class UninterruptedCalls implements AutoCloseable {
     private final ExecutorService threads;
 
-    /** @param factory virtual threads for what waits, such as a sync; others for what would keep their carrier busy */
+    
     UninterruptedCalls(ThreadFactory factory) {
-        this.threads = Executors.newThreadPerTaskExecutor(factory);
+        this.threads = Executors.newCachedThreadPool(factory);
     }
 
     @FunctionalInterface

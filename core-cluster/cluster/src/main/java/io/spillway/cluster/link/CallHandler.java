@@ -38,7 +38,7 @@ final class CallHandler extends ChannelInboundHandlerAdapter {
     private final Service service;
     private final Executor threads;
     private final Strangers strangers;
-    private boolean isStranger = true;
+    private Optional<NodeId> caller = Optional.empty();
     private @Nullable Future<?> end;
     private @Nullable IncomingCall current;
 
@@ -80,7 +80,7 @@ final class CallHandler extends ChannelInboundHandlerAdapter {
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
         if (event instanceof SslHandshakeCompletionEvent shaken && shaken.isSuccess()
                 && callerOf(context).isPresent()) {
-            isStranger = false;
+            caller = callerOf(context);
             forget(context);
         }
     }
@@ -96,12 +96,12 @@ final class CallHandler extends ChannelInboundHandlerAdapter {
     public void channelRead(ChannelHandlerContext context, Object message) {
         if (message instanceof HttpRequest request) {
             // Without a certificate, one request is allowed: that of a node that joins.
-            if (request.decoderResult().isFailure() || isStranger && current != null || !isPathLegal(request)) {
+            if (request.decoderResult().isFailure() || caller.isEmpty() && current != null || !isPathLegal(request)) {
                 ReferenceCountUtil.release(message);
                 refuse(context);
                 return;
             }
-            IncomingCall call = new IncomingCall(context, request, callerOf(context));
+            IncomingCall call = new IncomingCall(context, request, caller);
             current = call;
             threads.execute(() -> serve(call));
         }
@@ -138,20 +138,14 @@ final class CallHandler extends ChannelInboundHandlerAdapter {
         }
     }
 
-    @Override
-    public void channelWritabilityChanged(ChannelHandlerContext context) {
-        IncomingCall call = current;
-        if (call != null) {
-            call.wake();
-        }
-    }
+    
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
         forget(context);
         IncomingCall call = current;
         if (call != null) {
-            call.fail(new IOException("the calling node has hung up"));
+            call.disconnected();
         }
     }
 

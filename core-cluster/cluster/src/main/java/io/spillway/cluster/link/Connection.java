@@ -1,258 +1,250 @@
 package io.spillway.cluster.link;
 
-import java.io.BufferedInputStream;
-import java.io.BufferedOutputStream;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.DefaultHttpRequest;
+import java.util.concurrent.ArrayBlockingQueue;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.ssl.SslContext;
+import io.netty.channel.ChannelOption;
+import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.codec.http.HttpUtil;
+import java.io.InterruptedIOException;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import java.util.concurrent.TimeUnit;
+import java.net.SocketTimeoutException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.CompletableFuture;
+import java.net.InetAddress;
+import io.netty.channel.EventLoopGroup;
+import java.util.Objects;
+import io.netty.channel.ChannelFuture;
+import java.util.concurrent.BlockingQueue;
+import io.netty.handler.codec.http.HttpContent;
+import io.netty.handler.codec.http.HttpRequest;
+import io.spillway.cluster.api.name.NodeId;
+import io.netty.util.ReferenceCountUtil;
+import io.netty.handler.ssl.SslHandler;
+import java.util.Optional;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.http.HttpResponse;
+import io.netty.buffer.Unpooled;
+import io.netty.bootstrap.Bootstrap;
+import io.netty.handler.codec.http.DefaultFullHttpRequest;
+import io.netty.handler.codec.http.HttpObject;
+import io.netty.handler.codec.http.HttpRequestEncoder;
+import io.netty.handler.codec.http.HttpResponseDecoder;
 import java.io.EOFException;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
-import java.net.Socket;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-
 import org.jspecify.annotations.Nullable;
+/** A connection to another node. It carries one call at a time, for a thread that blocks. */
+@SuppressWarnings("FutureReturnValueIgnored") // a failed write closes the channel, which ends the call
+final class Connection extends ChannelInboundHandlerAdapter {
+static final int CONTINUE = 100;
 
-/** HTTP/1.1 of the calling side, as far as nodes speak it with each other. */
-final class Connection {
-    static final int CONTINUE = 100;
-    /** One record of TLS. */
-    private static final int BUFFER = 16 << 10;
-    private static final int LONGEST_LINE = 16 << 10;
-    /** No node starts again in this time. */
-    private static final long MOMENT = Duration.ofMillis(500).toNanos();
+/** Shared by all clients of the process. */
+private static final EventLoopGroup LOOPS = Transport.loops("node-client");
+private static final Duration CONNECT = Duration.ofSeconds(2);
+/** No node restarts in this time. */
+private static final long MOMENT = Duration.ofMillis(500).toNanos();
 
-    private final Socket socket;
-    private final Wire wire;
-    private final Runnable whenClosed;
-    private final InputStream in;
-    private final OutputStream out;
-    private long idleSince;
-    private boolean isWhole;
-    private boolean hasHeard;
-    private boolean hasUploaded;
+private final Channel channel;
+/** At most "100 Continue", the final response, and an empty element for the end of the connection. */
+private final BlockingQueue<Optional<Response>> responses = new ArrayBlockingQueue<>(3);
+private volatile Duration timeout = CONNECT;
+private volatile @Nullable InboundBody body;
+private volatile @Nullable Throwable failure;
+private long idleSince;
+private boolean hasHeard;
+private boolean hasUploaded;
 
-    /**
-     * @param socket with TLS, over the wire
-     * @param whenClosed run at least once
-     */
-    Connection(Socket socket, Wire wire, Runnable whenClosed) throws IOException {
-        this.wire = wire;
-        this.whenClosed = whenClosed;
-        this.socket = socket;
-        this.in = new BufferedInputStream(socket.getInputStream(), BUFFER);
-        this.out = new BufferedOutputStream(socket.getOutputStream(), BUFFER);
-    }
+record Response(int status, InboundBody body) {}
 
-    /**
-     * The socket below TLS, which sends each record of 16 KiB by itself. That would be a system call here and two threads that wake up on
-     * the other node, so the records of an upload are gathered.
-     */
-    static final class Wire extends Socket {
-        /** Four records. There may be a thousand connections. */
-        private static final int GATHERED = 66 << 10;
+private Connection(Channel channel) {
+this.channel = channel;
+}
 
-        private volatile boolean gathers;
-        private @Nullable OutputStream out;
+/** Connects, and completes the TLS handshake. */
+static Connection open(NodeAddress address, SslContext tls, Duration timeout) throws IOException {
+// Resolved here, because a slow DNS server must not block the event loop.
+InetAddress host = InetAddress.getByName(address.host());
+CompletableFuture<Connection> secured = new CompletableFuture<>();
+ChannelFuture connecting = new Bootstrap().group(LOOPS).channel(Transport.clientChannel())
+.option(ChannelOption.CONNECT_TIMEOUT_MILLIS, Math.clamp(timeout.toMillis(), 1, (int) CONNECT.toMillis()))
+.handler(new ChannelInitializer<>() {
+@Override
+protected void initChannel(Channel channel) {
+Connection connection = new Connection(channel);
+SslHandler handler = Transport.secure(channel, tls);
+handler.setHandshakeTimeoutMillis(Math.max(1, timeout.toMillis()));
+handler.handshakeFuture().addListener(done -> {
+boolean _ = done.isSuccess() ? secured.complete(connection) : secured.completeExceptionally(done.cause());
+});
+channel.pipeline().addLast(new HttpResponseDecoder(Transport.decoding()), new HttpRequestEncoder(), connection);
+}
+}).connect(host, address.port());
+try {
+connecting.get();
+return secured.get();
+} catch (ExecutionException e) {
+connecting.channel().close();
+// BoringSSL wraps the reason for which a trust manager rejected the certificate.
+Throwable cause = e;
+while (cause.getCause() != null) {
+cause = cause.getCause();
+}
+throw new IOException(Objects.requireNonNullElse(cause.getMessage(), "it has hung up"), e);
+} catch (InterruptedException _) {
+connecting.channel().close();
+Thread.currentThread().interrupt();
+throw new InterruptedIOException("interrupted while connecting");
+}
+}
 
-        @Override
-        public OutputStream getOutputStream() throws IOException {
-            if (out == null) {
-                out = new BufferedOutputStream(super.getOutputStream(), GATHERED) {
-                    @Override
-                    @SuppressWarnings("UnsynchronizedOverridesSynchronized") // the superclass takes its lock
-                    public void flush() throws IOException {
-                        if (!gathers) {
-                            super.flush();
-                        }
-                    }
-                };
-            }
-            return out;
-        }
-    }
+/** The node that the peer's certificate names. */
+Optional<NodeId> peer() throws IOException {
+SslHandler tls = channel.pipeline().get(SslHandler.class);
+if (tls == null) {
+throw hungUp();
+}
+return NodeCertificates.nodeOf(tls.engine().getSession().getPeerCertificates());
+}
 
-    /** @param length of the body, or -1 if it comes in chunks */
-    record Head(int status, long length) {}
+void whenClosed(Runnable action) {
+channel.closeFuture().addListener(_ -> action.run());
+}
 
-    void send(String method, String path, byte[] body, Duration patience) throws IOException {
-        begin(patience);
-        line(method + " " + path + " HTTP/1.1");
-        line("Host: spillway");
-        line("Content-Length: " + body.length);
-        line("");
-        out.write(body);
-        out.flush();
-    }
+void send(String method, String path, byte[] content, Duration patience) {
+HttpRequest request = new DefaultFullHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.valueOf(method), path, Unpooled.wrappedBuffer(content));
+HttpUtil.setContentLength(request, content.length);
+channel.writeAndFlush(begin(request, patience));
+}
 
-    /** Of a body that comes in parts, when it is wanted. */
-    void ask(String path, Duration patience) throws IOException {
-        beginUpload(path, patience);
-        line("Expect: 100-continue");
-        line("");
-        out.flush();
-    }
+/** Begins an upload whose body waits for "100 Continue". */
+void ask(String path, Duration patience) {
+HttpRequest request = upload(path);
+HttpUtil.set100ContinueExpected(request, true);
+channel.writeAndFlush(begin(request, patience));
+}
 
-    /** Of a body that follows at once. It leaves with the body's first bytes. */
-    void announce(String path, Duration patience) throws IOException {
-        beginUpload(path, patience);
-        line("");
-    }
+/** Begins an upload whose head leaves with the first bytes of its body. */
+void announce(String path, Duration patience) {
+channel.write(begin(upload(path), patience));
+}
 
-    private void beginUpload(String path, Duration patience) throws IOException {
-        begin(patience);
-        line("PUT " + path + " HTTP/1.1");
-        line("Host: spillway");
-        line("Transfer-Encoding: chunked");
-    }
+private static HttpRequest upload(String path) {
+HttpRequest request = new DefaultHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.PUT, path);
+HttpUtil.setTransferEncodingChunked(request, true);
+return request;
+}
 
-    private void begin(Duration patience) throws IOException {
-        isWhole = false;
-        hasHeard = false;
-        hasUploaded = false;
-        socket.setSoTimeout(Math.toIntExact(patience.toMillis()));
-    }
+private HttpRequest begin(HttpRequest request, Duration patience) {
+hasHeard = false;
+hasUploaded = false;
+timeout = patience;
+request.headers().set(HttpHeaderNames.HOST, "spillway");
+return request;
+}
 
-    void sendPart(byte[] bytes, int from, int length) throws IOException {
-        if (length > 0) {
-            wire.gathers = true;
-            line(Integer.toHexString(length));
-            out.write(bytes, from, length);
-            line("");
-        }
-    }
+OutboundBody uploadBody() {
+return new OutboundBody(channel);
+}
 
-    void sendEnd(String trailer, String value) throws IOException {
-        wire.gathers = false;
-        line("0");
-        line(trailer + ": " + value);
-        line("");
-        out.flush();
-    }
+Response response() throws IOException {
+try {
+Optional<Response> next = responses.poll(timeout.toNanos(), TimeUnit.NANOSECONDS);
+if (next == null) {
+throw new SocketTimeoutException("the other node did not answer within " + timeout.toMillis() + " ms");
+}
+hasHeard |= next.isPresent();
+return next.orElseThrow(this::hungUp);
+} catch (InterruptedException _) {
+Thread.currentThread().interrupt();
+throw new InterruptedIOException("interrupted while waiting for another node");
+}
+}
 
-    private void line(String text) throws IOException {
-        out.write(text.getBytes(StandardCharsets.ISO_8859_1));
-        out.write('\r');
-        out.write('\n');
-    }
+private IOException hungUp() {
+Throwable cause = failure;
+return cause == null ? new EOFException("the other node has hung up") : new IOException("the connection to the other node failed: " + cause.getMessage(), cause);
+}
 
-    Head head() throws IOException {
-        String status = readLine();
-        String[] words = status.split(" ", 3);
-        if (words.length < 2 || !words[0].startsWith("HTTP/1.")) {
-            throw new IOException("no answer of a node: " + status);
-        }
-        hasHeard = true;
-        long length = 0;
-        for (String line = readLine(); !line.isEmpty(); line = readLine()) {
-            int colon = line.indexOf(':');
-            String name = line.substring(0, Math.max(colon, 0));
-            String value = line.substring(colon + 1).strip();
-            if (name.equalsIgnoreCase("content-length")) {
-                length = Long.parseLong(value);
-            } else if (name.equalsIgnoreCase("transfer-encoding")) {
-                length = -1;
-            }
-        }
-        return new Head(Integer.parseInt(words[1]), length);
-    }
+@Override
+public void channelRead(ChannelHandlerContext context, Object message) {
+InboundBody current = body;
+if (!(message instanceof HttpObject http) || http.decoderResult().isFailure()) {
+ReferenceCountUtil.release(message);
+abort();
+} else if (message instanceof HttpResponse head) {
+InboundBody next = new InboundBody(channel, timeout);
+body = next;
+if (current != null) {
+current.close();
+}
+if (!responses.offer(Optional.of(new Response(head.status().code(), next)))) {
+close();
+}
+} else if (current != null) {
+current.offer((HttpContent) message);
+}
+}
 
-    private String readLine() throws IOException {
-        StringBuilder line = new StringBuilder();
-        for (int next = in.read(); next != '\n'; next = in.read()) {
-            if (next < 0 || line.length() > LONGEST_LINE) {
-                throw new EOFException("the other node has hung up");
-            }
-            if (next != '\r') {
-                line.append((char) next);
-            }
-        }
-        return line.toString();
-    }
+/** Also reads while idle, to notice when the other node closes the connection. */
+@Override
+public void channelReadComplete(ChannelHandlerContext context) {
+InboundBody current = body;
+if (current == null || current.hasRoom()) {
+context.read();
+}
+}
 
-    InputStream body(Head head) {
-        isWhole = head.length == 0;
-        return new Body(head.length);
-    }
+@Override
+public void channelInactive(ChannelHandlerContext context) {
+responses.offer(Optional.empty());
+Optional.ofNullable(body).ifPresent(current -> current.fail(hungUp()));
+}
 
-    /** Whether anything has come since the last request. */
-    boolean hasHeard() {
-        return hasHeard;
-    }
+@Override
+public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+failure = cause;
+abort();
+}
 
-    void uploaded() {
-        hasUploaded = true;
-    }
+/** Whether a response has come since the last request. */
+boolean hasHeard() {
+return hasHeard;
+}
 
-    /** Whether its last call was an upload that the other node took a moment ago. */
-    boolean hasJustUploaded() {
-        return hasUploaded && System.nanoTime() - idleSince < MOMENT;
-    }
+void uploaded() {
+hasUploaded = true;
+}
 
-    /** Whether the last answer was read to its end. */
-    boolean isReusable() {
-        idleSince = System.nanoTime();
-        return isWhole && !socket.isClosed();
-    }
+/** Whether its last call was an upload that the other node took a moment ago. */
+boolean hasJustUploaded() {
+return hasUploaded && System.nanoTime() - idleSince < MOMENT;
+}
 
-    long idleSince() {
-        return idleSince;
-    }
+void markIdle() {
+idleSince = System.nanoTime();
+}
 
-    void close() {
-        whenClosed.run();
-        try {
-            socket.close();
-        } catch (IOException _) {
-            // It is given up, whatever it says to that.
-        }
-    }
+boolean isReusable(long maxIdleNanos) {
+return channel.isActive() && System.nanoTime() - idleSince < maxIdleNanos;
+}
 
-    private final class Body extends InputStream {
-        private final boolean isChunked;
-        /** Of the body, or of the chunk that is being read. */
-        private long left;
+/** Fails the running call. Bypasses TLS, whose closing message would wait behind unsent data. */
+void abort() {
+ChannelHandlerContext tls = channel.pipeline().firstContext();
+if (tls != null) {
+tls.close();
+}
+}
 
-        Body(long length) {
-            this.isChunked = length < 0;
-            this.left = Math.max(length, 0);
-        }
-
-        @Override
-        public int read() throws IOException {
-            byte[] one = new byte[1];
-            return read(one, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(one[0]);
-        }
-
-        @Override
-        public int read(byte[] into, int from, int length) throws IOException {
-            if (isWhole) {
-                return -1;
-            }
-            if (isChunked && left == 0 && !nextChunk()) {
-                return -1;
-            }
-            int read = in.read(into, from, (int) Math.min(length, left));
-            if (read < 0) {
-                throw new EOFException("the other node broke its answer off");
-            }
-            left -= read;
-            if (left == 0) {
-                if (isChunked) {
-                    String _ = readLine();
-                } else {
-                    isWhole = true;
-                }
-            }
-            return read;
-        }
-
-        private boolean nextChunk() throws IOException {
-            left = Long.parseLong(readLine(), 16);
-            if (left == 0) {
-                String _ = readLine();
-                isWhole = true;
-            }
-            return left > 0;
-        }
-    }
+void close() {
+abort();
+// Queued behind the events of closing, which may still deliver a response.
+whenClosed(() -> channel.eventLoop().execute(() -> Optional.ofNullable(body).ifPresent(InboundBody::close)));
+}
 }

@@ -1,8 +1,7 @@
 package io.spillway.cluster.link;
 
+import java.nio.ByteBuffer;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
 import java.util.Optional;
 
 import io.spillway.cluster.api.name.NodeId;
@@ -21,7 +20,10 @@ public interface NodeCall {
     Optional<NodeId> caller();
 
     /** The body. Asking for it tells a caller who waits with it to send it. */
-    InputStream body();
+    InboundBody body();
+
+/** A direct buffer that is valid until the call ends. */
+ByteBuffer buffer(int capacity);
 
     /** A line that stands behind the body; only there when the body has been read to its end. */
     Optional<String> trailer(String name);
@@ -32,7 +34,7 @@ public interface NodeCall {
     /**
      * Answers as it comes. Close the stream only when all is written: otherwise the caller is told that the answer is broken.
      */
-    OutputStream answer() throws IOException;
+    OutboundBody answer() throws IOException;
 
     /** Carries calls out. */
     interface Service {

@@ -23,11 +23,8 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
-import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
-import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
@@ -36,7 +33,6 @@ import javax.net.ssl.X509TrustManager;
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.datadirectory.PrivateFile;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The certificate by which a node proves itself to the others, and the authority of the cluster that signs them all. Each
@@ -155,20 +151,6 @@ public final class NodeCertificates {
         return keys.trusted;
     }
 
-    SSLContext context() {
-        return context(new KeyManager[]{keyManager()}, trustManager());
-    }
-
-    static SSLContext context(KeyManager @Nullable [] own, TrustManager trusted) {
-        try {
-            SSLContext context = SSLContext.getInstance("TLSv1.3");
-            context.init(own, new TrustManager[]{trusted}, null);
-            return context;
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every Java has TLS 1.3", e);
-        }
-    }
-
     /** The node that a certificate of this cluster belongs to. */
     static Optional<NodeId> nodeOf(Certificate[] chain) {
         return chain.length > 0 && chain[0] instanceof X509Certificate certificate
@@ -202,8 +184,8 @@ public final class NodeCertificates {
     }
 
     /** Trusts whoever has a certificate of the authority with this fingerprint. */
-    static SSLContext trusting(byte[] fingerprint) {
-        return context(null, new X509TrustManager() {
+    static X509TrustManager trusting(byte[] fingerprint) {
+        return new X509TrustManager() {
             @Override
             public void checkServerTrusted(X509Certificate[] chain, String type) throws CertificateException {
                 X509Certificate authority = chain[chain.length - 1];
@@ -226,8 +208,8 @@ public final class NodeCertificates {
             @Override
             public X509Certificate[] getAcceptedIssuers() {
                 return new X509Certificate[0];
-            }
-        });
+}
+};
     }
 
     private static X509ExtendedTrustManager trusting(X509Certificate authority)

@@ -1,10 +1,13 @@
 package io.spillway.cluster.link;
 
+import java.util.concurrent.atomic.AtomicLong;
+import javax.net.ssl.SSLException;
+import java.nio.ByteBuffer;
+import io.netty.handler.ssl.SslContextBuilder;
+import java.io.InterruptedIOException;
+import io.netty.handler.ssl.SslContext;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.ConnectException;
-import java.net.Socket;
-import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -13,57 +16,69 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLSocket;
 
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import io.spillway.cluster.api.name.NodeId;
-import io.spillway.cluster.link.Connection.Head;
+import io.spillway.cluster.link.Connection.Response;
 import org.jspecify.annotations.Nullable;
 
 /** Calls one other node. Used by many threads, each of which blocks; connections are kept for the next call. */
 public final class NodeClient implements AutoCloseable {
-    private static final int KEPT = 16;
+    /** A burst of requests keeps its connections. An idle one holds no buffers. */
+private static final int KEPT = 1024;
     /** Well below the time after which the other side, or a firewall, gives an idle connection up. */
     private static final long KEPT_FOR = TimeUnit.SECONDS.toNanos(30);
-    private static final Duration CONNECT = Duration.ofSeconds(2);
 
     private final NodeAddress address;
     private final Optional<NodeId> expected;
-    private final SSLContext tls;
+    private final SslContext tls;
     private final Deque<Connection> idle = new ArrayDeque<>();
-    /** Under the connections, also of those in use. */
-    private final Set<Socket> open = ConcurrentHashMap.newKeySet();
-    private boolean closed;
+    /** Idle or in use. */
+private final Set<Connection> open = ConcurrentHashMap.newKeySet();
+    private final AtomicLong handshakes = new AtomicLong();
+private boolean closed;
 
     /** @param expected the node that must answer */
     public NodeClient(NodeAddress address, NodeId expected, NodeCertificates certificates) {
-        this(address, Optional.of(expected), certificates.context());
+        this(address, Optional.of(expected), mutual(certificates));
     }
 
     /** For any node of the cluster that is at the address. */
     public NodeClient(NodeAddress address, NodeCertificates certificates) {
-        this(address, Optional.empty(), certificates.context());
+        this(address, Optional.empty(), mutual(certificates));
     }
 
     /** For a node that has no certificate yet: it knows the cluster by {@link NodeCertificates#fingerprint}. */
     public static NodeClient unknown(NodeAddress address, byte[] authority) {
-        return new NodeClient(address, Optional.empty(), NodeCertificates.trusting(authority));
+        return new NodeClient(address, Optional.empty(), SslContextBuilder.forClient().trustManager(NodeCertificates.trusting(authority)));
     }
 
     /** Accepts any certificate, so the caller must encrypt and authenticate the messages itself. */
     public static NodeClient unverified(NodeAddress address) {
         return new NodeClient(address, Optional.empty(),
-                NodeCertificates.context(null, InsecureTrustManagerFactory.INSTANCE.getTrustManagers()[0]));
+                SslContextBuilder.forClient().trustManager(InsecureTrustManagerFactory.INSTANCE));
     }
 
-    NodeClient(NodeAddress address, Optional<NodeId> expected, SSLContext tls) {
+    private static SslContextBuilder mutual(NodeCertificates certificates) {
+return SslContextBuilder.forClient().keyManager(certificates.keyManager()).trustManager(certificates.trustManager());
+}
+
+private NodeClient(NodeAddress address, Optional<NodeId> expected, SslContextBuilder tls) {
         this.address = address;
         this.expected = expected;
-        this.tls = tls;
+        try {
+this.tls = Transport.tls(tls);
+} catch (SSLException e) {
+throw new IllegalStateException("both TLS providers support TLS 1.3", e);
+}
     }
 
-    public NodeAddress address() {
+    /** The number of connections opened so far. */
+public long handshakes() {
+return handshakes.get();
+}
+
+public NodeAddress address() {
         return address;
     }
 
@@ -90,7 +105,7 @@ public final class NodeClient implements AutoCloseable {
 
     /** An answer that is read as it comes. */
     public interface Answer extends AutoCloseable {
-        InputStream body();
+        InboundBody body();
 
         /** Gives the connection back if the answer was read to its end. */
         @Override
@@ -105,7 +120,7 @@ public final class NodeClient implements AutoCloseable {
     private Answer send(Connection connection, String method, String path, byte[] body, Duration patience)
             throws IOException {
         connection.send(method, path, body, patience);
-        return answer(connection, connection.head());
+        return answer(connection, connection.response());
     }
 
     /**
@@ -141,7 +156,7 @@ public final class NodeClient implements AutoCloseable {
         if (kept != null) {
             try {
                 return over(kept, call);
-            } catch (RefusedCall | SocketTimeoutException e) {
+            } catch (RefusedCall | InterruptedIOException e) {
                 throw e;
             } catch (IOException e) {
                 if (kept.hasHeard()) {
@@ -166,11 +181,14 @@ public final class NodeClient implements AutoCloseable {
 
     private Upload begin(Connection connection, String path, Duration patience) throws IOException {
         connection.ask(path, patience);
-        Head head = connection.head();
+        Response head = connection.response();
         if (head.status() != Connection.CONTINUE) {
-            try (Answer _ = answer(connection, head)) {
-                throw new IOException(address + " answered before it was asked to");
-            }
+// The request stays incomplete, so the connection cannot carry another.
+            try {
+throw head.status() / 100 == 2 ? new IOException(address + " answered before it was asked to") : refusal(head);
+            } finally {
+connection.close();
+}
         }
         return new Upload(connection);
     }
@@ -178,22 +196,22 @@ public final class NodeClient implements AutoCloseable {
     /** A body on its way. Used by one thread at a time. */
     public final class Upload implements AutoCloseable {
         private final Connection connection;
-        private boolean isOver;
+        private final OutboundBody body;
 
         private Upload(Connection connection) {
             this.connection = connection;
+this.body = connection.uploadBody();
         }
 
-        public void write(byte[] bytes, int from, int length) throws IOException {
-            connection.sendPart(bytes, from, length);
+        public void write(ByteBuffer bytes) throws IOException {
+body.write(bytes);
         }
 
         /** Ends the body with a line behind it, and waits for the answer. */
         public void end(String trailer, String value) throws IOException {
-            connection.sendEnd(trailer, value);
-            isOver = true;
-            try (Answer answer = answer(connection, connection.head())) {
-                int _ = answer.body().readAllBytes().length;
+            body.end(trailer, value);
+            try (Answer answer = answer(connection, connection.response())) {
+                int _ = answer.body().read();
                 connection.uploaded();
             } catch (RefusedCall e) {
                 throw e;
@@ -206,87 +224,83 @@ public final class NodeClient implements AutoCloseable {
         /** Breaks it off, unless it was ended. */
         @Override
         public void close() {
-            if (!isOver) {
+            if (!body.isEnded()) {
                 connection.close();
             }
         }
     }
 
-    private Answer answer(Connection connection, Head head) throws IOException {
-        InputStream body = connection.body(head);
+    private RefusedCall refusal(Response head) throws IOException {
+String why = new String(head.body().readNBytes(4096), StandardCharsets.UTF_8);
+return new RefusedCall(head.status(), why.isEmpty() ? address + " refuses it" : why);
+}
+
+private Answer answer(Connection connection, Response head) throws IOException {
+        InboundBody body = head.body();
         if (head.status() / 100 != 2) {
-            String why = new String(body.readNBytes(4096), StandardCharsets.UTF_8);
-            giveBack(connection);
-            throw new RefusedCall(head.status(), why.isEmpty() ? address + " refuses it" : why);
+            RefusedCall refusal = refusal(head);
+giveBack(connection, body);
+throw refusal;
         }
         return new Answer() {
+private boolean isClosed;
+
             @Override
-            public InputStream body() {
+            public InboundBody body() {
                 return body;
             }
 
             @Override
             public void close() {
-                giveBack(connection);
-            }
+                if (!isClosed) {
+isClosed = true;
+giveBack(connection, body);
+}
+}
         };
     }
 
     private @Nullable Connection takeIdle() {
-        synchronized (idle) {
-            while (true) {
-                Connection last = idle.pollLast();
-                if (last == null || System.nanoTime() - last.idleSince() < KEPT_FOR) {
-                    return last;
-                }
-                last.close();
-            }
-        }
-    }
+synchronized (idle) {
+while (!idle.isEmpty() && !idle.getFirst().isReusable(KEPT_FOR)) {
+idle.removeFirst().close();
+}
+return idle.pollLast();
+}
+}
 
-    private void giveBack(Connection connection) {
-        synchronized (idle) {
-            if (connection.isReusable() && !closed && idle.size() < KEPT) {
-                idle.addLast(connection);
-                return;
-            }
-        }
-        connection.close();
-    }
+private void giveBack(Connection connection, InboundBody body) {
+synchronized (idle) {
+if (body.isConsumed() && !closed && idle.size() < KEPT) {
+connection.markIdle();
+idle.addLast(connection);
+return;
+}
+}
+connection.close();
+}
 
-    private Connection connect(Duration patience) throws IOException {
-        Connection.Wire plain = new Connection.Wire();
-        try {
-            plain.setTcpNoDelay(true);
-            plain.connect(address.socket(), Math.toIntExact(Math.min(CONNECT.toMillis(), patience.toMillis())));
-            SSLSocket socket = (SSLSocket) tls.getSocketFactory().createSocket(plain, address.host(), address.port(),
-                    true);
-            socket.setSoTimeout(Math.toIntExact(patience.toMillis()));
-            socket.startHandshake();
-            Optional<NodeId> there = NodeCertificates.nodeOf(socket.getSession().getPeerCertificates());
-            if (expected.isPresent() && !there.equals(expected)) {
-                throw new IOException(address + " is another node than " + expected.get()
-                        + "; if that one has moved, have it join again");
-            }
-            open.add(plain);
-            return new Connection(socket, plain, () -> open.remove(plain));
-        } catch (IOException e) {
-            plain.close();
-            ConnectException unreachable = new ConnectException(address + " cannot be reached: " + e.getMessage());
-            unreachable.initCause(e);
-            throw unreachable;
-        }
-    }
+private Connection connect(Duration patience) throws IOException {
+try {
+return over(Connection.open(address, tls, patience), connection -> {
+if (expected.isPresent() && !connection.peer().equals(expected)) {
+throw new IOException(address + " is another node than " + expected.get() + "; if that one has moved, have it join again");
+}
+handshakes.incrementAndGet();
+open.add(connection);
+connection.whenClosed(() -> open.remove(connection));
+return connection;
+});
+} catch (IOException e) {
+ConnectException unreachable = new ConnectException(address + " cannot be reached: " + e.getMessage());
+unreachable.initCause(e);
+throw unreachable;
+}
+}
 
-    /** Ends all calls on their way. A machine that is gone never tells, and whoever sends to it would wait for many minutes. */
+/** Ends all calls on their way. A machine that is gone never tells, and whoever sends to it would wait for many minutes. */
     public void hangUp() {
-        for (Socket socket : open) {
-            try {
-                socket.close();
-            } catch (IOException _) {
-                // It has ended already.
-            }
-        }
+        open.forEach(Connection::abort);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.spillway.cluster.link;
 
+import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.ExecutorService;
@@ -7,38 +8,25 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 
 import io.netty.bootstrap.ServerBootstrap;
-import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.FixedRecvByteBufAllocator;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
-import io.netty.channel.nio.NioIoHandler;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
-import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpRequestDecoder;
 import io.netty.handler.codec.http.HttpResponseEncoder;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
-import io.netty.handler.ssl.SslProvider;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import io.spillway.cluster.link.NodeCall.Service;
 
 /** Listens to the other nodes. */
 public final class NodeServer implements AutoCloseable {
     private static final Duration CLOSING = Duration.ofSeconds(2);
-    /** A chunk's checksums and its description stand behind its bytes. */
-    private static final int MAX_HEADERS = 16 << 10;
-    private static final int MAX_PIECE = 64 << 10;
-    private static final int PAGE = 8192;
-    /** 8 KiB << 6 = 512 KiB: what the allocator takes from the system at a time. */
-    private static final int CHUNK_ORDER = 6;
+    
 
     private final EventLoopGroup loops;
     private final ExecutorService threads;
@@ -49,26 +37,19 @@ public final class NodeServer implements AutoCloseable {
     /** @throws IOException if the address cannot be listened at */
     public NodeServer(NodeAddress address, NodeCertificates certificates, Service service) throws IOException {
         // A node that joins has no certificate yet; each service says whom it answers.
-        SslContext tls = SslContextBuilder.forServer(certificates.keyManager())
+        SslContext tls = Transport.tls(SslContextBuilder.forServer(certificates.keyManager())
                 .trustManager(certificates.trustManager()).clientAuth(ClientAuth.OPTIONAL)
-                .sslProvider(SslProvider.JDK).protocols("TLSv1.3").build();
+                );
         this.threads = Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("node-call-", 0).factory());
-        this.loops = new MultiThreadIoEventLoopGroup(Math.min(4, Runtime.getRuntime().availableProcessors()),
-                new DefaultThreadFactory("node-link"), NioIoHandler.newFactory());
-        // Java's TLS works on arrays, and would copy other buffers to and fro.
-        PooledByteBufAllocator buffers = new PooledByteBufAllocator(false, 2, 2, PAGE, CHUNK_ORDER, 0, 0, false);
-        ChannelFuture bound = new ServerBootstrap().group(loops).channel(NioServerSocketChannel.class)
+        this.loops = Transport.loops("node-link");
+        ChannelFuture bound = new ServerBootstrap().group(loops).channel(Transport.serverChannel())
                 .option(ChannelOption.SO_REUSEADDR, true)
-                .childOption(ChannelOption.TCP_NODELAY, true).childOption(ChannelOption.AUTO_READ, false)
-                .childOption(ChannelOption.ALLOCATOR, buffers)
-                .childOption(ChannelOption.RECVBUF_ALLOCATOR, new FixedRecvByteBufAllocator(MAX_PIECE))
                 .childHandler(new ChannelInitializer<>() {
                     @Override
                     protected void initChannel(Channel channel) {
                         connections.add(channel);
-                        channel.pipeline().addLast(tls.newHandler(channel.alloc()),
-                                new HttpRequestDecoder(new HttpDecoderConfig().setMaxHeaderSize(MAX_HEADERS)
-                                        .setMaxChunkSize(MAX_PIECE)),
+                        SslHandler _ = Transport.secure(channel, tls);
+channel.pipeline().addLast(new HttpRequestDecoder(Transport.decoding()),
                                 new HttpResponseEncoder(), new CallHandler(service, threads, strangers));
                     }
                 }).bind(address.socket()).awaitUninterruptibly();
@@ -84,7 +65,10 @@ public final class NodeServer implements AutoCloseable {
     /** Takes no more calls, and ends those that run. */
     @Override
     public void close() {
-        listening.close().awaitUninterruptibly();
+        if (loops.isShuttingDown()) {
+return;
+}
+listening.close().awaitUninterruptibly();
         connections.close().awaitUninterruptibly(CLOSING.toMillis());
         end();
     }

@@ -1,5 +1,6 @@
 package io.spillway.cluster.chunk;
 
+import java.time.Duration;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -130,7 +131,7 @@ interface ChunkVolumeContract {
         ChunkId id = TestChunks.id(new Random(8));
         try (ChunkWriter writer = volume().create(id)) {
             writer.write(ByteBuffer.wrap(bytes));
-            assertThatThrownBy(() -> volume().open(id, TestChunks.digest(bytes)))
+            assertThatThrownBy(() -> readOnce(id, bytes))
                     .isInstanceOf(ChunkException.NoSuchChunk.class);
             assertThatThrownBy(() -> volume().describe(id)).isInstanceOf(ChunkException.NoSuchChunk.class);
             assertThat(volume().list(Optional.empty(), 10)).isEmpty();
@@ -189,7 +190,7 @@ interface ChunkVolumeContract {
         TestChunks.store(volume(), id, bytes);
         volume().delete(List.of(id, TestChunks.id(random)));
         volume().delete(List.of(id));
-        assertThatThrownBy(() -> volume().open(id, TestChunks.digest(bytes)))
+        assertThatThrownBy(() -> readOnce(id, bytes))
                 .isInstanceOf(ChunkException.NoSuchChunk.class);
     }
 
@@ -260,4 +261,23 @@ interface ChunkVolumeContract {
         assertThat(status.state()).isInstanceOf(VolumeStatus.State.Serving.class);
         assertThat(status.freeBytes()).isPositive().isLessThanOrEqualTo(status.totalBytes());
     }
+
+@Test
+default void manyOpenReadersOfWholeBlocksNeedNoPooledBuffers() throws Exception {
+byte[] bytes = TestChunks.bytes(BLOCK + 17, 18);
+ChunkId id = TestChunks.id(new Random(18));
+TestChunks.store(volume(), id, bytes);
+damage(id, 0);
+ByteBuffer cell = new BlockBuffers(1, Duration.ZERO).take().orElseThrow();
+List<ChunkReader> readers = new ArrayList<>();
+try {
+for (int i = 0; i < 20; i++) {
+readers.add(volume().openOnce(id, TestChunks.digest(bytes)));
+assertThat(readers.getLast().read(BLOCK, 17, cell.clear())).isEqualTo(17);
+assertThat(cell.flip()).isEqualTo(ByteBuffer.wrap(bytes, BLOCK, 17));
+}
+} finally {
+readers.forEach(ChunkReader::close);
+}
+}
 }

@@ -1,5 +1,6 @@
 package io.spillway.cluster.chunk;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.nio.ByteBuffer;
@@ -113,4 +114,22 @@ class OtherNodeVolumeTest implements ChunkVolumeContract {
             assertThat(reader.stretch(0, 5000)).isEmpty();
         }
     }
+
+@Test
+void readsReuseOneConnection() throws Exception {
+byte[] bytes = TestChunks.bytes(1 << 20, 1);
+ChunkId id = TestChunks.id(new Random(1));
+TestChunks.store(volume, id, bytes);
+for (int i = 0; i < 5; i++) {
+assertThat(readOnce(id, bytes)).isEqualTo(bytes);
+}
+assertThat(client.handshakes()).isOne();
+}
+
+@Test
+void creatingAChunkFailsIfTheNodeHasStopped() throws Exception {
+TestChunks.store(volume, TestChunks.id(new Random(1)), new byte[1]);
+server.close();
+assertThatThrownBy(() -> volume.create(TestChunks.id(new Random(2)))).isInstanceOf(ChunkException.VolumeFailed.class);
+}
 }

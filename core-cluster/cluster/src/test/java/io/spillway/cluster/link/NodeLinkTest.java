@@ -1,5 +1,11 @@
 package io.spillway.cluster.link;
 
+import java.security.GeneralSecurityException;
+import javax.net.ssl.SSLContext;
+import java.nio.ByteBuffer;
+import java.io.DataInputStream;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.KeyManager;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.ServerSocket;
@@ -102,11 +108,11 @@ class NodeLinkTest {
                 // Some say nothing at all, and some begin as a node does that joins.
                 strangers.add(i % 32 != 0
                         ? new Socket(address.host(), address.port())
-                        : NodeCertificates.trusting(first.fingerprint()).getSocketFactory()
+                        : jdkTls().getSocketFactory()
                                 .createSocket(address.host(), address.port()));
             }
-            strangers.getFirst().setSoTimeout(10_000);
-            assertThat(strangers.getFirst().getInputStream().read()).isEqualTo(-1);
+            strangers.get(1).setSoTimeout(5_000);
+assertThat(strangers.get(1).getInputStream().readAllBytes()).as("closed, after a TLS alert at most").hasSizeLessThan(32);
             try (NodeClient joining = NodeClient.unknown(address, first.fingerprint())) {
                 assertThat(joining.call("GET", "/who", new byte[0], PATIENCE)).asString().isEqualTo("nobody");
             }
@@ -160,13 +166,13 @@ class NodeLinkTest {
             for (int i = 0; i < 2; i++) {
                 try (NodeClient.Upload upload = client.uploadNext("/sum", PATIENCE)) {
                     for (int at = 0; at < bytes.length; at += 200_000) {
-                        upload.write(bytes, at, 200_000);
+                        upload.write(ByteBuffer.wrap(bytes, at, 200_000));
                     }
                     upload.end("sum", Long.toHexString(sum.getValue()));
                 }
             }
             try (NodeClient.Upload upload = client.upload("/sum", PATIENCE)) {
-                upload.write(bytes, 0, 10);
+                upload.write(ByteBuffer.wrap(bytes, 0, 10));
                 assertThatThrownBy(() -> upload.end("sum", "0")).hasMessage("other bytes came");
             }
             assertThatThrownBy(() -> client.upload("/nowhere", PATIENCE)).hasMessage("there is no /nowhere");
@@ -214,7 +220,7 @@ class NodeLinkTest {
     }
 
     private static Certificate shownAt(NodeAddress node) throws IOException {
-        try (var socket = (SSLSocket) first.context().getSocketFactory().createSocket(node.host(), node.port())) {
+        try (var socket = (SSLSocket) jdkTls(first.keyManager()).getSocketFactory().createSocket(node.host(), node.port())) {
             return socket.getSession().getPeerCertificates()[0];
         }
     }
@@ -245,4 +251,70 @@ class NodeLinkTest {
                 List.of(("-genkeypair -storepass spillway -keyalg EC -groupname secp256r1 " + arguments).split(" ")));
         assertThat(new ProcessBuilder(command).start().waitFor()).isZero();
     }
+
+/** Format 23 nodes call with the JDK's TLS, which resumes its session on later connections. */
+@Test
+void aJdkClientIsKnownOnEveryConnection() throws IOException {
+SSLContext tls = jdkTls(second.keyManager());
+for (int i = 0; i < 3; i++) {
+try (Socket socket = tls.getSocketFactory().createSocket(address.host(), address.port())) {
+socket.setSoTimeout(10_000);
+// The unread body makes the server close the connection.
+socket.getOutputStream().write("GET /who HTTP/1.1\r\nContent-Length: 1\r\n\r\nx".getBytes(StandardCharsets.US_ASCII));
+assertThat(socket.getInputStream().readAllBytes()).asString().endsWith(SECOND.toString());
+}
+}
+}
+
+@Test
+void aWrongFingerprintIsExplained() {
+try (NodeClient joining = NodeClient.unknown(address, new byte[16])) {
+assertThatThrownBy(() -> joining.call("GET", "/who", new byte[0], PATIENCE)).hasMessageContaining("another cluster than the invitation");
+}
+}
+
+@Test
+void aCertificateOfAnotherClusterIsRejectedByTheServer() throws IOException {
+NodeCertificates foreign = NodeCertificates.found(folder.resolve("foreign.p12"), CLUSTER, SECOND, "127.0.0.1");
+try (Socket socket = jdkTls(foreign.keyManager()).getSocketFactory().createSocket(address.host(), address.port())) {
+assertThatThrownBy(() -> {
+socket.getOutputStream().write("GET /who HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+new DataInputStream(socket.getInputStream()).readByte();
+}).isInstanceOf(IOException.class);
+}
+}
+
+@Test
+void aBurstOfCallsKeepsItsConnections() throws IOException {
+try (NodeClient client = new NodeClient(address, FIRST, second)) {
+for (int burst = 0; burst < 2; burst++) {
+List<NodeClient.Upload> uploads = new ArrayList<>();
+for (int i = 0; i < 24; i++) {
+uploads.add(client.upload("/sum", PATIENCE));
+}
+for (NodeClient.Upload upload : uploads) {
+upload.end("sum", "0");
+}
+}
+assertThat(client.handshakes()).isEqualTo(24);
+}
+}
+
+@Test
+void hangingUpEndsARunningCall() throws IOException {
+try (NodeClient client = new NodeClient(address, FIRST, second); NodeClient.Answer answer = client.open("GET", "/many", new byte[0], PATIENCE)) {
+client.hangUp();
+assertThatThrownBy(answer.body()::readAllBytes).hasMessageContaining("hung up");
+}
+}
+
+private static SSLContext jdkTls(KeyManager... own) throws IOException {
+try {
+SSLContext context = SSLContext.getInstance("TLSv1.3");
+context.init(own, new TrustManager[]{first.trustManager()}, null);
+return context;
+} catch (GeneralSecurityException e) {
+throw new IOException(e);
+}
+}
 }

@@ -1,5 +1,6 @@
 package io.spillway.cluster.directory.raft;
 
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -13,12 +14,24 @@ import org.jspecify.annotations.Nullable;
 final class JointQuestion<T> {
     /** For which the next question waits for the answer to the one before. */
     private static final long LONGEST_MILLIS = 1000;
+/**
+ * A follower's read waits for the commit index, which the leader sends in a heartbeat after each read. That heartbeat carries none while an
+ * entry is unacknowledged, and the next regular one is 300 ms away. Asking again triggers another.
+ */
+private static final Duration REPEAT_AFTER = Duration.ofMillis(10);
+
+private final Duration repeatAfter;
 
     private final Supplier<CompletableFuture<T>> question;
     private CompletableFuture<T> sent = CompletableFuture.failedFuture(new IllegalStateException("nothing was asked"));
     private @Nullable CompletableFuture<T> next;
 
     JointQuestion(Supplier<CompletableFuture<T>> question) {
+this(question, REPEAT_AFTER);
+}
+
+JointQuestion(Supplier<CompletableFuture<T>> question, Duration repeatAfter) {
+this.repeatAfter = repeatAfter;
         this.question = question;
     }
 
@@ -49,12 +62,24 @@ final class JointQuestion<T> {
             sent = answer;
             next = null;
         }
-        var _ = question.get().whenComplete((found, problem) -> {
+        attempt(answer, repeatAfter.toMillis());
+}
+
+/** Repeats with exponential backoff. Every attempt is sent after the callers asked, so the first answer to any of them is valid. */
+private void attempt(CompletableFuture<T> answer, long repeatMillis) {
+var _ = question.get().whenComplete((found, problem) -> {
             if (problem == null) {
                 answer.complete(found);
             } else {
                 answer.completeExceptionally(problem);
             }
         });
+if (!answer.isDone() && repeatMillis < LONGEST_MILLIS) {
+var _ = answer.copy().orTimeout(repeatMillis, TimeUnit.MILLISECONDS).whenComplete((_, _) -> {
+if (!answer.isDone()) {
+Thread.startVirtualThread(() -> attempt(answer, 2 * repeatMillis));
+}
+});
+}
     }
 }

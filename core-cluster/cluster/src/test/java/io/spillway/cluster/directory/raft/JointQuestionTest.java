@@ -1,5 +1,6 @@
 package io.spillway.cluster.directory.raft;
 
+import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -15,11 +16,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 @Timeout(10)
 class JointQuestionTest {
     private final BlockingQueue<Sent> sent = new LinkedBlockingQueue<>();
-    private final JointQuestion<String> question = new JointQuestion<>(() -> {
-        Sent one = new Sent(new CompletableFuture<>(), Thread.currentThread());
-        sent.add(one);
-        return one.answer();
-    });
+    private final JointQuestion<String> question = new JointQuestion<>(this::send, Duration.ofHours(1));
+
+private CompletableFuture<String> send() {
+Sent one = new Sent(new CompletableFuture<>(), Thread.currentThread());
+sent.add(one);
+return one.answer();
+}
 
     private record Sent(CompletableFuture<String> answer, Thread by) {}
 
@@ -77,4 +80,13 @@ class JointQuestionTest {
         assertThat(sent.poll(1, TimeUnit.SECONDS)).isNotNull();
         assertThat(later).isNotDone();
     }
+
+@Test
+void anOpenQuestionIsRepeatedAndTheFirstAnswerCounts() throws Exception {
+CompletableFuture<String> answer = new JointQuestion<>(this::send).ask();
+Sent _ = sent.take();
+sent.take().answer().complete("repeated");
+
+assertThat(answer.get()).isEqualTo("repeated");
+}
 }
