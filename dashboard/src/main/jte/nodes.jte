@@ -8,6 +8,9 @@
 <div id="now" hx-get="/nodes?refresh" hx-trigger="news, every 5s" hx-select="#now" hx-swap="outerHTML">
 <h1>${nodes.headline()}</h1>
 <p>${nodes.outlook()}</p>
+@if(nodes.redundancy().isPresent())
+<p>${String.join(" ", nodes.redundancy().get().summary())}</p>
+@endif
 @for(var single : nodes.single().stream().toList())
 <p>${single}</p>
 @endfor
@@ -47,7 +50,7 @@
 @endfor
 <section>
 <h2>Jobs</h2>
-<p>“Repair” rebuilds missing replicas and moves misplaced ones. “Verify” scrubs every chunk, by default monthly, and replaces damaged ones.</p>
+<p>“Repair” rebuilds missing replicas and fragments, and moves misplaced ones. “Verify” scrubs every chunk, by default monthly, and replaces damaged ones. “Balance” fills new disks and nodes.</p>
 <table class="stack">
 <thead><tr><th scope="col">Job</th><th scope="col">Node</th><th scope="col">State</th><th scope="col">So far</th><th scope="col"><span class="unseen">Actions</span></th></tr></thead>
 <tbody>

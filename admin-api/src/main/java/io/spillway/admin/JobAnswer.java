@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Work that goes through all files with bytes of objects, on each node.
  *
- * @param job {@code repair} or {@code verify}
+ * @param job {@code repair}, {@code verify} or {@code balance}
  * @param bytesPerSecond at most, on each node; 0 if nobody has set a limit
  */
 @Serdeable

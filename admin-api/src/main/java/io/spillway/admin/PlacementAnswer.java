@@ -33,8 +33,9 @@ public record PlacementAnswer(String bucket, String key, String version, String 
     public record Metachunk(long offset, long length, List<Chunk> chunks, boolean inline,
             @Nullable Remote remote, boolean lost) {}
 
+    /** A whole copy, or {@code fragment} number n, from 0, of an erasure {@code code} such as {@code 4+2}. */
     @Serdeable
-    public record Chunk(String chunk, String node, String volume) {}
+    public record Chunk(String chunk, String node, String volume, @Nullable String code, @Nullable Integer fragment) {}
 
     /**
      * Bytes in a target: as many as the metachunk has, unless they are compressed. A pair such as {@code far+near} has them

@@ -13,11 +13,13 @@ import org.jspecify.annotations.Nullable;
  * @param counted when the objects of the targets were counted; null while the first count takes long
  * @param recalling objects on their way back
  * @param recalledToday objects that came back
+ * @param redundancy null on a single volume, while no object has chunk files, and until repair has counted
  */
 @Serdeable
 public record StatusAnswer(String version, String cluster, String node, String s3, String dataDirectory,
         String defaultStoragePolicy, long bytesHere, List<Volume> volumes, List<Account> accounts,
         @Nullable Instant counted, List<Target> targets, long recalling, long recalledToday,
+        @Nullable RedundancyAnswer redundancy,
         List<Warning> alarms, List<Paused> paused) {
     /** Something that a person has to look at, and how often it was met since. */
     @Serdeable

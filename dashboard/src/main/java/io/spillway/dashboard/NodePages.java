@@ -21,6 +21,7 @@ import io.spillway.admin.ClusterAnswer;
 import io.spillway.admin.ClusterAnswer.NodeAnswer;
 import io.spillway.admin.JobAnswer;
 import io.spillway.admin.JobAnswer.NodeRun;
+import io.spillway.admin.RedundancyAnswer;
 import io.spillway.admin.ServicesAnswer;
 import io.spillway.admin.ServicesAnswer.NodeService;
 import io.spillway.admin.ServicesAnswer.VolumeService;
@@ -39,7 +40,8 @@ public class NodePages {
         Visit visit = PageAccess.visit(request);
         Nodes nodes = new Nodes(visit.call(ClusterCalls.nodes()),
                 visit.call(ClusterCalls.services()), List.of(visit.call(ClusterCalls.jobs())),
-                visit.call(ClusterCalls.upgradeStatus()));
+                visit.call(ClusterCalls.upgradeStatus()),
+                Optional.ofNullable(visit.call(ClusterCalls.status()).redundancy()));
         return Visit.show(out -> JtenodesGenerated.render(out, null, visit, nodes));
     }
 
@@ -70,7 +72,8 @@ public class NodePages {
     }
 
     /** What the page says. */
-    public record Nodes(ClusterAnswer cluster, ServicesAnswer services, List<JobAnswer> jobs, UpgradeAnswer upgrade) {
+    public record Nodes(ClusterAnswer cluster, ServicesAnswer services, List<JobAnswer> jobs, UpgradeAnswer upgrade,
+            Optional<RedundancyAnswer> redundancy) {
         public String headline() {
             List<String> silent = cluster.nodes().stream().filter(node -> !node.answers()).map(NodeAnswer::node)
                     .toList();
@@ -100,9 +103,9 @@ public class NodePages {
         /** Objects that the loss of one node would take, as far as it is known. */
         public Optional<String> single() {
             return Optional.ofNullable(cluster.repair()).filter(repair -> cluster.nodes().size() > 1
-                    && repair.single() > 0).map(repair -> Words.count(repair.single(), "part") + " of objects, "
-                            + Words.size(repair.singleBytes()) + ", " + (repair.single() == 1 ? "is" : "are")
-                            + " on one node only.");
+                    && repair.single() > 0)
+                    .map(repair -> Words.size(repair.singleBytes()) + " in " + Words.count(repair.single(), "chunk")
+                            + " would not survive the loss of a node.");
         }
 
         public String role(NodeService node) {
@@ -120,6 +123,9 @@ public class NodePages {
         }
 
         public String result(JobAnswer job, NodeRun run) {
+            if (job.job().equals("balance")) {
+                return Words.size(run.count("bytes")) + " moved";
+            }
             String made = Words.count(run.count("made") + run.count("replaced")) + " rebuilt";
             long waiting = run.count("waiting") + run.count("leaving");
             long lost = run.count("lost") + run.count("damaged");

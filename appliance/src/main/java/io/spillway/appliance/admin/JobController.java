@@ -24,18 +24,19 @@ import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.directory.engine.DirectoryEngine;
+import io.spillway.cluster.upkeep.Balancer;
 import io.spillway.cluster.upkeep.Job;
 import io.spillway.cluster.upkeep.Repair;
 import io.spillway.cluster.upkeep.Verification;
 import io.spillway.membership.ClusterMembership;
 import org.jspecify.annotations.Nullable;
 
-/** Repair and verification of files with bytes of objects. */
+/** Repair, scrubbing and balancing of chunks. */
 @Controller("/v1/jobs")
 @Requires(beans = ClusterMembership.class)
 @ExecuteOn(TaskExecutors.BLOCKING)
 class JobController {
-    private static final List<String> JOBS = List.of(Repair.NAME, Verification.NAME);
+    private static final List<String> JOBS = List.of(Repair.NAME, Verification.NAME, Balancer.NAME);
 
     private final ClusterMembership nodes;
 
@@ -55,7 +56,7 @@ class JobController {
         Map<NodeId, Job.Progress> runs = new HashMap<>(Job.progress(directory, name));
         // Of this node it is known to the second.
         runs.put(nodes.self(),
-                name.equals(Repair.NAME) ? own.repair().progress() : own.verification().progress());
+                own.jobs().get(name));
         Job.Order order = Job.order(directory, name);
         return new JobAnswer(name, order.isPaused(), order.bytesPerSecond(), runs.entrySet().stream()
                 .filter(run -> !run.getValue().reason().isEmpty() && !own.conscience().isGone(run.getKey()))
@@ -70,11 +71,11 @@ class JobController {
     JobAnswer order(@PathVariable String name, @Body Wish wish) throws ObjectStoreException {
         if (!JOBS.contains(name)) {
             throw new HttpStatusException(HttpStatus.NOT_FOUND,
-                    "there is no job " + name + "; there are " + String.join(" and ", JOBS));
+                    "there is no job " + name + "; there are " + String.join(", ", JOBS));
         }
         if (wish.bytesPerSecond() != null && wish.bytesPerSecond() < 0) {
             throw new HttpStatusException(HttpStatus.BAD_REQUEST,
-                    "bytesPerSecond is " + wish.bytesPerSecond() + "; write 0 for no limit, or more");
+                    "bytesPerSecond is " + wish.bytesPerSecond() + "; write 0 for the default, or more");
         }
         DirectoryEngine directory = nodes.cluster().directory();
         Job.Order now = Job.order(directory, name);

@@ -182,8 +182,12 @@ public class PlacementController {
     }
 
     private static List<PlacementAnswer.Chunk> chunks(List<ChunkReplica> replicas) {
-        return replicas.stream().map(replica -> new PlacementAnswer.Chunk(replica.chunk().toString(),
-                replica.node().toString(), replica.volume().toString())).toList();
+        return replicas.stream().filter(ChunkReplica::isMade)
+                .map(replica -> new PlacementAnswer.Chunk(replica.chunk().toString(),
+                        replica.node().toString(), replica.volume().toString(),
+                        replica.fragment().map(fragment -> fragment.code().toString()).orElse(null),
+                        replica.fragment().map(Location.Fragment::index).orElse(null)))
+                .toList();
     }
 
     private PlacementAnswer.Remote remote(RemoteCopy copy) {

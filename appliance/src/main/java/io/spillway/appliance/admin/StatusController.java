@@ -12,6 +12,7 @@ import io.micronaut.http.annotation.Controller;
 import io.micronaut.http.annotation.Get;
 import io.micronaut.scheduling.TaskExecutors;
 import io.micronaut.scheduling.annotation.ExecuteOn;
+import io.spillway.admin.RedundancyAnswer;
 import io.spillway.admin.StatusAnswer;
 import io.spillway.admin.StatusAnswer.Account;
 import io.spillway.admin.StatusAnswer.Target;
@@ -94,6 +95,10 @@ public class StatusController {
                 targets.list().stream().map(target -> target(target, count, today, alarms)).toList(),
                 count.map(counted -> counted.of(MeteredTransitions.HERE).moving()).orElse(0L),
                 today.getOrDefault(MeteredTransitions.HERE, Moves.NONE).recalled(),
+                status.tolerance()
+                        .map(now -> new RedundancyAnswer(now.volumes(), now.nodes(), now.objectBytes(),
+                                now.storedBytes(), now.degraded(), now.misplaced()))
+                        .orElse(null),
                 Stream.of(unconfirmed(),
                         count.stream().filter(counted -> counted.lostObjects() > 0).map(StatusController::lost),
                         status.damages().stream().map(damage -> new StatusAnswer.Warning(damage.subject(),

@@ -236,7 +236,8 @@ final class ExplainCommand implements Callable<Integer> {
                 continue;
             }
             for (PlacementAnswer.Chunk chunk : metachunk.chunks()) {
-                chunks.add(metachunk.offset(), metachunk.length(), "volume " + chunk.volume());
+                chunks.add(metachunk.offset(), metachunk.length(), "volume " + chunk.volume()
+                        + (chunk.code() == null ? "" : ", " + chunk.code() + " #" + chunk.fragment()));
             }
             if (metachunk.inline()) {
                 chunks.add(metachunk.offset(), metachunk.length(), "directory");

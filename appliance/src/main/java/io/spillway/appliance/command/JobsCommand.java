@@ -17,9 +17,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "jobs", description = {"Shows and controls the background repair and scrub jobs.",
-        "\"repair\" rebuilds missing replicas and moves misplaced ones.",
-        "\"verify\" scrubs every chunk, by default monthly, and replaces damaged ones."}, synopsisSubcommandLabel = "[pause | resume | pace]", footer = {
+@Command(name = "jobs", description = {"Shows and controls the background repair, scrub and balance jobs.",
+        "\"repair\" rebuilds missing replicas and fragments, and moves misplaced ones.",
+        "\"verify\" scrubs every chunk, by default monthly, and replaces damaged ones.",
+        "\"balance\" fills new disks and nodes, by default at 50 MiB/s."}, synopsisSubcommandLabel = "[pause | resume | pace]", footer = {
                 "%nExamples:", "  spillway jobs", "  spillway jobs pause repair", "  spillway jobs pace repair 20MiB"})
 final class JobsCommand implements Callable<Integer> {
     /** Enough to tell nodes apart. */
@@ -46,7 +47,7 @@ final class JobsCommand implements Callable<Integer> {
     }
 
     private static String text(List<JobAnswer> jobs) {
-        TextTable table = new TextTable("JOB", "NODE", "STATE", "SEEN", "MADE ANEW", "WAITING", "LOST");
+        TextTable table = new TextTable("JOB", "NODE", "STATE", "SEEN", "WRITTEN", "WAITING", "LOST");
         for (JobAnswer job : jobs) {
             String limit = job.bytesPerSecond() == 0 ? "" : ", at " + new DataSize(job.bytesPerSecond()) + "/s";
             if (job.runs().isEmpty()) {
@@ -65,25 +66,27 @@ final class JobsCommand implements Callable<Integer> {
 
     @Command(name = "pause", description = "Pauses a job on all nodes.", footer = {"%nExample:",
             "  spillway jobs pause repair"})
-    int pause(@Parameters(paramLabel = "JOB", description = "repair or verify") String job,
+    int pause(@Parameters(paramLabel = "JOB", description = "repair, verify or balance") String job,
             @Mixin ApplianceOptions appliance) throws Exception {
-        return order(job, Map.of("paused", true), appliance, job + " rests until: spillway jobs resume " + job);
+        return order(job, Map.of("paused", true), appliance, job + " is paused until: spillway jobs resume " + job);
     }
 
     @Command(name = "resume", description = "Resumes a paused job.", footer = {"%nExample:",
             "  spillway jobs resume repair"})
-    int resume(@Parameters(paramLabel = "JOB", description = "repair or verify") String job,
+    int resume(@Parameters(paramLabel = "JOB", description = "repair, verify or balance") String job,
             @Mixin ApplianceOptions appliance) throws Exception {
         return order(job, Map.of("paused", false), appliance, job + " is resumed");
     }
 
     @Command(name = "pace", description = "Sets a job's read rate limit, in bytes per second on each node.", footer = {
             "%nExample:", "  spillway jobs pace repair 20MiB"})
-    int pace(@Parameters(paramLabel = "JOB", description = "repair or verify") String job,
-            @Parameters(paramLabel = "BYTES", converter = BillOptions.SizeConverter.class, description = "Such as 20MiB; 0B for no limit.") DataSize pace,
+    int pace(@Parameters(paramLabel = "JOB", description = "repair, verify or balance") String job,
+            @Parameters(paramLabel = "BYTES", converter = BillOptions.SizeConverter.class, description = "Such as 20MiB; 0B for the job's default.") DataSize pace,
             @Mixin ApplianceOptions appliance) throws Exception {
         return order(job, Map.of("bytesPerSecond", pace.bytes()), appliance,
-                job + (pace.bytes() == 0 ? " has no limit" : " reads at most " + pace + " a second on each node"));
+                job + (pace.bytes() == 0
+                        ? " runs at its default rate"
+                        : " reads at most " + pace + " a second on each node"));
     }
 
     private int order(String job, Map<String, Object> order, ApplianceOptions appliance, String done)

@@ -94,6 +94,9 @@ final class StatusCommand implements Callable<Integer> {
         long bytes = status.accounts().stream().mapToLong(Account::bytes).sum();
         StringBuilder text = new StringBuilder("%s with %s, of which %s are here%n".formatted(count(objects, "object"),
                 new DataSize(bytes), new DataSize(status.bytesHere())));
+        if (status.redundancy() != null) {
+            status.redundancy().summary().forEach(line -> text.append(line).append('\n'));
+        }
         TextTable volumes = new TextTable("VOLUME", "SCORE", "FREE", "CAPACITY", "STATE");
         for (Volume volume : status.volumes()) {
             volumes.add(volume.volume(), volume.score(), new DataSize(volume.freeBytes()),

@@ -26,7 +26,7 @@ public record Configuration(NodeConfiguration node, StoreConfiguration store, Ti
             if (policy.security().volumes() > volumes && node.cluster().isEmpty() && bootstrap.peers().isEmpty()
                     && !policy.equals(StoragePolicies.builtIn().get(name))) {
                 throw new IllegalArgumentException(
-                        "%s%s is %s, and there %s; name more volumes, or fewer copies".formatted(
+                        "%s%s is %s, and there %s; name more volumes, or fewer copies or fragments".formatted(
                                 Keys.STORAGE_POLICIES.prefix(), name, policy,
                                 volumes == 1 ? "is 1 volume" : "are " + volumes + " volumes"));
             }

@@ -34,8 +34,9 @@ final class Keys {
     static final Key<StoragePolicy> STORAGE_POLICIES = new Key<>("storage-policies.NAME", FAMILY,
             ValueType.STORAGE_POLICY,
             "single: copies(1), double: copies(2)",
-            "The replicas of the storage policy NAME: copies(N), each on a different volume and, in a"
-                    + " cluster, a different node. \"copies(2) on flash or disk, at most 1 a rack\" uses the first"
+            "The storage policy NAME: copies(N), each on a different volume and, in a cluster, a different node;"
+                    + " or erasure(K+M), K data and M parity fragments on different volumes."
+                    + " \"copies(2) on flash or disk, at most 1 a rack\" uses the first"
                     + " device class with free space, in two racks.");
     static final Key<Optional<String>> DEFAULT_STORAGE_POLICY = new Key<>("storage-policy.default", SINGLE,
             ValueType.optional(ValueType.text("name", ".+", "write the name of one of the storage-policies")), "",

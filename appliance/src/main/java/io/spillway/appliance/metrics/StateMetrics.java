@@ -149,6 +149,13 @@ public final class StateMetrics {
             gauge("node.score", "Score of a node: 100 is best, and an unreachable node has 0.", nodes);
             gauge("volume.capacity.bytes", "Size of the file system of a volume.", capacity);
             gauge("volume.free.bytes", "Free space on a volume for new objects.", free);
+            gauge("tolerated.failures", "How many more volumes, or nodes, the least protected object survives.",
+                    status.tolerance().map(now -> Map.<Tags, Number>of(Tags.of("of", "volumes"), now.volumes(),
+                            Tags.of("of", "nodes"), now.nodes())).orElse(Map.of()));
+            gauge("storage.overhead", "Bytes of copies and fragments per byte of object in chunk files.",
+                    status.tolerance().map(
+                            now -> Map.<Tags, Number>of(Tags.empty(), (double) now.storedBytes() / now.objectBytes()))
+                            .orElse(Map.of()));
             List<AccountUsage> accounts = status.accounts();
             gauge("accounts", "Accounts that own buckets.", one(accounts.size()));
             gauge("buckets", "Buckets of all accounts.",

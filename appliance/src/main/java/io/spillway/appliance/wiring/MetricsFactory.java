@@ -15,8 +15,6 @@ import io.spillway.appliance.transfer.TransferRequests;
 import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.api.view.ClusterView;
 import io.spillway.cluster.directory.engine.DirectoryEngine;
-import io.spillway.cluster.upkeep.Repair;
-import io.spillway.cluster.upkeep.Verification;
 import io.spillway.notifications.Webhooks;
 import io.spillway.replication.SitePair;
 import io.spillway.tier.engine.TieringEngine;
@@ -51,8 +49,7 @@ final class MetricsFactory {
         return shutdown.add("metrics",
                 new Metrics(new StateMetrics.Sources(view, directory.garbage(), targets, policies, engine, moves,
                         statistics, backups, webhooks, transfers.jobs(),
-                        () -> Map.of(Repair.NAME, cluster.repair().progress(), Verification.NAME,
-                                cluster.verification().progress()),
+                        cluster::jobs,
                         certificates(), configuration.node().data().resolve(NodeFolders.DIRECTORY), logs::dropped,
                         pair::lag, directory.levels(), clock)));
     }

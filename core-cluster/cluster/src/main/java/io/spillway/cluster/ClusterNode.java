@@ -9,6 +9,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -44,6 +45,7 @@ import io.spillway.cluster.conscience.NodeFacts;
 import io.spillway.cluster.directory.engine.DirectoryEngine;
 import io.spillway.cluster.directory.engine.GroupMember;
 import io.spillway.cluster.directory.rebuild.RestoredMark;
+import io.spillway.cluster.erasure.StripeBuffers;
 import io.spillway.cluster.link.NodeCall;
 import io.spillway.cluster.store.ArrivingChunks;
 import io.spillway.cluster.store.ClusterObjectStore;
@@ -53,6 +55,8 @@ import io.spillway.cluster.store.OpenReads;
 import io.spillway.cluster.store.ReadNotes;
 import io.spillway.cluster.store.RecalledChunks;
 import io.spillway.cluster.store.StoreSettings;
+import io.spillway.cluster.upkeep.Balancer;
+import io.spillway.cluster.upkeep.Job;
 import io.spillway.cluster.upkeep.LocalCollector;
 import io.spillway.cluster.upkeep.Marks;
 import io.spillway.cluster.upkeep.OrphanSweep;
@@ -74,6 +78,7 @@ public final class ClusterNode implements AutoCloseable {
     public static final Duration COLLECT_EVERY = Duration.ofSeconds(10);
     /** Looks whether there is anything to do. */
     private static final Duration REPAIR_EVERY = Duration.ofSeconds(2);
+    private static final Duration BALANCE_EVERY = Duration.ofSeconds(30);
     private static final Duration VERIFY_EVERY = Duration.ofMinutes(1);
     private static final Duration DOUBTS_EVERY = Duration.ofSeconds(10);
     private static final Duration FORGET_EVERY = Duration.ofMinutes(1);
@@ -93,6 +98,7 @@ public final class ClusterNode implements AutoCloseable {
     private final LocalChunks localChunks;
     private final LocalCollector collector;
     private final Repair repair;
+    private final Balancer balancer;
     private final Verification verification;
     private final ArrivingChunks arriving;
     private final OpenReads reads = new OpenReads();
@@ -172,7 +178,8 @@ public final class ClusterNode implements AutoCloseable {
         ReadNotes notes = new ReadNotes(around.clock());
         StoreSettings settings = new StoreSettings(configuration.identity().node(), storage.metachunkBytes(),
                 storage.inlineBytes(), storage.policies(), storage.graces(), storage.longestRetention(), readBuffers,
-                new BlockBuffers(configuration.profile().writeBuffers(), BUFFER_PATIENCE));
+                new BlockBuffers(configuration.profile().writeBuffers(), BUFFER_PATIENCE),
+                new StripeBuffers(configuration.profile().readBuffers(), BUFFER_PATIENCE));
         clients = new ClientUse(around.authoriser());
         collector = new LocalCollector(directory.garbage(), new LocalReplicas(conscience), this::openReads,
                 clients::isRecent,
@@ -182,6 +189,7 @@ public final class ClusterNode implements AutoCloseable {
         conscience.marked(Marks.of(directory));
         NodeId self = configuration.identity().node();
         repair = new Repair(directory, conscience, storage.policies(), self, around.clock(), around.random());
+        balancer = new Balancer(directory, conscience, storage.policies(), self, around.clock(), around.random());
         verification = new Verification(directory, conscience, repair, self, services.verifyEvery(), around.clock());
         store = new ClusterObjectStore(local, new QuotaCheck(clients, directory, collector::stillRead),
                 notes);
@@ -193,6 +201,7 @@ public final class ClusterNode implements AutoCloseable {
         closing.opened(() -> PeriodicTask.drain(tasks, STOP_TIMEOUT));
         tasks.forEach(PeriodicTask::start);
         closing.opened(repair);
+        closing.opened(balancer);
         closing.opened(verification);
     }
 
@@ -244,6 +253,8 @@ public final class ClusterNode implements AutoCloseable {
         OrphanSweep sweep = new OrphanSweep(directory, storage.orphanAge(), restored);
         return List.of(PeriodicTask.diskBound("note reads", NOTES_EVERY, () -> notes.flush(directory)),
                 PeriodicTask.diskBound(Repair.NAME, REPAIR_EVERY, repair::runIfDue),
+                onLeader("index chunks", BALANCE_EVERY, repair::indexBuckets),
+                PeriodicTask.diskBound(Balancer.NAME, BALANCE_EVERY, balancer::runIfDue),
                 PeriodicTask.diskBound(Verification.NAME, VERIFY_EVERY, verification::runIfDue),
                 onLeader("collect garbage", COLLECT_EVERY, collector::run),
                 PeriodicTask.diskBound("replace damaged copies", DOUBTS_EVERY, verification::lookAtDoubts),
@@ -306,6 +317,15 @@ public final class ClusterNode implements AutoCloseable {
     /** Makes copies that are missing, and moves those that are in the wrong place. */
     public Repair repair() {
         return repair;
+    }
+
+    /** The progress of this node's background jobs, by name, in the order in which they are shown. */
+    public Map<String, Job.Progress> jobs() {
+        Map<String, Job.Progress> jobs = new LinkedHashMap<>();
+        jobs.put(Repair.NAME, repair.progress());
+        jobs.put(Verification.NAME, verification.progress());
+        jobs.put(Balancer.NAME, balancer.progress());
+        return jobs;
     }
 
     /** Reads all chunk files in turn. */

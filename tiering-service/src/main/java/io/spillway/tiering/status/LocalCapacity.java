@@ -1,10 +1,10 @@
 package io.spillway.tiering.status;
 
 import java.util.List;
-import java.util.Optional;
 
 import io.spillway.cluster.conscience.Conscience;
 import io.spillway.cluster.conscience.Conscience.VolumeScore;
+import io.spillway.cluster.placement.DataSecurity;
 import io.spillway.cluster.placement.StoragePolicies;
 import io.spillway.policy.fact.PoolUse;
 
@@ -19,9 +19,9 @@ public record LocalCapacity(Conscience conscience, StoragePolicies policies) {
 
     /** Returns the object bytes that fit under the default storage policy. */
     public PoolUse usable() {
-        int copies = Optional.ofNullable(policies.policies().get(policies.standard(conscience.nodes())))
-                .map(policy -> policy.security().volumes()).orElse(1);
+        DataSecurity security = policies.find(policies.standard(conscience.nodes())).orElseThrow().security();
         PoolUse raw = raw();
-        return new PoolUse(raw.total() / copies, raw.free() / copies);
+        return new PoolUse(raw.total() / security.volumes() * security.needed(),
+                raw.free() / security.volumes() * security.needed());
     }
 }

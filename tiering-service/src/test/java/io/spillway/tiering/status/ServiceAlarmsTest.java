@@ -2,6 +2,7 @@ package io.spillway.tiering.status;
 
 import java.time.Clock;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 
 import io.spillway.cluster.api.name.ClusterId;
@@ -25,7 +26,7 @@ class ServiceAlarmsTest {
 
     private void look(List<NodeReport> nodes, VolumeReport... volumes) {
         ServiceAlarms.look(new ClusterStatus(new ClusterId(new UUID(0, 0)), new StoragePolicyName("twice"), List.of(),
-                List.of(volumes), nodes, true, List.of()), alarms);
+                List.of(volumes), nodes, true, List.of(), Optional.empty()), alarms);
     }
 
     private static NodeReport well(int node) {

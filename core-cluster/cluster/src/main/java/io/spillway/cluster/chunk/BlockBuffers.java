@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * A bounded pool of direct buffers of one block each. Direct memory is slow to make and returned to the system late,
@@ -24,24 +25,37 @@ public final class BlockBuffers {
      * @param patience how long a caller waits for one
      */
     public BlockBuffers(int bound, Duration patience) {
-        permits = new Semaphore(bound);
+        permits = new Semaphore(bound, true);
         this.patience = patience;
     }
 
     /** An empty buffer, or none if all were in use for too long. To be given back once. */
     public Optional<ByteBuffer> take() {
-        try {
-            if (!permits.tryAcquire(patience.toNanos(), TimeUnit.NANOSECONDS)) {
-                return Optional.empty();
-            }
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-            return Optional.empty();
-        }
-        return Optional.of(keptOrNew());
+        return acquire(1) ? Optional.of(keptOrNew()) : Optional.empty();
     }
 
-    /** The same without waiting. */
+    /** Takes all or none, so that callers who need several do not starve each other. */
+    public Optional<ByteBuffer[]> take(int count) {
+        return acquire(count)
+                ? Optional.of(Stream.generate(this::keptOrNew).limit(count).toArray(ByteBuffer[]::new))
+                : Optional.empty();
+    }
+
+    private boolean acquire(int count) {
+        try {
+            return permits.tryAcquire(count, patience.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+    }
+
+    /** Replaces a buffer that a hanging read may still write to. The caller leaves that one to the garbage collector. */
+    public ByteBuffer replaceAbandoned() {
+        return keptOrNew();
+    }
+
+    /** An empty buffer, without waiting. */
     public Optional<ByteBuffer> takeIfFree() {
         return permits.tryAcquire() ? Optional.of(keptOrNew()) : Optional.empty();
     }

@@ -2,7 +2,10 @@ package io.spillway.cluster.chunk;
 
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.stream.IntStream;
 import java.util.zip.CRC32C;
+
+import io.spillway.cluster.api.location.Location.Fragment;
 
 /** CRC32C of each block of {@value #BLOCK_BYTES} bytes of a chunk; the last block may be short. */
 public final class BlockChecksums {
@@ -34,6 +37,15 @@ public final class BlockChecksums {
         ByteBuffer bytes = ByteBuffer.allocate(values.length * Integer.BYTES);
         bytes.asIntBuffer().put(values);
         return bytes.array();
+    }
+
+    /** The checksums of a fragment of the metachunk that has these. */
+    BlockChecksums of(Fragment fragment) {
+        int data = fragment.code().data();
+        return new BlockChecksums(fragment.index() < data
+                ? IntStream.iterate(fragment.index(), block -> block < values.length, block -> block + data)
+                        .map(block -> values[block]).toArray()
+                : fragment.checksums().stream().mapToInt(Integer::intValue).toArray());
     }
 
     public int count() {

@@ -6,6 +6,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.location.Location.ChunkReplica;
+import io.spillway.cluster.api.location.Location.Fragment;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
@@ -19,6 +21,16 @@ public record ChunkDescription(ChunkOwner owner, ChunkPosition position, Storage
         ChunkDigest digest, Provenance provenance) {
     public ChunkDescription(ChunkOwner owner, ChunkPosition position, StoragePolicyName policy, ChunkDigest digest) {
         this(owner, position, policy, digest, Provenance.NONE);
+    }
+
+    /** Describes one file of the metachunk that this describes as a whole. */
+    public ChunkDescription of(ChunkReplica file) {
+        SortedMap<String, String> lines = new TreeMap<>(provenance.lines());
+        lines.compute("code",
+                (_, _) -> file.fragment().map(fragment -> fragment.code() + "/" + digest.length()).orElse(null));
+        return new ChunkDescription(owner, new ChunkPosition(position.part(), position.metachunk(),
+                file.fragment().stream().mapToInt(Fragment::index).findFirst()), policy, digest.of(file),
+                new Provenance(lines));
     }
 
     /**
@@ -66,7 +78,7 @@ public record ChunkDescription(ChunkOwner owner, ChunkPosition position, Storage
      *
      * @param part the part's number in a multipart object; 0 in any other
      * @param metachunk counted from 0 in the object or part
-     * @param fragment which piece of an erasure code it is, from 0; empty for a whole copy, which is all that is written so far
+     * @param fragment which piece of an erasure code it is, from 0; empty for a whole copy
      */
     public record ChunkPosition(int part, int metachunk, OptionalInt fragment) {
         /** Of a whole copy. */
@@ -93,6 +105,14 @@ public record ChunkDescription(ChunkOwner owner, ChunkPosition position, Storage
                 throw new IllegalArgumentException(
                         length + " bytes have " + BlockChecksums.blocksOf(length) + " blocks, not " + blocks.count());
             }
+        }
+
+        /** The digest of one file of the metachunk that has this digest. */
+        public ChunkDigest of(ChunkReplica file) {
+            return file.fragment()
+                    .map(fragment -> new ChunkDigest(fragment.code().fragmentLength(length, fragment.index()),
+                            blocks.of(fragment)))
+                    .orElse(this);
         }
     }
 }

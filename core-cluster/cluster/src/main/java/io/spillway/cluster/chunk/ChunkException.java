@@ -21,6 +21,11 @@ public abstract sealed class ChunkException extends Exception {
         return Objects.requireNonNull(super.getMessage());
     }
 
+    /** Whether the chunk's bytes are gone, so that a retry cannot help. */
+    public boolean isPermanent() {
+        return this instanceof NoSuchChunk || this instanceof CorruptChunk || this instanceof VolumeLost;
+    }
+
     /** The volume works and does not hold this chunk. */
     public static final class NoSuchChunk extends ChunkException {
         public NoSuchChunk(VolumeId volume, ChunkId chunk) {
@@ -71,7 +76,8 @@ public abstract sealed class ChunkException extends Exception {
     /** The volume is given up: it was not there any more when the node was restored. */
     public static final class VolumeLost extends ChunkException {
         public VolumeLost(VolumeId volume) {
-            super("volume " + volume + " was lost with the former node, which was restored from backups;"
+            super("volume " + volume
+                    + " was declared lost, or was lost with the former node, which was restored from backups;"
                     + " if the volume is found, configure it again");
         }
     }

@@ -28,6 +28,7 @@ import io.spillway.cluster.api.location.Location;
 import io.spillway.cluster.api.location.Location.ChunkReplica;
 import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.name.VolumeId;
+import io.spillway.cluster.chunk.ChunkException;
 import io.spillway.cluster.chunk.ChunkVolume;
 import io.spillway.cluster.chunk.ChunkVolume.VolumeStatus;
 import io.spillway.cluster.conscience.Scoring.Score;
@@ -60,6 +61,7 @@ public final class Conscience {
     private final Set<Doubt> doubts = ConcurrentHashMap.newKeySet();
     private Instant asked = Instant.MIN;
     private List<VolumeScore> scores = List.of();
+    private Map<VolumeId, VolumeScore> scoresById = Map.of();
     private List<NodeScore> nodeScores = List.of();
 
     public Conscience(Collection<? extends ChunkVolume> volumes, InstantSource clock) {
@@ -184,8 +186,8 @@ public final class Conscience {
 
     /** Whether a copy's volume is known, and not fenced. */
     public boolean isReadable(ChunkReplica replica) {
-        return scores().stream().anyMatch(score -> score.volume().id().equals(replica.volume())
-                && !(score.status().state() instanceof VolumeStatus.State.Fenced));
+        return scoreOf(replica.volume()).filter(score -> !(score.status().state() instanceof VolumeStatus.State.Fenced))
+                .isPresent();
     }
 
     /** Which volumes such a node has is not known here yet. */
@@ -221,14 +223,23 @@ public final class Conscience {
         return Optional.ofNullable(volumes.get(id)).map(record -> record.volume);
     }
 
+    /** The volume of a chunk file, or the reason why it cannot be reached. */
+    public ChunkVolume volumeOf(ChunkReplica file) throws ChunkException {
+        VolumeId id = file.volume();
+        return volume(id).orElseThrow(() -> isLost(id)
+                ? new ChunkException.VolumeLost(id)
+                : new ChunkException.VolumeFailed(id,
+                        "no node has it now; start its node, or configure it there again"));
+    }
+
     /** Copies on this node first, then those that are best to read from. */
     public List<ChunkReplica> nearestFirst(List<ChunkReplica> replicas) {
         if (replicas.size() < 2 || nodes.isEmpty()) {
             return replicas;
         }
         Map<VolumeId, Integer> order = new HashMap<>();
-        scores().forEach(score -> order.put(score.volume().id(), -score.reading()));
-        own.forEach(volume -> order.put(volume.id(), -MAX - 1));
+        replicas.forEach(replica -> order.put(replica.volume(), scoreOf(replica.volume())
+                .map(score -> isThisNode(score.volume().node()) ? -MAX - 1 : -score.reading()).orElse(1)));
         return replicas.stream().sorted(Comparator.comparing(replica -> order.getOrDefault(replica.volume(), 1)))
                 .toList();
     }
@@ -242,17 +253,16 @@ public final class Conscience {
         return lost.contains(id) && !volumes.containsKey(id);
     }
 
-    /** Whether none of these copies is good or may be so again. What a restore could not bring has a list of its own. */
+    /** Whether too few of a metachunk's files are good or may be so again. What a restore could not bring has a list of its own. */
     public boolean areAllLost(List<ChunkReplica> replicas) {
-        return replicas.stream().noneMatch(
-                copy -> isGood(copy) || mayReturn(copy) || wentBeforeRestore(copy.volume()));
+        return !new Location.Local(replicas)
+                .survivesOn(copy -> isGood(copy) || mayReturn(copy) || wentBeforeRestore(copy.volume()));
     }
 
     /** Whether bytes were at this place alone, and went with a node that was restored without them. */
     public boolean isLost(Location location) {
         return switch (location) {
-            case Location.Local(List<ChunkReplica> replicas) ->
-                replicas.stream().map(ChunkReplica::volume).allMatch(this::isLost);
+            case Location.Local local -> !local.survivesOn(file -> !isLost(file.volume()));
             case Location.Inline(InlineBytes bytes) -> bytes.length() == 0;
             case Location.Both _,Location.Remote _ -> false;
         };
@@ -269,6 +279,16 @@ public final class Conscience {
             refresh(now);
         }
         return scores;
+    }
+
+    /** Empty if the volume is unknown. */
+    public synchronized Optional<VolumeScore> scoreOf(VolumeId volume) {
+        List<VolumeScore> _ = scores();
+        return Optional.ofNullable(scoresById.get(volume));
+    }
+
+    public boolean isThisNode(NodeId node) {
+        return !own.isEmpty() && own.getFirst().node().equals(node);
     }
 
     /** All nodes with their scores of the last second. */
@@ -321,6 +341,7 @@ public final class Conscience {
         volumes.values().forEach(record -> Optional.ofNullable(byNode.get(record.volume.node()))
                 .ifPresent(node -> fresh.add(record.score(node, mark(record.volume.id()), scoring, now))));
         scores = List.copyOf(fresh);
+        scoresById = fresh.stream().collect(Collectors.toMap(score -> score.volume().id(), score -> score));
         failed = volumes.values().stream().filter(record -> record.hasFailed).map(record -> record.volume.id())
                 .collect(Collectors.toUnmodifiableSet());
         nodeScores = List.copyOf(byNode.values());

@@ -554,4 +554,12 @@ public sealed interface ContainerCommand extends Command {
             return FormatLevel.V24;
         }
     }
+
+    /** Adds a page of older metachunks to the reverse directory. Answers {@link Outcome.Moved} with their number, 0 at the end. */
+    record IndexChunks(ContainerRef container) implements ContainerCommand {
+        @Override
+        public FormatLevel minimumLevel() {
+            return FormatLevel.V24;
+        }
+    }
 }

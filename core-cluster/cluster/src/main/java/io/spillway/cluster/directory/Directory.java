@@ -3,6 +3,7 @@ package io.spillway.cluster.directory;
 import java.time.Duration;
 
 import io.spillway.cluster.api.change.Origin;
+import io.spillway.cluster.api.format.FormatLevels;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.HexId;
 
@@ -44,6 +45,9 @@ public interface Directory extends ContainerEntries, ContainerRows {
     default long registryChanges() {
         return 0;
     }
+
+    /** The format level in force. */
+    FormatLevels levels();
 
     /** Whether an operator has added a webhook of this name for the account, or for all. */
     boolean hasWebhook(AccountName account, String name);

@@ -1,5 +1,8 @@
 package io.spillway.cluster.placement;
 
+import java.util.Optional;
+
+import io.spillway.cluster.api.location.ErasureCode;
 /** What is made of a metachunk so that it outlives a volume. */
 public sealed interface DataSecurity {
     /** How many volumes a metachunk needs. */
@@ -7,6 +10,21 @@ public sealed interface DataSecurity {
 
     /** How many of them are enough for a write when others are away. What is missing is made up for later. */
     int least();
+
+    /** Empty for whole copies. */
+    default Optional<ErasureCode> code() {
+        return this instanceof Erasure(ErasureCode code) ? Optional.of(code) : Optional.empty();
+    }
+
+    /** How many of the files a reader needs. */
+    default int needed() {
+        return code().map(ErasureCode::data).orElse(1);
+    }
+
+    /** The most files that one of several nodes should hold. */
+    default int perNode() {
+        return code().map(ErasureCode::parity).orElse(1);
+    }
 
     /** The same bytes on this many distinct volumes. */
     record Copies(int count) implements DataSecurity {
@@ -34,6 +52,24 @@ public sealed interface DataSecurity {
         @Override
         public String toString() {
             return "copies(" + count + ")";
+        }
+    }
+
+    /** Data and parity fragments, each on its own volume. */
+    record Erasure(ErasureCode erasure) implements DataSecurity {
+        @Override
+        public int volumes() {
+            return erasure.fragments();
+        }
+
+        @Override
+        public int least() {
+            return erasure.data() + 1;
+        }
+
+        @Override
+        public String toString() {
+            return "erasure(" + erasure + ")";
         }
     }
 }

@@ -2,13 +2,17 @@ package io.spillway.cluster.placement;
 
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 
 import io.spillway.cluster.api.location.Location.ChunkReplica;
+import io.spillway.cluster.api.location.Redundancy;
+import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.name.VolumeId;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.chunk.ChunkVolume;
@@ -16,11 +20,15 @@ import io.spillway.cluster.conscience.Conscience;
 import io.spillway.cluster.conscience.Conscience.VolumeScore;
 
 /**
- * Chooses volumes for the copies of a metachunk: distinct ones, at random, each as likely as its score. Where there are several
- * nodes, each copy is on another one.
+ * Chooses distinct volumes for the files of a metachunk, at random and weighted by score. Among several nodes, each
+ * holds at most one copy, or as many fragments as the code has parity fragments; fragments spread over as many nodes
+ * as possible.
  */
 public final class Placement {
     private static final Duration RETRY_AFTER = Duration.ofSeconds(2);
+
+    /** A write keeps one copy on its own node while that scores nearly as well as the best, which saves a transfer. */
+    private static final int LOCAL_MARGIN = 2;
 
     private final Conscience conscience;
     private final RandomGenerator random;
@@ -40,8 +48,9 @@ public final class Placement {
      */
     public List<ChunkVolume> place(StoragePolicy policy, Set<VolumeId> avoided) throws ObjectStoreException {
         Places places = new Places(policy);
+        places.prefersLocal = policy.security().volumes() > 1;
         int wanted = policy.security().volumes();
-        places.choose(wanted, avoided);
+        places.choose(avoided);
         boolean apart = conscience.nodes() > 1;
         int least = apart ? policy.security().least() : wanted;
         if (places.chosen.size() < least) {
@@ -57,11 +66,27 @@ public final class Placement {
                     + " of them qualify. Free space on them, repair them, or add volumes"
                     + (policy.spread().isPresent() ? "; cluster.location says where a node is" : ""));
         }
-        return places.chosen.stream().map(VolumeScore::volume).toList();
+        return places.volumesFrom(0);
+    }
+
+    /** As many volumes as the policy wants, or as many as qualify. */
+    public List<ChunkVolume> choose(StoragePolicy policy, Set<VolumeId> avoided) {
+        Places places = new Places(policy);
+        places.choose(avoided);
+        return places.volumesFrom(0);
+    }
+
+    /** Whether a write may be acknowledged with files on only these volumes. Fragments must survive one more volume or node failure. */
+    public boolean isEnough(DataSecurity security, List<ChunkVolume> volumes) {
+        if (security.code().isEmpty()) {
+            return volumes.size() >= (conscience.nodes() > 1 ? security.least() : security.volumes());
+        }
+        return volumes.size() >= security.least() && (conscience.nodes() == 1
+                || Redundancy.of(security.needed(), volumes.stream().map(ChunkVolume::node).toList()).nodes() > 0);
     }
 
     /**
-     * Where the copies of a metachunk are to be from now on.
+     * Where the files of a metachunk are to be from now on.
      *
      * @param staying those that are there already
      * @param fresh volumes for those that are to be made
@@ -69,94 +94,129 @@ public final class Placement {
     public record Arrangement(List<ChunkReplica> staying, List<ChunkVolume> fresh) {}
 
     /**
-     * Arranges copies anew. One in the wrong place stays as long as there is no better place, but never beside another one on its node.
+     * Rearranges files. A misplaced one stays while there is no better place, except for a second copy on one node. A missing
+     * fragment is rebuilt even on a crowded node, since it still protects against a disk failure.
      *
-     * @param present all good ones
+     * @param present all good files
      * @param leaving those of them that are to go
      */
-    public Arrangement arrange(int count, StoragePolicy policy, List<ChunkReplica> present,
-            List<ChunkReplica> leaving) {
+    public Arrangement arrange(StoragePolicy policy, List<ChunkReplica> present, List<ChunkReplica> leaving,
+            Set<VolumeId> avoided) {
+        boolean coded = policy.security().code().isPresent();
+        Set<VolumeId> excluded = new HashSet<>(avoided);
+        present.forEach(file -> excluded.add(file.volume()));
         Places places = new Places(policy);
-        List<ChunkReplica> staying = new ArrayList<>(
-                places.take(present.stream().filter(copy -> !leaving.contains(copy)).toList(), count));
-        int before = places.chosen.size();
-        places.choose(count, Set.of());
-        List<ChunkVolume> fresh = places.chosen.subList(before, places.chosen.size()).stream()
-                .map(VolumeScore::volume).toList();
+        List<ChunkReplica> staying = places.take(present.stream().filter(file -> !leaving.contains(file)).toList());
+        places.choose(excluded);
+        List<ChunkVolume> fresh = new ArrayList<>(places.volumesFrom(staying.size()));
+
         Places rest = new Places(new StoragePolicy(policy.security(), List.of(), Optional.empty()));
-        rest.chosen.addAll(places.chosen);
-        staying.addAll(rest.take(present.stream().filter(copy -> !staying.contains(copy)).toList(),
-                count - places.chosen.size()));
-        return new Arrangement(List.copyOf(staying), fresh);
+        rest.perNode = coded ? Integer.MAX_VALUE : rest.perNode;
+        places.chosen.forEach(rest::add);
+        staying.addAll(rest.take(present.stream().filter(file -> !staying.contains(file)).toList()));
+        if (coded) {
+            rest.choose(excluded);
+            fresh.addAll(rest.volumesFrom(staying.size() + fresh.size()));
+        }
+        return new Arrangement(List.copyOf(staying), List.copyOf(fresh));
     }
 
-    /** Those of the copies that are where the policy wants them, at most so many. */
-    public List<ChunkReplica> suiting(int count, StoragePolicy policy, List<ChunkReplica> present) {
-        return new Places(policy).take(present, count);
+    /** Whether these are exactly as many files as the policy wants, where it wants them. */
+    public boolean suits(StoragePolicy policy, List<ChunkReplica> files) {
+        return files.size() == policy.security().volumes() && new Places(policy).take(files).size() == files.size();
     }
 
     /** What is chosen for one metachunk. */
     private final class Places {
         private final StoragePolicy policy;
         private final List<VolumeScore> chosen = new ArrayList<>();
+        private final Set<VolumeId> used = new HashSet<>();
+        private final Map<NodeId, Integer> byNode = new HashMap<>();
+        private int perNode;
+        private boolean prefersLocal;
 
         Places(StoragePolicy policy) {
             this.policy = policy;
+            this.perNode = conscience.nodes() > 1 ? policy.security().perNode() : Integer.MAX_VALUE;
         }
 
-        /** Takes so many of the copies that there are, at most, as far as they suit; answers those. */
-        List<ChunkReplica> take(List<ChunkReplica> present, int most) {
+        void add(VolumeScore volume) {
+            chosen.add(volume);
+            used.add(volume.volume().id());
+            byNode.merge(volume.volume().node(), 1, Integer::sum);
+        }
+
+        List<ChunkVolume> volumesFrom(int first) {
+            return chosen.stream().skip(first).map(VolumeScore::volume).toList();
+        }
+
+        /** Takes the files that suit, and returns them. */
+        List<ChunkReplica> take(List<ChunkReplica> present) {
             List<ChunkReplica> taken = new ArrayList<>();
-            for (ChunkReplica replica : present) {
-                if (taken.size() >= most) {
-                    break;
-                }
-                conscience.scores().stream().filter(volume -> volume.volume().id().equals(replica.volume()))
-                        .filter(volume -> policy.slots().isEmpty()
-                                || policy.slots().stream().anyMatch(volume.slots()::contains))
-                        .filter(this::isFree).findFirst().ifPresent(volume -> {
-                            chosen.add(volume);
-                            taken.add(replica);
+            for (ChunkReplica file : present) {
+                conscience.scoreOf(file.volume()).filter(volume -> policy.allows(volume.slots()) && isFree(volume))
+                        .ifPresent(volume -> {
+                            add(volume);
+                            taken.add(file);
                         });
             }
             return taken;
         }
 
-        void choose(int count, Collection<VolumeId> avoided) {
+        void choose(Set<VolumeId> avoided) {
             List<VolumeScore> all = conscience.scores().stream()
                     .filter(volume -> volume.score() > 0 && !avoided.contains(volume.volume().id())).toList();
             if (policy.slots().isEmpty()) {
-                choose(count, all);
+                chooseAmong(all);
             }
-            policy.slots().forEach(slot -> choose(count,
-                    all.stream().filter(volume -> volume.slots().contains(slot)).toList()));
+            policy.slots().forEach(
+                    slot -> chooseAmong(all.stream().filter(volume -> volume.slots().contains(slot)).toList()));
         }
 
-        private void choose(int count, List<VolumeScore> all) {
+        private void chooseAmong(List<VolumeScore> all) {
             List<VolumeScore> candidates = new ArrayList<>(all);
             candidates.removeIf(volume -> !isFree(volume));
-            while (chosen.size() < count && !candidates.isEmpty()) {
-                chosen.add(candidates.remove(draw(candidates)));
+            while (!candidates.isEmpty()) {
+                add(candidates.size() == 1 ? candidates.getFirst() : draw(preferred(candidates)));
                 candidates.removeIf(volume -> !isFree(volume));
             }
         }
 
-        /** Whether another copy may be there, beside those that are chosen. */
+        private List<VolumeScore> preferred(List<VolumeScore> candidates) {
+            if (prefersLocal && chosen.isEmpty()) {
+                List<VolumeScore> local = candidates.stream()
+                        .filter(volume -> conscience.isThisNode(volume.volume().node())).toList();
+                if (!local.isEmpty() && best(local) + LOCAL_MARGIN >= best(candidates)) {
+                    return local;
+                }
+            }
+            int fewest = candidates.stream().mapToInt(this::onNodeOf).min().orElseThrow();
+            return candidates.stream().filter(volume -> onNodeOf(volume) == fewest).toList();
+        }
+
+        private static int best(List<VolumeScore> volumes) {
+            return volumes.stream().mapToInt(VolumeScore::score).max().orElseThrow();
+        }
+
+        private int onNodeOf(VolumeScore volume) {
+            return byNode.getOrDefault(volume.volume().node(), 0);
+        }
+
+        /** Whether another file is wanted, and may be there. */
         private boolean isFree(VolumeScore volume) {
-            return chosen.stream().noneMatch(one -> conscience.nodes() > 1
-                    ? one.volume().node().equals(volume.volume().node())
-                    : one.volume().id().equals(volume.volume().id()))
+            return chosen.size() < policy.security().volumes() && !used.contains(volume.volume().id())
+                    && onNodeOf(volume) < perNode
                     && policy.spread().filter(rule -> chosen.stream().map(one -> one.node().place(rule.level()))
                             .filter(volume.node().place(rule.level())::equals).count() >= rule.most()).isEmpty();
         }
 
-        private int draw(List<VolumeScore> candidates) {
+        private VolumeScore draw(List<VolumeScore> candidates) {
             int rest = random.nextInt(candidates.stream().mapToInt(VolumeScore::score).sum());
             int index = 0;
             while (rest >= candidates.get(index).score()) {
                 rest -= candidates.get(index++).score();
             }
-            return index;
+            return candidates.get(index);
         }
     }
 }

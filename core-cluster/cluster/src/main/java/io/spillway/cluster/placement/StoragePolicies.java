@@ -54,10 +54,14 @@ public record StoragePolicies(Map<StoragePolicyName, StoragePolicy> policies, St
         return nodes >= ENOUGH ? together : standard;
     }
 
-    /** On how many volumes objects are for which nobody names a policy. */
-    public int standardVolumes(int nodes) {
-        return Objects.requireNonNull(policies.get(standard(nodes)), "the standard policy is one of them").security()
-                .volumes();
+    /** The fewest copies of an object for which nobody names a policy. An erasure code as the default converts nothing that exists. */
+    public int standardCopies(int nodes) {
+        DataSecurity security = Objects
+                .requireNonNull(policies.get(standard(nodes)), "the standard policy is one of them").security();
+        if (security.code().isPresent()) {
+            return nodes >= ENOUGH ? 2 : 1;
+        }
+        return security.volumes();
     }
 
     /** The same for the same policies, by which nodes find out whether they have others. */

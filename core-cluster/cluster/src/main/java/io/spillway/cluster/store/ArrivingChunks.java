@@ -79,7 +79,7 @@ public final class ArrivingChunks implements AutoCloseable {
                 throw new ObjectStoreException.Unavailable("too many objects come from the other site at once",
                         Duration.ofSeconds(1));
             }
-            begun.put(place, MetachunkWriter.open(node, policy.policy()));
+            begun.put(place, MetachunkWriter.open(node, policy.policy(), piece.length()));
         }
         long end = piece.at() + bytes.remaining();
         MetachunkWriter writer = begun.get(place);

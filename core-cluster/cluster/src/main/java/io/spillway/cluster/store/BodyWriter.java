@@ -79,8 +79,7 @@ final class BodyWriter {
         }
         ByteBuffer buffer = node.writeBuffer();
         RunningChecksums checksums = new RunningChecksums(order.checksums());
-        try (MetachunkSequence metachunks = new MetachunkSequence(node, order, write,
-                source.length().isPresent() ? order.provenance().withSize(announced) : order.provenance())) {
+        try (MetachunkSequence metachunks = new MetachunkSequence(node, order, write, source.length())) {
             while (fill(source, buffer, metachunks.room())) {
                 requireLength(source, metachunks.length() + buffer.remaining(), order.limit());
                 if (metachunks.length() == 0 && isInline(order, buffer.remaining())) {
@@ -153,7 +152,8 @@ final class BodyWriter {
      */
     private boolean isInline(Order order, int bytes) {
         return bytes <= node.settings().inlineBytes() && order.part() == 0
-                && order.policy().policy().security().volumes() <= node.conscience().nodes()
+                && order.policy().policy().asCopies(node.conscience().nodes()).security().volumes() <= node.conscience()
+                        .nodes()
                 && node.inlineRoom().getAsBoolean();
     }
 

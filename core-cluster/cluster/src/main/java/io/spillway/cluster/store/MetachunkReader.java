@@ -1,18 +1,20 @@
 package io.spillway.cluster.store;
 
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 
+import io.spillway.cluster.api.location.ErasureCode;
 import io.spillway.cluster.api.location.InlineBytes;
+import io.spillway.cluster.api.location.Location;
 import io.spillway.cluster.api.location.Location.ChunkId;
 import io.spillway.cluster.api.location.Location.ChunkReplica;
 import io.spillway.cluster.api.location.Location.RemoteCopy;
 import io.spillway.cluster.api.location.RemoteChunks;
-import io.spillway.cluster.api.name.VolumeId;
 import io.spillway.cluster.api.object.ObjectContent.ByteRange;
 import io.spillway.cluster.api.object.ObjectContent.FileStretch;
 import io.spillway.cluster.api.object.ObjectStoreException;
@@ -22,6 +24,7 @@ import io.spillway.cluster.chunk.ChunkException;
 import io.spillway.cluster.chunk.ChunkReader;
 import io.spillway.cluster.chunk.ChunkVolume;
 import io.spillway.cluster.directory.Metachunk;
+import io.spillway.cluster.erasure.FragmentReader;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,9 +64,39 @@ final class MetachunkReader implements AutoCloseable {
         Optional<InlineBytes> kept = LocalReplicas.inlineOf(metachunk.location());
         inline = kept.filter(this::isWhole);
         hasInline = kept.filter(bytes -> bytes.length() > 0).isPresent();
-        untried = new ArrayDeque<>(node.conscience().nearestFirst(LocalReplicas.of(metachunk.location()).stream()
-                .filter(ChunkReplica::isMade).toList()));
+        List<ChunkReplica> files = LocalReplicas.of(metachunk.location()).stream().filter(ChunkReplica::isMade)
+                .toList();
+        Optional<ErasureCode> code = files.isEmpty() ? Optional.empty() : new Location.Local(files).code();
+        untried = new ArrayDeque<>(code.isPresent() ? List.of() : node.conscience().nearestFirst(files));
+        if (code.isPresent()) {
+            local = new FragmentReader(code.get(), files, digest, node.settings().stripeBuffers(), new Fragments());
+        }
         remote = LocalReplicas.remoteOf(metachunk.location());
+    }
+
+    private final class Fragments implements FragmentReader.Access {
+        /** Longer than a busy hard disk takes, since a rebuild multiplies the load. */
+        private static final Duration SLOW = Duration.ofSeconds(1);
+
+        @Override
+        public ChunkReader open(ChunkReplica file, ChunkDigest expected) throws ChunkException {
+            return opening.of(node.conscience().volumeOf(file), file.chunk(), expected);
+        }
+
+        @Override
+        public boolean isOffline(ChunkReplica file) {
+            return !node.conscience().isReadable(file);
+        }
+
+        @Override
+        public void failed(ChunkReplica file, ChunkException why) {
+            report(file, why);
+        }
+
+        @Override
+        public Optional<Duration> slowAfter() {
+            return Optional.of(SLOW);
+        }
     }
 
     /** They are one block at most. */
@@ -140,28 +173,21 @@ final class MetachunkReader implements AutoCloseable {
         if (open == null) {
             ChunkReplica next = untried.removeFirst();
             replica = next;
-            ChunkVolume volume = node.conscience().volume(next.volume())
-                    .orElseThrow(() -> absent(next.volume()));
-            open = opening.of(volume, next.chunk(), digest);
+            open = opening.of(node.conscience().volumeOf(next), next.chunk(), digest);
             local = open;
         }
         return open;
     }
 
-    private ChunkException absent(VolumeId volume) {
-        return node.conscience().isLost(volume)
-                ? new ChunkException.VolumeLost(volume)
-                : new ChunkException.VolumeFailed(volume,
-                        "no node has it now; start its node, or configure it there again");
-    }
-
     private void failed(ChunkException e) {
         closeLocal();
         failure = Optional.of(ChunkFailures.ofRead(e));
-        ChunkReplica tried = replica;
-        if (tried == null) {
-            return;
+        if (replica != null) {
+            report(replica, e);
         }
+    }
+
+    private void report(ChunkReplica tried, ChunkException e) {
         if (e instanceof ChunkException.NoSuchChunk) {
             missing.add(tried);
         } else {

@@ -1,6 +1,7 @@
 package io.spillway.cluster.store;
 
 import java.nio.ByteBuffer;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -8,6 +9,7 @@ import java.util.concurrent.CompletionException;
 import io.spillway.cluster.api.location.InlineBytes;
 import io.spillway.cluster.api.location.Location;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.chunk.BlockChecksums;
 import io.spillway.cluster.chunk.ChunkDescription.ChunkDigest;
 import io.spillway.cluster.chunk.ChunkDescription.ChunkOwner;
 import io.spillway.cluster.chunk.ChunkDescription.ChunkPosition;
@@ -27,13 +29,16 @@ final class MetachunkSequence implements AutoCloseable {
     private final BodyWriter.Order order;
     private final PendingWrite write;
     private final Provenance provenance;
+    /** Of the whole body, at most. */
+    private final long size;
     private @Nullable MetachunkWriter current;
     private @Nullable CompletableFuture<Metachunk> sealing;
     private int index;
     private long offset;
 
-    MetachunkSequence(LocalNode node, BodyWriter.Order order, PendingWrite write, Provenance provenance) {
-        this.provenance = provenance;
+    MetachunkSequence(LocalNode node, BodyWriter.Order order, PendingWrite write, OptionalLong size) {
+        this.size = size.orElse(Long.MAX_VALUE);
+        this.provenance = size.isPresent() ? order.provenance().withSize(size.getAsLong()) : order.provenance();
         this.node = node;
         metachunkBytes = node.settings().metachunkBytes();
         this.order = order;
@@ -53,7 +58,11 @@ final class MetachunkSequence implements AutoCloseable {
     void write(ByteBuffer bytes, RunningChecksums checksums) throws ObjectStoreException {
         MetachunkWriter metachunk = current;
         if (metachunk == null) {
-            metachunk = MetachunkWriter.open(node, order.policy().policy());
+            // A short block is the last one.
+            metachunk = MetachunkWriter.open(node, order.policy().policy(),
+                    bytes.remaining() < BlockChecksums.BLOCK_BYTES
+                            ? bytes.remaining()
+                            : Math.min(metachunkBytes, size - offset));
             current = metachunk;
         }
         metachunk.write(bytes, checksums::update);
@@ -71,7 +80,7 @@ final class MetachunkSequence implements AutoCloseable {
      * @throws ObjectStoreException.InsufficientStorage if no volume takes writes: then the node takes none, small or large
      */
     void keepInline(ByteBuffer bytes, RunningChecksums checksums) throws ObjectStoreException {
-        node.placement().place(order.policy().policy(), Set.of());
+        node.placement().place(order.policy().policy().asCopies(node.conscience().nodes()), Set.of());
         byte[] kept = new byte[bytes.remaining()];
         bytes.get(kept);
         checksums.update(kept, 0, kept.length);

@@ -1,17 +1,23 @@
 package io.spillway.cluster.store;
 
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 
+import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.location.ErasureCode;
 import io.spillway.cluster.api.location.Location;
 import io.spillway.cluster.api.location.Location.ChunkId;
 import io.spillway.cluster.api.location.Location.ChunkReplica;
+import io.spillway.cluster.api.location.Location.Fragment;
 import io.spillway.cluster.api.name.StoragePolicyName;
 import io.spillway.cluster.api.name.VolumeId;
 import io.spillway.cluster.api.object.ObjectStoreException;
@@ -26,132 +32,203 @@ import io.spillway.cluster.chunk.ChunkVolume;
 import io.spillway.cluster.chunk.ChunkWriter;
 import io.spillway.cluster.directory.BlockCrcs;
 import io.spillway.cluster.directory.Metachunk;
+import io.spillway.cluster.erasure.StripeEncoder;
+import io.spillway.cluster.placement.DataSecurity;
 import io.spillway.cluster.placement.StoragePolicy;
-
-/** One metachunk on its way to all its volumes; digested once for all of them. */
+import org.jspecify.annotations.Nullable;
+/** One metachunk on its way to all its volumes, as copies or as fragments; digested once for all of them. */
 final class MetachunkWriter implements AutoCloseable {
     private final LocalNode node;
-    private final int wanted;
-    /** So many are enough when others fail on the way. */
-    private final int least;
-    private final List<Copy> copies = new ArrayList<>();
+    private final DataSecurity security;
+    /** The policy's code, also if this write fell back to copies. */
+    private final Optional<ErasureCode> wanted;
+    /** Those that have not failed. */
+    private final List<Output> outputs = new ArrayList<>();
     private final ChunkDigester digester = new ChunkDigester();
     private final RunningChecksums.Slices slices = new RunningChecksums.Slices();
+    private @Nullable StripeEncoder<ObjectStoreException> encoder;
 
-    private record Copy(ChunkVolume volume, ChunkId chunk, ChunkWriter writer) {}
+    /** One chunk file. */
+    private static final class Output {
+        private final int index;
+        private final ChunkVolume volume;
+        private ChunkReplica file;
+        private Optional<ChunkWriter> writer = Optional.empty();
+        private Optional<ChunkException> failure = Optional.empty();
+
+        Output(int index, ChunkVolume volume, ChunkId chunk) {
+            this.index = index;
+            this.volume = volume;
+            this.file = new ChunkReplica(chunk, volume.node(), volume.id());
+        }
+
+        void attempt(Step step) {
+            try {
+                step.take(this);
+            } catch (ChunkException e) {
+                failure = Optional.of(e);
+            }
+        }
+    }
+
+    private interface Step {
+        void take(Output output) throws ChunkException;
+    }
 
     /** What one metachunk is of. */
     record Place(ChunkOwner owner, ChunkPosition position, StoragePolicyName policy, long offset,
             Provenance provenance) {}
 
-    /** Chooses volumes and begins a chunk on each; a volume that refuses is replaced by another. */
-    static MetachunkWriter open(LocalNode node, StoragePolicy policy) throws ObjectStoreException {
-        MetachunkWriter metachunk = new MetachunkWriter(node, policy.security().volumes(),
-                node.conscience().nodes() > 1 ? policy.security().least() : policy.security().volumes());
+    /**
+     * Chooses volumes and begins a chunk on each; a volume that refuses is replaced by another. Writes copies if too few volumes take fragments.
+     *
+     * @param length of the metachunk, at most
+     */
+    static MetachunkWriter open(LocalNode node, StoragePolicy named, long length) throws ObjectStoreException {
+        StoragePolicy copies = named.asCopies(node.conscience().nodes());
+        StoragePolicy policy = node.directory().levels().current().isAtLeast(FormatLevel.V24)
+                ? named.forLength(length, node.conscience().nodes())
+                : copies;
+        Optional<ErasureCode> code = policy.security().code();
         Set<VolumeId> avoided = new HashSet<>();
-        while (!metachunk.begin(node.placement().place(policy, avoided), avoided)) {
-            metachunk.close(); // and again: each round avoids one volume more, until placement has too few
-        }
-        return metachunk;
-    }
-
-    private MetachunkWriter(LocalNode node, int wanted, int least) {
-        this.wanted = wanted;
-        this.node = node;
-        this.least = least;
-    }
-
-    private boolean begin(List<ChunkVolume> volumes, Set<VolumeId> avoided) {
-        for (ChunkVolume volume : volumes) {
-            ChunkId chunk = NewChunks.id(node.clock().millis(), node.random());
+        // Each round avoids more volumes, until placement has too few.
+        while (true) {
+            List<ChunkVolume> volumes = code.isPresent() ? node.placement().choose(policy, avoided) : List.of();
+            boolean coded = code.isPresent() && node.placement().isEnough(policy.security(), volumes);
+            MetachunkWriter metachunk = new MetachunkWriter(node, (coded ? policy : copies).security(), code);
+            boolean begun = false;
             try {
-                copies.add(new Copy(volume, chunk, volume.create(chunk)));
-            } catch (ChunkException e) {
-                ChunkFailures.report(node.conscience(), volume.id(), e);
-                avoided.add(volume.id());
-                return false;
+                begun = metachunk.begin(coded ? volumes : node.placement().place(copies, avoided), avoided);
+            } finally {
+                if (!begun) {
+                    metachunk.close();
+                }
+            }
+            if (begun) {
+                return metachunk;
             }
         }
-        return true;
+    }
+
+    private MetachunkWriter(LocalNode node, DataSecurity security, Optional<ErasureCode> wanted) {
+        this.node = node;
+        this.security = security;
+        this.wanted = wanted;
+    }
+
+    private boolean begin(List<ChunkVolume> volumes, Set<VolumeId> avoided) throws ObjectStoreException {
+        if (security instanceof DataSecurity.Erasure(ErasureCode code)) {
+            try {
+                encoder = new StripeEncoder<>(code, node.settings().stripeBuffers(),
+                        (fragment, cell) -> send(output -> output.index == fragment, cell));
+            } catch (ChunkException.TooManyReads e) {
+                throw new ObjectStoreException.Unavailable("too many writes are running on this node",
+                        Duration.ofSeconds(1), e);
+            }
+        }
+        volumes.forEach(volume -> outputs
+                .add(new Output(outputs.size(), volume, NewChunks.id(node.clock().millis(), node.random()))));
+        inParallel(output -> output.writer = Optional.of(output.volume.create(output.file.chunk())));
+        List<Output> failed = removeFailed();
+        failed.forEach(output -> avoided.add(output.volume.id()));
+        return failed.isEmpty();
     }
 
     int length() {
         return digester.length();
     }
 
-    /**
-     * All copies get the bytes side by side, and the slowest sets the pace. A copy on this node goes into the system's cache; what
-     * takes time there is the sync of {@link #seal}.
-     *
-     * @param others digests that take the bytes in beside the metachunk's own
-     */
+    /** @param others digests that take the bytes in beside the metachunk's own */
     void write(ByteBuffer bytes, RunningChecksums.Slices.Digest... others) throws ObjectStoreException {
         RunningChecksums.Slices.Digest[] digests = Arrays.copyOf(others, others.length + 1);
         digests[others.length] = digester::update;
         slices.pass(bytes, digests);
-        each(copy -> copy.writer().write(bytes.duplicate()));
+        if (encoder == null) {
+            send(_ -> true, bytes);
+        } else {
+            encoder.write(bytes);
+        }
     }
 
-    /** Makes all copies durable, side by side. If too many fail, none is kept. */
+    /** Writes in turn: the bytes only enter the page cache or a socket's buffer, and the transfers overlap from there. */
+    private void send(Predicate<Output> receives, ByteBuffer bytes) throws ObjectStoreException {
+        for (Output output : outputs) {
+            if (receives.test(output)) {
+                output.attempt(_ -> output.writer.orElseThrow().write(bytes.duplicate()));
+            }
+        }
+        requireEnough();
+    }
+
+    /** Makes all files durable, in parallel. If too many fail, none is kept. */
     Metachunk seal(Place place) throws ObjectStoreException {
+        List<Fragment> fragments = encoder == null ? List.of() : encoder.finish();
+        if (!fragments.isEmpty()) {
+            outputs.forEach(output -> output.file = output.file.as(fragments.get(output.index)));
+        }
         ChunkDigest digest = digester.finish();
         ChunkDescription description = new ChunkDescription(place.owner(), place.position(), place.policy(), digest,
                 place.provenance());
-        List<Copy> all = List.copyOf(copies);
+        List<ChunkReplica> all = outputs.stream().map(output -> output.file).toList();
         try {
-            each(copy -> copy.writer().seal(description));
+            inParallel(output -> output.writer.orElseThrow().seal(description.of(output.file)));
+            requireEnough();
         } catch (ObjectStoreException e) {
             // Nothing names these chunks yet, so they may go at once; the sweep finds what stays.
-            new LocalReplicas(node.conscience()).delete(all.stream().map(MetachunkWriter::replica).toList());
+            new LocalReplicas(node.conscience()).delete(all);
             throw e;
         }
-        List<ChunkReplica> replicas = new ArrayList<>(copies.stream().map(MetachunkWriter::replica).toList());
-        while (replicas.size() < wanted) {
-            // In the same commit as the others, so that nobody forgets it.
-            replicas.add(ChunkReplica.missing(replicas.getFirst().chunk()));
-        }
         return new Metachunk(place.position().metachunk(), place.offset(), digest.length(),
-                new BlockCrcs(digest.blocks().toBytes()), new Location.Local(replicas));
+                new BlockCrcs(digest.blocks().toBytes()), location(fragments));
     }
 
-    private interface Step {
-        void take(Copy copy) throws ChunkException;
-    }
-
-    /** Takes a step with every copy. One that fails is given up while enough are left. */
-    private void each(Step step) throws ObjectStoreException {
-        List<CompletableFuture<Optional<ChunkException>>> others = copies.stream().skip(1)
-                .map(copy -> CompletableFuture.supplyAsync(() -> failure(step, copy), node.threads())).toList();
-        List<Optional<ChunkException>> failures = new ArrayList<>(List.of(failure(step, copies.getFirst())));
-        others.forEach(other -> failures.add(other.join()));
-        for (int i = copies.size() - 1; i >= 0; i--) {
-            if (failures.get(i).isPresent()) {
-                ChunkException failure = failures.get(i).get();
-                ChunkFailures.report(node.conscience(), copies.get(i).volume().id(), failure);
-                if (copies.size() <= least) {
-                    throw ChunkFailures.ofWrite(failure);
-                }
-                copies.remove(i).writer().close();
-            }
+    /** Names missing files in the same commit as the others, so that repair finds them. */
+    private Location location(List<Fragment> fragments) {
+        ChunkReplica missing = ChunkReplica.missing(outputs.getFirst().file.chunk());
+        List<ChunkReplica> files = new ArrayList<>();
+        if (fragments.isEmpty()) {
+            outputs.forEach(output -> files.add(output.file));
+            files.addAll(Collections.nCopies(security.volumes() - files.size(), missing));
+            wanted.ifPresent(code -> files.add(missing.as(new Fragment(code, 0, List.of()))));
+        } else {
+            fragments.forEach(fragment -> files.add(missing.as(fragment)));
+            outputs.forEach(output -> files.set(output.index, output.file));
         }
+        return new Location.Local(files);
     }
 
-    private static Optional<ChunkException> failure(Step step, Copy copy) {
-        try {
-            step.take(copy);
-            return Optional.empty();
-        } catch (ChunkException e) {
-            return Optional.of(e);
+    private void inParallel(Step step) {
+        List<CompletableFuture<Void>> others = outputs.stream().skip(1)
+                .map(output -> CompletableFuture.runAsync(() -> output.attempt(step), node.threads())).toList();
+        outputs.getFirst().attempt(step);
+        others.forEach(CompletableFuture::join);
+    }
+
+    private void requireEnough() throws ObjectStoreException {
+        List<Output> failed = removeFailed();
+        if (!failed.isEmpty()
+                && !node.placement().isEnough(security, outputs.stream().map(output -> output.volume).toList())) {
+            // A caller that goes on must fail again, and never seal what is left.
+            outputs.addAll(failed);
+            throw ChunkFailures.ofWrite(failed.getFirst().failure.orElseThrow());
         }
+        failed.forEach(output -> output.writer.ifPresent(ChunkWriter::close));
     }
 
-    private static ChunkReplica replica(Copy copy) {
-        return new ChunkReplica(copy.chunk(), copy.volume().node(), copy.volume().id());
+    private List<Output> removeFailed() {
+        List<Output> failed = outputs.stream().filter(output -> output.failure.isPresent()).toList();
+        failed.forEach(
+                output -> ChunkFailures.report(node.conscience(), output.volume.id(), output.failure.orElseThrow()));
+        outputs.removeAll(failed);
+        return failed;
     }
 
     @Override
     public void close() {
-        copies.forEach(copy -> copy.writer().close());
-        copies.clear();
+        outputs.forEach(output -> output.writer.ifPresent(ChunkWriter::close));
+        outputs.clear();
+        if (encoder != null) {
+            encoder.close();
+        }
     }
 }

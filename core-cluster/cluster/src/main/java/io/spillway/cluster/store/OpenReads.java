@@ -32,7 +32,7 @@ public final class OpenReads {
         Map<ChunkReplica, Long> files = new HashMap<>();
         for (StoredContent content : open) {
             for (Metachunk metachunk : content.mayOpen()) {
-                LocalReplicas.of(metachunk.location()).forEach(file -> files.put(file, metachunk.length()));
+                LocalReplicas.of(metachunk.location()).forEach(file -> files.put(file.file(), metachunk.length()));
             }
         }
         return files;

@@ -139,7 +139,7 @@ public final class RecalledChunks implements LocalChunks {
         Metachunk known = find(entry, generation, metachunk);
         StoragePolicies.Chosen policy = node.storagePolicy(version.head().storagePolicy());
         ChunkOwner owner = new ChunkOwner(entry.account(), entry.name(), entry.ref(), generation.key(), write);
-        try (MetachunkWriter writer = MetachunkWriter.open(node, policy.policy())) {
+        try (MetachunkWriter writer = MetachunkWriter.open(node, policy.policy(), known.length())) {
             copy(bytes, writer, known.length());
             Metachunk stored = writer.seal(
                     new MetachunkWriter.Place(owner, new ChunkPosition(0, metachunk), policy.name(), known.offset(),

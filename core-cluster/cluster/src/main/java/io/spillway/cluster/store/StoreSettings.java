@@ -6,6 +6,7 @@ import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.chunk.BlockBuffers;
 import io.spillway.cluster.chunk.ChunkVolume;
 import io.spillway.cluster.directory.ContainerCommand;
+import io.spillway.cluster.erasure.StripeBuffers;
 import io.spillway.cluster.placement.StoragePolicies;
 
 /**
@@ -19,7 +20,7 @@ import io.spillway.cluster.placement.StoragePolicies;
  */
 public record StoreSettings(NodeId node, int metachunkBytes, int inlineBytes, StoragePolicies policies,
         ContainerCommand.Graces graces, Duration longestRetention, BlockBuffers readBuffers,
-        BlockBuffers writeBuffers) {
+        BlockBuffers writeBuffers, StripeBuffers stripeBuffers) {
     /** Smaller slices would be all overhead: each is a file with attributes, and a row. */
     private static final int UNIT = 64 << 10;
 

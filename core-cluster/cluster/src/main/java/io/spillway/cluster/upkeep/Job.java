@@ -13,6 +13,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.NodeId;
@@ -23,7 +24,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Long work of this node that goes through all chunk files that the directory names. An operator can pause it on all nodes, and say how
+ * Long work of this node that walks the containers and visits some of their metachunks. An operator can pause it on all nodes, and say how
  * fast it may be. How far it is stands in the directory, so it goes on there after a restart.
  */
 public final class Job implements AutoCloseable {
@@ -32,7 +33,7 @@ public final class Job implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Job.class);
     private static final String SETTINGS = "job/";
-    private static final int PAGE = 500;
+    static final int PAGE = 500;
     /** What a restart repeats, at most. */
     private static final Duration KEEP_EVERY = Duration.ofSeconds(30);
     private static final long LOOK_EVERY = Duration.ofSeconds(1).toMillis();
@@ -43,11 +44,13 @@ public final class Job implements AutoCloseable {
     private final InstantSource clock;
     private final Map<String, Long> counts = new ConcurrentHashMap<>();
     private volatile Progress progress;
+    private Progress saved;
     private volatile Order order = Order.FREE;
     private long kept = System.nanoTime() - KEEP_EVERY.toNanos();
     private long looked = System.nanoTime() - Duration.ofMinutes(1).toNanos();
     /** When the bytes that were used so far have had their time, in nanoseconds. */
     private long paid = System.nanoTime();
+    private volatile long usual;
     private volatile boolean isClosed;
 
     /**
@@ -118,7 +121,16 @@ public final class Job implements AutoCloseable {
 
     /** What is done with each metachunk that has chunk files. */
     public interface Visitor {
+        /** The next metachunks to visit, in order; none at the end of the container. The owner is empty at its start. */
+        List<Copies> page(ContainerRef container, String owner, int index)
+                throws ObjectStoreException, InterruptedException;
+
         void visit(ContainerRef container, Copies copies) throws InterruptedException;
+
+        /** Whether a run that was cut short continues at its cursor. */
+        default boolean resumes() {
+            return true;
+        }
 
         /** Returns when all that was begun for the visits so far is done. */
         default void await() throws InterruptedException {}
@@ -128,7 +140,7 @@ public final class Job implements AutoCloseable {
             return Set.of();
         }
 
-        /** Whether to go on; if not, the next run begins anew. Asked once a second. */
+        /** Whether to go on; asked once a second. */
         default boolean goesOn() {
             return true;
         }
@@ -141,6 +153,7 @@ public final class Job implements AutoCloseable {
         this.clock = clock;
         this.progress = directory.texts().find(key()).map(Progress::parse)
                 .orElse(Progress.begin("", Instant.EPOCH));
+        this.saved = progress;
         counts.putAll(progress.counts);
     }
 
@@ -166,6 +179,14 @@ public final class Job implements AutoCloseable {
         directory.texts().keep(SETTINGS + name, order.text());
     }
 
+    /** All containers, a page at a time. */
+    static Iterable<ContainerRef> containers(DirectoryEngine directory) {
+        return () -> Stream
+                .iterate(directory.containers(Optional.empty(), PAGE), page -> !page.isEmpty(),
+                        page -> directory.containers(Optional.of(page.getLast()), PAGE))
+                .flatMap(List::stream).iterator();
+    }
+
     /** As exact as it is kept. */
     private Instant now() {
         return clock.instant().truncatedTo(ChronoUnit.MILLIS);
@@ -179,7 +200,9 @@ public final class Job implements AutoCloseable {
     }
 
     void count(String what, long more) {
-        counts.merge(what, more, Long::sum);
+        if (more != 0) {
+            counts.merge(what, more, Long::sum);
+        }
     }
 
     /**
@@ -188,7 +211,7 @@ public final class Job implements AutoCloseable {
      * @return whether it came to the end
      */
     boolean run(String reason, Visitor visitor) throws InterruptedException {
-        if (progress.ended.isPresent() || !progress.reason.equals(reason)) {
+        if (progress.ended.isPresent() || !progress.reason.equals(reason) || !visitor.resumes()) {
             Set<String> carried = progress.reason.equals(reason) ? visitor.sums() : Set.of();
             progress = Progress.begin(reason, now());
             counts.keySet().retainAll(carried);
@@ -211,7 +234,11 @@ public final class Job implements AutoCloseable {
         visitor.await();
         Progress last = progress;
         progress = new Progress(last.reason, last.begun, Optional.of(now()), "", "", -1, Map.of());
-        keep();
+        // Frequent runs that find nothing new leave the log of an idle cluster alone.
+        if (visitor.resumes() || saved.ended.isEmpty() || !saved.reason.equals(reason) || !saved.counts.equals(counts)
+                || saved.begun.plus(Duration.ofHours(1)).isBefore(last.begun)) {
+            keep();
+        }
         return true;
     }
 
@@ -222,7 +249,7 @@ public final class Job implements AutoCloseable {
 
     private boolean through(ContainerRef container, Visitor visitor) throws InterruptedException {
         try {
-            List<Copies> page = directory.copies(container, progress.owner, progress.index, PAGE);
+            List<Copies> page = visitor.page(container, progress.owner, progress.index);
             while (!page.isEmpty()) {
                 for (Copies copies : page) {
                     if (!mayGoOn(visitor)) {
@@ -236,7 +263,7 @@ public final class Job implements AutoCloseable {
                         keep();
                     }
                 }
-                page = directory.copies(container, progress.owner, progress.index, PAGE);
+                page = visitor.page(container, progress.owner, progress.index);
             }
         } catch (ObjectStoreException e) {
             // One that was deleted meanwhile has nothing left to look at.
@@ -251,7 +278,9 @@ public final class Job implements AutoCloseable {
     private void keep() {
         kept = System.nanoTime();
         try {
-            directory.texts().keep(key(), state().text());
+            Progress now = state();
+            directory.texts().keep(key(), now.text());
+            saved = now;
         } catch (ObjectStoreException e) {
             LOG.debug("how far {} is cannot be kept now", name, e);
         }
@@ -271,8 +300,13 @@ public final class Job implements AutoCloseable {
         return !isClosed;
     }
 
+    /** Sets the rate limit that applies while the operator has set none; 0 for no limit. */
+    void limitByDefault(long bytesPerSecond) {
+        usual = bytesPerSecond;
+    }
+
     /** Takes as long as so many bytes may take, at the operator's pace, or without one at the job's own. */
-    void spend(long bytes, long usual) throws InterruptedException {
+    void spend(long bytes) throws InterruptedException {
         long pace = order.bytesPerSecond > 0 ? order.bytesPerSecond : usual;
         if (pace > 0) {
             long until;

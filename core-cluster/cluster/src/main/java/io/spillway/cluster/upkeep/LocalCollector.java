@@ -16,11 +16,11 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.location.ErasureCode;
 import io.spillway.cluster.api.location.Location.ChunkReplica;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.Garbage;
 import io.spillway.cluster.api.transition.GarbageNote;
-import io.spillway.cluster.placement.DataSecurity;
 import io.spillway.cluster.store.LocalReplicas;
 import io.spillway.cluster.store.OpenReads;
 import org.slf4j.Logger;
@@ -146,7 +146,7 @@ public final class LocalCollector {
 
     /** The release of a pack frees thousands of files at once, and clients' syncs would wait behind their removal. */
     private boolean waitsForClients(GarbageNote.LocalChunks note) {
-        return note.replicas().size() > DataSecurity.Copies.MAX && inUse.getAsBoolean();
+        return note.replicas().size() > ErasureCode.MAX_DATA + ErasureCode.MAX_PARITY && inUse.getAsBoolean();
     }
 
     /** Answers the files that are left. */

@@ -3,99 +3,102 @@ package io.spillway.cluster.upkeep;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Semaphore;
+import java.util.OptionalInt;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 
 import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.location.Location.ChunkReplica;
 import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.name.VolumeId;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.view.FaultTolerance;
 import io.spillway.cluster.chunk.ChunkException;
 import io.spillway.cluster.conscience.Conscience;
 import io.spillway.cluster.directory.ContainerRows.Copies;
 import io.spillway.cluster.directory.engine.DirectoryEngine;
+import io.spillway.cluster.placement.DataSecurity;
 import io.spillway.cluster.placement.StoragePolicies;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes the copies that are missing, and then moves those that are in the wrong place: on a volume that is being emptied, or where the
- * object's storage policy does not want it. All nodes do this side by side, each for what it can read from its own disks.
- *
- * <p>It goes through the whole directory in passes. A pass makes copies for a while, and only counts for the rest of its way. So the counts
- * are fresh also during a repair of days, and a copy that is missing never waits long behind those that only move.
+ * Rebuilds missing copies and fragments, the most endangered first. Then it moves and converts what is on a draining volume or does not
+ * match its storage policy. All nodes share the work. Each {@link RepairPass} ends after a turn, so the counts stay fresh during a repair
+ * of days, and new damage never waits long behind moves.
  */
 public final class Repair implements AutoCloseable {
     /** Its name for operators. */
     public static final String NAME = "repair";
-    /** In {@link Job.Progress#counts}: metachunks that were looked at. */
+    /** In {@link Job.Progress#counts}: all metachunks with chunk files. */
     public static final String EXAMINED = "examined";
-    /** Copies that this node has made since the last change of nodes or volumes. */
+    /** Those whose rows the pass had to read. */
+    public static final String READ = "rows-read";
+    /** Files that this node has written since the last change of nodes or volumes. */
     public static final String MADE = "made";
-    /** Metachunks with fewer copies than they should have, or whose only ones are on a disk or node that is away. */
+    /** Metachunks that lack a file, or depend on a disk or node that is away. */
     public static final String WAITING = "waiting";
-    /** Metachunks with a copy that is to go elsewhere. */
+    /** Metachunks that must be moved or converted. */
     public static final String LEAVING = "leaving";
-    /** Metachunks that are on one node only, by intention or not, and their bytes; their loss goes with that node. */
+    /** Metachunks that would be lost with one node, by intention or not, and their bytes. */
     public static final String SINGLE = "single";
     public static final String SINGLE_BYTES = "single-bytes";
-    /** Metachunks of which no copy is left. */
+    /** Metachunks with too few files left to be read. */
     public static final String LOST = "lost";
+    /** The bytes of all metachunks with chunk files, and of those files. */
+    static final String OBJECT_BYTES = "object-bytes";
+    static final String STORED_BYTES = "stored-bytes";
+    /** Followed by a number: metachunks that survive exactly so many failures. */
+    static final String SURVIVE_VOLUMES = "survive-volumes-";
+    static final String SURVIVE_NODES = "survive-nodes-";
+    /** Buckets whose reverse directory is incomplete. */
+    static final String UNINDEXED = "unindexed-buckets";
 
     private static final Logger LOG = LoggerFactory.getLogger(Repair.class);
-    /** A batch ends at so many copies, since one entry of the log names them as they were and as they will be; or at so many bytes. */
-    private static final int COPIES_TOGETHER = 256;
-    private static final long BYTES_TOGETHER = 128 << 20;
-    /** Batches: one is planned and one is committed while the copies of a third are made. */
-    private static final int AT_ONCE = 3;
-    /** Also without a change, for what nobody has thought of. */
-    private static final Duration EVERY = Duration.ofHours(1);
-    /** Between two runs, while something waits. */
+    /** The shortest pauses between runs: while repair advances, while it is stuck, and while all is well. */
     private static final Duration PAUSE = Duration.ofSeconds(2);
     private static final Duration LONG_PAUSE = Duration.ofSeconds(10);
-    /** For which a pass makes copies, at least. */
+    private static final Duration IDLE_PAUSE = Duration.ofSeconds(30);
+    private static final Duration LONGEST_PAUSE = Duration.ofHours(1);
+    /** For which a pass writes files, at least. */
     private static final Duration TURN = Duration.ofSeconds(30);
-    /** A second more for so many metachunks, which a pass counts in a tenth of that. */
-    private static final long COUNTED = 20_000;
+    /** A second more for so many rows, which a pass reads in a fraction of that. */
+    private static final long ROWS_A_SECOND = 10_000;
+    /** The reverse directory has no checksums, so all rows are read this often. */
+    private static final long FULL_SCAN_MILLIS = Duration.ofDays(30).toMillis();
 
     private final DirectoryEngine directory;
     private final Conscience conscience;
-    private final StoragePolicies policies;
-    private final NodeId self;
     private final InstantSource clock;
-    private final RandomGenerator random;
+    private final RepairPlanner planner;
+    private final ChunkRepairer repairer;
     private final Job job;
     private Instant next = Instant.MIN;
     private String state = "";
     /** What the last run has left. */
     private long waiting = Long.MAX_VALUE;
-    /** Writes with a missing copy, as of the beginning of the last run; and when more of them may begin the next. */
-    private long shortWrites;
+    /** {@link #newWork} at the start of the last run, and when more of it may start the next. */
+    private long knownWork;
     private Instant rested = Instant.MIN;
+    private long scannedPeriod;
+    private Instant quietUntil = Instant.MIN;
     private volatile Job.Progress counted;
-    private volatile Instant quietUntil = Instant.MIN;
+    private volatile boolean isClosed;
 
     public Repair(DirectoryEngine directory, Conscience conscience, StoragePolicies policies, NodeId self,
             InstantSource clock, RandomGenerator random) {
         this.directory = directory;
         this.conscience = conscience;
-        this.policies = policies;
-        this.self = self;
         this.clock = clock;
-        this.random = random;
         this.job = new Job(NAME, directory, self, clock);
+        this.planner = new RepairPlanner(directory, conscience, policies, clock, random);
+        this.repairer = new ChunkRepairer(planner, job);
         this.counted = job.state();
+        this.scannedPeriod = counted.ended().orElseGet(clock::instant).toEpochMilli() / FULL_SCAN_MILLIS;
     }
 
     /** How far the run is, or how the last one ended. */
@@ -105,52 +108,67 @@ public final class Repair implements AutoCloseable {
 
     /** The last pass that came to its end; empty if nodes or volumes have changed since. */
     public Optional<Job.Progress> counted() {
-        return Optional.of(counted).filter(last -> last.ended().isPresent() && last.reason().equals(reason(look())));
+        return Optional.of(counted)
+                .filter(last -> last.ended().isPresent() && last.reason().equals(reason(conscience.state())));
     }
 
-    /** Whether the last look, which was at everything as it is now, has found no copy on this node, which is there. */
+    /** Empty until a pass has counted, and while no object has chunk files. */
+    public Optional<FaultTolerance> tolerance() {
+        return counted().filter(pass -> pass.count(OBJECT_BYTES) > 0).map(this::tolerance);
+    }
+
+    /** Repair counts on a failed volume or node for some minutes. Until then, this assumes the worst of it. */
+    private FaultTolerance tolerance(Job.Progress pass) {
+        List<ChunkReplica> offline = conscience.volumes().stream().filter(volume -> pass.count(held(volume.id())) > 0)
+                .map(volume -> ChunkReplica.anyOn(volume.node(), volume.id()))
+                .filter(file -> conscience.isGood(file) && !conscience.isReadable(file)).toList();
+        long quorum = (conscience.nodes() - 1) / 2
+                - conscience.nodeScores().stream().filter(Conscience.NodeScore::isSilent).count();
+        long nodes = least(pass, SURVIVE_NODES) - offline.stream().map(ChunkReplica::node).distinct().count();
+        return new FaultTolerance(Math.max(0, least(pass, SURVIVE_VOLUMES) - offline.size()),
+                (int) Math.max(0, Math.min(nodes, quorum)),
+                pass.count(OBJECT_BYTES), pass.count(STORED_BYTES), pass.count(WAITING), pass.count(LEAVING));
+    }
+
+    private static int least(Job.Progress pass, String prefix) {
+        return IntStream.range(0, DataSecurity.Copies.MAX).filter(failures -> pass.count(prefix + failures) > 0)
+                .findFirst().orElse(0);
+    }
+
+    /** Whether a node is online and holds no file. Only a pass that moved nothing has exact totals. */
     public boolean isEmpty(NodeId node) {
-        return conscience.reaches(node)
-                && counted().filter(last -> last.count(at(node)) == 0 && last.count(Job.UNREAD) == 0).isPresent();
+        return conscience.reaches(node) && counted()
+                .filter(last -> !last.counts().containsKey(at(node)) && last.count(Job.UNREAD) == 0).isPresent();
     }
 
-    /** In {@link Job.Progress#counts}: how many copies a volume has. */
+    /** In {@link Job.Progress#counts}: how many files a volume has. */
     public static String held(VolumeId volume) {
         return "on-" + volume;
     }
 
-    /** The same for all volumes of a node, also those that are not known now. */
-    private static String at(NodeId node) {
+    /** How many files a node has, also on volumes that are not known now. */
+    static String at(NodeId node) {
         return "at-" + node;
     }
 
-    /** When this text changes, everything has to be looked at again. */
-    private String look() {
-        return conscience.state() + " " + directory.relocations();
+    /** Changes with each degraded write, and each time a rule assigns a storage policy. */
+    private long newWork() {
+        return directory.shortWrites() + directory.relocations();
     }
 
     /** Runs if something has changed, or it is time. A node with one volume has nothing to do. */
     public synchronized void runIfDue() throws InterruptedException {
-        if (conscience.hasOneVolume() || !conscience.isComplete()) {
+        if (isClosed || conscience.hasOneVolume() || !conscience.isComplete()) {
             return;
         }
-        String now = look();
-        if (state.isEmpty() && conscience.nodes() == 1 && counted().isPresent()) {
-            // All was well before this node was started again. Among several, a write may have fallen short meanwhile.
-            state = now;
-            next = clock.instant().plus(waits(counted) > 0 ? PAUSE : EVERY);
-        }
+        String now = conscience.state();
         if (!now.equals(state)) {
             waiting = Long.MAX_VALUE;
         }
-        if (!now.equals(state) || !clock.instant().isBefore(directory.shortWrites() == shortWrites ? next : rested)) {
+        if (!now.equals(state) || !clock.instant().isBefore(newWork() == knownWork ? next : rested)) {
             state = now;
-            run(now);
+            run();
         }
-    }
-
-    private static long waits(Job.Progress pass) {
-        return pass.count(WAITING) + pass.count(LEAVING) + pass.count(Job.UNREAD);
     }
 
     /** Not the whole text: it is kept with the progress. */
@@ -158,229 +176,107 @@ public final class Repair implements AutoCloseable {
         return Integer.toHexString(state.hashCode());
     }
 
-    private void run(String now) throws InterruptedException {
-        shortWrites = directory.shortWrites();
-        long before = counted().map(last -> last.count(MADE)).orElse(0L);
+    private void run() throws InterruptedException {
+        knownWork = newWork();
+        long madeBefore = counted().map(last -> last.count(MADE)).orElse(0L);
         long lostBefore = counted.count(LOST);
+        long period = clock.millis() / FULL_SCAN_MILLIS;
+        boolean fullScan = false;
+        OptionalInt urgency = OptionalInt.of(0);
         Instant begun;
-        boolean moves = false;
-        boolean hasLeft;
         do {
             begun = clock.instant();
-            try (Pass pass = new Pass(now, moves)) {
-                if (!job.run(reason(now), pass)) {
+            try (RepairPass pass = new RepairPass(planner, repairer, job,
+                    new RepairPass.Scope(state, urgency.getAsInt(),
+                            TURN.plusSeconds(counted.count(READ) / ROWS_A_SECOND), fullScan))) {
+                if (!job.run(reason(state), pass)) {
                     next = Instant.MIN;
                     return;
                 }
-                moves = !pass.hasLeftMissing;
-                hasLeft = pass.hasLeftMissing || pass.hasLeftMisplaced;
+                urgency = pass.left();
+                pass.failure().ifPresent(this::warn);
             }
             counted = job.state();
-        } while (hasLeft);
-        long waits = waits(counted);
-        boolean hasMade = counted.count(MADE) > before;
-        // Looking takes a tenth of the time at most, a fifth while other nodes get on, and any while this one does.
-        Duration took = Duration.between(begun, clock.instant());
-        Duration rest = Collections.max(List.of(LONG_PAUSE, took.multipliedBy(9)));
-        if (hasMade) {
-            next = clock.instant().plus(PAUSE);
-        } else if (waits > 0 && waits < waiting) {
-            next = clock.instant().plus(Collections.max(List.of(PAUSE, took.multipliedBy(4))));
-        } else {
-            next = clock.instant().plus(waits > 0 || counted.count(LOST) > 0 ? rest : EVERY);
-        }
-        rested = Collections.min(List.of(next, clock.instant().plus(rest)));
-        waiting = waits;
+            scannedPeriod = fullScan ? period : scannedPeriod;
+            fullScan = urgency.isEmpty() && period > scannedPeriod;
+            urgency = fullScan ? OptionalInt.of(RepairGoal.NOT_URGENT) : urgency;
+        } while (urgency.isPresent());
+        boolean hasMade = counted.count(MADE) > madeBefore;
+        schedule(Duration.between(begun, clock.instant()), hasMade);
         if (hasMade || counted.count(LOST) > lostBefore) {
-            LOG.info("repair: {} copies were made here, {} slices of objects wait for one, and {} are lost",
-                    counted.count(MADE), counted.count(WAITING), counted.count(LOST));
+            LOG.info("repair: this node wrote {} chunks; {} are degraded, and {} are lost", counted.count(MADE),
+                    counted.count(WAITING), counted.count(LOST));
         }
     }
 
-    /** Once a minute at most, since it is met again by each pass. */
-    private void tell(ChunkException failure) {
+    /** Searching takes a fifth of the time while other nodes advance, a tenth while repair is stuck, and a hundredth otherwise. */
+    private void schedule(Duration took, boolean hasMade) {
+        long waits = counted.count(WAITING) + counted.count(LEAVING) + counted.count(Job.UNREAD);
+        if (hasMade) {
+            next = after(PAUSE, Duration.ZERO);
+        } else if (waits > 0 && waits < waiting) {
+            next = after(PAUSE, took.multipliedBy(4));
+        } else if (waits > 0 || waiting > 0 || counted.count(LOST) > 0) {
+            next = after(LONG_PAUSE, took.multipliedBy(9));
+        } else {
+            next = after(IDLE_PAUSE, took.multipliedBy(99));
+        }
+        rested = hasMade || took.compareTo(PAUSE) < 0
+                ? Instant.MIN
+                : Collections.min(List.of(next, after(PAUSE, took.multipliedBy(9))));
+        waiting = waits;
+    }
+
+    private Instant after(Duration least, Duration pause) {
+        return clock.instant().plusMillis(Math.clamp(pause.toMillis(), least.toMillis(), LONGEST_PAUSE.toMillis()));
+    }
+
+    /** Once a minute at most, since each pass meets it again. */
+    private void warn(ChunkException failure) {
         if (clock.instant().isAfter(quietUntil)) {
             quietUntil = clock.instant().plus(Duration.ofMinutes(1));
-            LOG.warn("repair: a copy cannot be made now: {}", failure.getMessage());
+            LOG.warn("repair: a chunk cannot be rebuilt now: {}", failure.getMessage());
         }
     }
 
-    private Mender mender() {
-        return new Mender(directory, conscience, policies, clock, random, job);
-    }
-
-    /** Looks at everything once. */
-    private final class Pass implements Job.Visitor, AutoCloseable {
-        private final String state;
-        private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
-        private final Mender mender = mender();
-        private final Semaphore slots = new Semaphore(AT_ONCE);
-        private final List<Mender.Wish> wishes = new ArrayList<>();
-        private int named;
-        private long bytes;
-        private @Nullable ContainerRef container;
-        private int least = 1;
-        private final boolean moves;
-        private final Duration turn = TURN.plusSeconds(counted.count(EXAMINED) / COUNTED);
-        /** From its first copy on, so that what cannot be mended now keeps nothing else from its turn. */
-        private volatile Instant turnEnds = Instant.MAX;
-        private boolean hasLeftMissing;
-        private boolean hasLeftMisplaced;
-
-        /** @param moves whether it also sees to copies that are only in the wrong place */
-        Pass(String state, boolean moves) {
-            this.moves = moves;
-            this.state = state;
+    /** Builds the reverse directory of upgraded and restored buckets. For the leader. */
+    public void indexBuckets() {
+        if (counted.count(UNINDEXED) == 0 || !directory.levels().current().isAtLeast(FormatLevel.V24)) {
+            return;
         }
-
-        @Override
-        public boolean goesOn() {
-            return state.equals(look());
-        }
-
-        @Override
-        public Set<String> sums() {
-            return Set.of(MADE);
-        }
-
-        @Override
-        public void await() throws InterruptedException {
-            begin();
-            slots.acquire(AT_ONCE);
-            slots.release(AT_ONCE);
-        }
-
-        @Override
-        public void visit(ContainerRef ref, Copies copies) throws InterruptedException {
-            if (!ref.equals(container)) {
-                begin();
-                container = ref;
-                // Whoever has named a policy means it; the others have what is standard for so many nodes.
-                least = directory.findContainer(ref).filter(entry -> entry.storagePolicy().isEmpty()).isPresent()
-                        ? policies.standardVolumes(conscience.nodes())
-                        : 1;
-            }
-            job.count(EXAMINED, 1);
-            copies.replicas().stream().filter(ChunkReplica::isMade).forEach(copy -> {
-                job.count(held(copy.volume()), 1);
-                job.count(at(copy.node()), 1);
-            });
-            Mender.Wish wish = mender.wish(copies, least);
-            if (wish.good().isEmpty()) {
-                if (!copies.isRemote() && copies.replicas().stream().anyMatch(conscience::mayReturn)) {
-                    job.count(WAITING, 1);
-                } else if (!copies.isRemote() && conscience.areAllLost(copies.replicas())) {
-                    job.count(LOST, 1);
+        for (ContainerRef container : Job.containers(directory)) {
+            try {
+                boolean more = !isClosed && directory.reverse().holdings(container).isEmpty();
+                while (more && !isClosed && directory.leads()) {
+                    more = directory.reverse().fill(container);
                 }
-            } else if (mender.isFulfilled(wish, wish.good()) || !isOurs(wish) || !takes(wish)) {
-                count(wish, wish.good());
-            } else {
-                wishes.add(wish);
-                bytes += copies.length();
-                named += Math.max(wish.count(), copies.replicas().size());
-                if (named >= COPIES_TOGETHER || bytes >= BYTES_TOGETHER) {
-                    begin();
-                }
-            }
-        }
-
-        /** Whether this pass sees to it, or leaves it to a later one. */
-        private boolean takes(Mender.Wish wish) {
-            boolean isMissing = wish.good().size() < wish.count();
-            boolean takes = (isMissing || moves) && clock.instant().isBefore(turnEnds);
-            hasLeftMissing |= !takes && isMissing;
-            hasLeftMisplaced |= !takes && !isMissing;
-            return takes;
-        }
-
-        /** Has the copies made that were found missing. */
-        private void begin() throws InterruptedException {
-            if (wishes.isEmpty()) {
-                return;
-            }
-            ContainerRef of = Objects.requireNonNull(container);
-            List<Mender.Wish> all = List.copyOf(wishes);
-            wishes.clear();
-            named = 0;
-            bytes = 0;
-            slots.acquire();
-            threads.execute(() -> {
-                try {
-                    List<Mender.Result> results = mender.mend(of, all);
-                    results.stream().flatMap(result -> result.failure().stream()).findFirst()
-                            .ifPresent(Repair.this::tell);
-                    for (int i = 0; i < all.size(); i++) {
-                        count(all.get(i), results.get(i).now());
-                        if (results.get(i).metDamage() && all.get(i).good().size() > 1) {
-                            Copies doubted = all.get(i).copies();
-                            conscience.doubt(new Conscience.Doubt(of, doubted.owner(), doubted.index()));
-                        }
-                        if (turnEnds.equals(Instant.MAX) && !all.get(i).good().containsAll(results.get(i).now())) {
-                            turnEnds = clock.instant().plus(turn);
-                        }
-                    }
-                } catch (ObjectStoreException e) {
-                    LOG.debug("copies cannot be made now", e);
-                    all.forEach(wish -> count(wish, wish.good()));
-                } catch (InterruptedException _) {
-                    Thread.currentThread().interrupt();
-                } finally {
-                    slots.release();
-                }
-            });
-        }
-
-        @Override
-        public void close() {
-            threads.close();
-            mender.close();
-        }
-
-        /** The nodes that have a good copy draw lots for each metachunk, so that they share the work. */
-        private boolean isOurs(Mender.Wish wish) {
-            return wish.good().stream().filter(conscience::isReadable).map(ChunkReplica::node)
-                    .min(Comparator.comparingLong(node -> lot(node, wish.copies()))).filter(self::equals).isPresent();
-        }
-
-        /** Every node works out the same number. The odd factor spreads it evenly. */
-        private static long lot(NodeId node, Copies copies) {
-            long metachunk = 31L * copies.owner().hashCode() + copies.index();
-            return (node.value().getLeastSignificantBits() ^ metachunk) * 0x9E3779B97F4A7C15L;
-        }
-
-        private void count(Mender.Wish wish, List<ChunkReplica> now) {
-            if (now.size() < wish.count()) {
-                job.count(WAITING, 1);
-            } else if (!mender.isFulfilled(wish, now)) {
-                job.count(LEAVING, 1);
-            }
-            if (now.stream().map(ChunkReplica::node).distinct().count() == 1) {
-                job.count(SINGLE, 1);
-                job.count(SINGLE_BYTES, wish.copies().length());
+            } catch (ObjectStoreException e) {
+                LOG.debug("bucket {} cannot be indexed now", container, e);
             }
         }
     }
 
-    /** What came of the wish for a copy in the place of a bad one. */
+    /** What came of replacing a bad file. */
     enum Replacement {
         MADE,
-        /** Another copy may be good, but nothing can be made of it now. */
+        /** Other files may be good, but nothing can be made of them now. */
         NOT_NOW, NO_GOOD_COPY
     }
 
     Replacement replace(ContainerRef container, Copies copies, ChunkReplica bad) throws InterruptedException {
-        try (Mender mender = mender()) {
-            Mender.Wish wish = mender.wish(copies, 1).without(bad);
-            if (wish.good().isEmpty()) {
+        RepairGoal goal = planner.goal(copies, 1).without(bad);
+        if (goal.good().isEmpty()) {
+            return Replacement.NO_GOOD_COPY;
+        }
+        try {
+            ChunkRepairer.Result result = repairer.repair(container, List.of(goal)).getFirst();
+            if (result.failure().filter(ChunkException::isPermanent).isPresent()
+                    || (!result.changed() && !goal.isReadable())) {
                 return Replacement.NO_GOOD_COPY;
             }
-            Mender.Result result = mender.mend(container, List.of(wish)).getFirst();
-            if (result.metDamage()) {
-                return Replacement.NO_GOOD_COPY;
-            }
-            return result.failure().isEmpty() ? Replacement.MADE : Replacement.NOT_NOW;
+            return result.now().replicas().contains(bad) ? Replacement.NOT_NOW : Replacement.MADE;
         } catch (ObjectStoreException e) {
-            LOG.debug("a copy cannot be made now", e);
+            LOG.debug("a chunk cannot be rebuilt now", e);
             return Replacement.NOT_NOW;
         }
     }
@@ -388,6 +284,7 @@ public final class Repair implements AutoCloseable {
     /** Ends the run that goes on. */
     @Override
     public void close() {
+        isClosed = true;
         job.close();
     }
 }

@@ -4,13 +4,18 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
 import java.util.stream.Collectors;
 
 import io.spillway.cluster.api.account.BucketUsage;
 import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.location.Location;
 import io.spillway.cluster.api.location.Location.ChunkReplica;
 import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.name.VolumeId;
@@ -57,6 +62,8 @@ public final class Verification implements AutoCloseable {
     private final Duration every;
     private final InstantSource clock;
     private final Job job;
+    /** Two replacements in one metachunk would conflict. */
+    private final Object replacing = new Object();
 
     /** @param every within this time, each file is read once */
     public Verification(DirectoryEngine directory, Conscience conscience, Repair repair, NodeId self, Duration every,
@@ -83,20 +90,75 @@ public final class Verification implements AutoCloseable {
             return;
         }
         long bytes = directory.usages().stream().map(BucketUsage::usage).mapToLong(usage -> usage.bytes()).sum();
-        long pace = Math.max(LEAST_PACE, 2 * bytes / Math.max(1, between.toSeconds()));
-        Set<String> damaged = directory.texts().all(SETTINGS).keySet();
-        boolean _ = job.run("regular", (container, copies) -> {
-            for (ChunkReplica copy : copies.replicas()) {
-                if (isOwn(copy.volume())) {
+        job.limitByDefault(Math.max(LEAST_PACE, 2 * bytes / Math.max(1, between.toSeconds())));
+        try (Scrub scrub = new Scrub()) {
+            boolean _ = job.run("regular", scrub);
+        }
+    }
+
+    /** Reads this node's volumes in parallel, with one thread for each. */
+    private final class Scrub implements Job.Visitor, AutoCloseable {
+        /** Queued files for each volume on average: enough to keep most disks busy although their chunks come in random order. */
+        private static final int QUEUED = 4;
+
+        private final Set<String> damaged = directory.texts().all(SETTINGS).keySet();
+        private final Map<VolumeId, ExecutorService> disks = conscience.own().stream()
+                .collect(Collectors.toMap(ChunkVolume::id,
+                        _ -> Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().name("scrub").factory())));
+        private final Semaphore slots = new Semaphore(QUEUED * disks.size());
+
+        @Override
+        public List<Copies> page(ContainerRef container, String owner, int index) throws ObjectStoreException {
+            return directory.reverse().on(disks.keySet(), container, owner, index, Job.PAGE);
+        }
+
+        @Override
+        public void visit(ContainerRef container, Copies copies) throws InterruptedException {
+            for (ChunkReplica file : copies.replicas()) {
+                ExecutorService disk = disks.get(file.volume());
+                if (disk != null) {
+                    long bytes = RepairGoal.digest(copies).of(file).length();
                     job.count(EXAMINED, 1);
-                    job.count(BYTES, copies.length());
-                    if (examine(container, copies, copy) && damaged.contains(name(container, copies))) {
-                        forget(name(container, copies));
-                    }
-                    job.spend(copies.length(), pace);
+                    job.count(BYTES, bytes);
+                    slots.acquire();
+                    disk.execute(() -> scrub(container, copies, file));
+                    job.spend(bytes);
                 }
             }
-        });
+        }
+
+        private void scrub(ContainerRef container, Copies copies, ChunkReplica file) {
+            try {
+                if (examine(container, copies, file) && damaged.contains(name(container, copies))
+                        && new Location.Local(copies.replicas()).survivesOn(other -> isWhole(other, copies))) {
+                    forget(name(container, copies));
+                }
+            } catch (InterruptedException _) {
+                Thread.currentThread().interrupt();
+            } finally {
+                slots.release();
+            }
+        }
+
+        @Override
+        public void await() throws InterruptedException {
+            slots.acquire(QUEUED * disks.size());
+            slots.release(QUEUED * disks.size());
+        }
+
+        @Override
+        public void close() {
+            disks.values().forEach(ExecutorService::close);
+        }
+    }
+
+    private boolean isWhole(ChunkReplica file, Copies copies) {
+        try {
+            read(conscience.volumeOf(file), file, copies);
+            return true;
+        } catch (ChunkException _) {
+            return false;
+        }
     }
 
     /** Looks at what readers have found damaged or missing since the last time. */
@@ -161,10 +223,16 @@ public final class Verification implements AutoCloseable {
             Optional<VolumeFault> fault = fault(volume.get(), e);
             if (fault.isEmpty()) {
                 LOG.debug("a chunk cannot be looked at now", e);
-            } else if (copies(container, copies.owner(), copies.index()).filter(copies::equals).isPresent()) {
-                // Otherwise it was released between the look at the directory and the disk.
-                conscience.report(copy.volume(), fault.get());
-                bad(container, copies, copy, e);
+            } else {
+                synchronized (replacing) {
+                    // It may have been released between the look at the directory and the disk.
+                    Optional<Copies> now = copies(container, copies.owner(), copies.index())
+                            .filter(row -> row.replicas().contains(copy));
+                    if (now.isPresent()) {
+                        conscience.report(copy.volume(), fault.get());
+                        bad(container, now.get(), copy, e);
+                    }
+                }
             }
             return false;
         }
@@ -212,7 +280,7 @@ public final class Verification implements AutoCloseable {
         switch (repair.replace(container, copies, copy)) {
             case MADE -> {
                 job.count(REPLACED, 1);
-                LOG.warn("{}; another copy is good, and takes its place", why.getMessage());
+                LOG.warn("{}; it was rebuilt from the other copies or fragments", why.getMessage());
             }
             case NOT_NOW -> {
                 job.count(Repair.WAITING, 1);
@@ -251,9 +319,8 @@ public final class Verification implements AutoCloseable {
     }
 
     /** Reads a copy through, and compares it with what the directory knows. */
-    static void read(ChunkVolume volume, ChunkReplica copy, Copies copies) throws ChunkException {
-        ChunkDigest digest = new ChunkDigest(Math.toIntExact(copies.length()),
-                BlockChecksums.fromBytes(copies.blocks().bytes()));
+    private static void read(ChunkVolume volume, ChunkReplica copy, Copies copies) throws ChunkException {
+        ChunkDigest digest = RepairGoal.digest(copies).of(copy);
         try (ChunkReader reader = volume.openOnce(copy.chunk(), digest)) {
             ByteBuffer buffer = ByteBuffer.allocate(Math.min(BlockChecksums.BLOCK_BYTES, digest.length()));
             for (int at = 0; at < digest.length();) {

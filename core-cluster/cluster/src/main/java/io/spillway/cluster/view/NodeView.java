@@ -9,8 +9,6 @@ import java.util.stream.Stream;
 
 import io.spillway.cluster.api.account.AccountUsage;
 import io.spillway.cluster.api.change.ContainerRef;
-import io.spillway.cluster.api.location.Location;
-import io.spillway.cluster.api.location.Location.ChunkReplica;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.Authoriser;
 import io.spillway.cluster.api.object.Authoriser.Action;
@@ -76,7 +74,7 @@ public final class NodeView implements ClusterView {
                         .map(node -> new NodeReport(node.node(), node.writing(), node.reading(), node.isSilent(),
                                 troubles(node.facts())))
                         .sorted(Comparator.comparing(node -> node.node().toString())).toList(),
-                standstill.isEmpty(), damages(standstill));
+                standstill.isEmpty(), damages(standstill), repair.tolerance());
     }
 
     private List<String> troubles(NodeFacts node) {
@@ -189,13 +187,6 @@ public final class NodeView implements ClusterView {
                 .filter(entry -> entry.key().equals(key)).toList();
     }
 
-    /** Without the copies that are still to be made. */
-    private static Location made(Location location) {
-        return location instanceof Location.Local(List<ChunkReplica> replicas)
-                ? new Location.Local(replicas.stream().filter(ChunkReplica::isMade).toList())
-                : location;
-    }
-
     /** All of the version's rows; fewer than it has if it went in between. */
     private List<ObjectPlacement.Metachunk> metachunks(ContainerEntry container, ObjectVersion version)
             throws ObjectStoreException {
@@ -206,11 +197,10 @@ public final class NodeView implements ClusterView {
             if (page.isEmpty()) {
                 return all;
             }
-            page.forEach(row -> all.add(new ObjectPlacement.Metachunk(row.offset(), row.length(), made(row.location()),
+            page.forEach(row -> all.add(new ObjectPlacement.Metachunk(row.offset(), row.length(), row.location(),
                     conscience.isLost(row.location()))));
             offset = page.getLast().offset() + page.getLast().length();
         }
         return all;
     }
-
 }

@@ -150,8 +150,8 @@ class PlacementTest {
         ChunkReplica first = new ChunkReplica(chunk, one, flashOfOne.id());
         ChunkReplica second = new ChunkReplica(chunk, two, flashOfTwo.id());
 
-        Placement.Arrangement now = new Placement(conscience, new Random(1)).arrange(2,
-                StoragePolicy.parse("copies(2) on disk"), List.of(first, second), List.of());
+        Placement.Arrangement now = new Placement(conscience, new Random(1))
+                .arrange(StoragePolicy.parse("copies(2) on disk"), List.of(first, second), List.of(), Set.of());
 
         assertThat(now.fresh()).containsExactly(diskOfOne);
         assertThat(now.staying()).containsExactly(second);

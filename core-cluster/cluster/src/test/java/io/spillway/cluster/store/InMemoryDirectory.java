@@ -18,6 +18,8 @@ import java.util.function.Function;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.change.Origin;
 import io.spillway.cluster.api.event.NotificationRule;
+import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.format.FormatLevels;
 import io.spillway.cluster.api.location.Location;
 import io.spillway.cluster.api.location.Location.ChunkReplica;
 import io.spillway.cluster.api.name.AccountName;
@@ -395,5 +397,10 @@ final class InMemoryDirectory implements Directory {
     @Override
     public synchronized WriteState write(ContainerRef container, WriteId write) {
         return byRef.get(container).writes.getOrDefault(write, WriteState.UNKNOWN);
+    }
+
+    @Override
+    public FormatLevels levels() {
+        return () -> FormatLevel.NEWEST;
     }
 }

@@ -26,6 +26,7 @@ import io.spillway.cluster.chunk.VolumeOwner.VolumeIdentity;
 import io.spillway.cluster.conscience.Conscience;
 import io.spillway.cluster.directory.ContainerCommand;
 import io.spillway.cluster.directory.Directory;
+import io.spillway.cluster.erasure.StripeBuffers;
 import io.spillway.cluster.placement.StoragePolicies;
 import io.spillway.cluster.placement.StoragePolicy;
 
@@ -63,7 +64,8 @@ final class StoreOnDisk implements AutoCloseable {
         StoreSettings settings = new StoreSettings(owner.node(), metachunkBytes, INLINE,
                 new StoragePolicies(Map.of(SINGLE, StoragePolicy.copies(1), TWO, StoragePolicy.copies(2)),
                         SINGLE),
-                GRACES, Duration.ofDays(36_500), readBuffers, new BlockBuffers(16, Duration.ofSeconds(10)));
+                GRACES, Duration.ofDays(36_500), readBuffers, new BlockBuffers(16, Duration.ofSeconds(10)),
+                new StripeBuffers(16, Duration.ofSeconds(10)));
         store = new ClusterObjectStore(
                 new LocalNode(settings, directory, conscience, new OpenReads(), remote, () -> inlineRoom, threads,
                         clock, new SecureRandom()),

@@ -92,7 +92,7 @@ class MendingTest {
         node.close();
     }
 
-    private record Bytes(ByteBuffer bytes) implements ObjectSource {
+    record Bytes(ByteBuffer bytes) implements ObjectSource {
         @Override
         public OptionalLong length() {
             return OptionalLong.empty();

@@ -8,7 +8,7 @@ import java.util.Arrays;
  */
 public enum FormatLevel {
     V23(23),
-    /** Imports, settings documents of buckets, and the index of file times. */
+    /** Imports, settings documents of buckets, the index of file times, the reverse directory, and erasure coding. */
     V24(24);
 
     /** Of data and peers that name no level. */

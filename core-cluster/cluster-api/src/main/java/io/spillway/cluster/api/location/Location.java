@@ -3,6 +3,7 @@ package io.spillway.cluster.api.location;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Predicate;
 
 import io.spillway.cluster.api.name.HexId;
 import io.spillway.cluster.api.name.NodeId;
@@ -13,13 +14,31 @@ public sealed interface Location {
     /** Here: whoever reads asks no target. */
     sealed interface Near extends Location {}
 
-    /** On local volumes only; every replica holds the same bytes. */
+    /**
+    * On local volumes only: whole copies, or all fragments of an erasure code in order. A missing fragment behind whole copies means that
+    * the write fell back to copies, and that repair should convert them to that fragment's code.
+    */
     record Local(List<ChunkReplica> replicas) implements Near {
         public Local {
             replicas = List.copyOf(replicas);
             if (replicas.isEmpty()) {
                 throw new IllegalArgumentException("a local location names no replica");
             }
+        }
+
+        /** Empty for whole copies. */
+        public Optional<ErasureCode> code() {
+            return replicas.getFirst().fragment().map(Fragment::code);
+        }
+
+        /** How many of the files a reader needs. */
+        public int needed() {
+            return code().map(ErasureCode::data).orElse(1);
+        }
+
+        /** Whether the files that pass the test are enough to read the metachunk. */
+        public boolean survivesOn(Predicate<ChunkReplica> available) {
+            return replicas.stream().filter(ChunkReplica::isMade).filter(available).count() >= needed();
         }
     }
 
@@ -32,13 +51,47 @@ public sealed interface Location {
     /** In a target, proven and committed, and still here. */
     record Both(Near near, RemoteCopy copy) implements Location {}
 
-    /** One chunk file: its id and the volume that holds it. */
-    record ChunkReplica(ChunkId chunk, NodeId node, VolumeId volume) {
+    /**
+    * The role of a chunk file in an erasure code.
+    *
+    * @param index from 0; the data fragments come first
+    * @param checksums CRC32C of each cell of a parity fragment; empty for a data fragment, whose checksums are the metachunk's
+    */
+    record Fragment(ErasureCode code, int index, List<Integer> checksums) {
+        public Fragment {
+            checksums = List.copyOf(checksums);
+        }
+    }
+
+    /**
+     * One chunk file: its id and the volume that holds it.
+     *
+     * @param fragment empty for a whole copy; needs format level 24
+     */
+    record ChunkReplica(ChunkId chunk, NodeId node, VolumeId volume, Optional<Fragment> fragment) {
         private static final UUID NONE = new UUID(0, 0);
+
+        public ChunkReplica(ChunkId chunk, NodeId node, VolumeId volume) {
+            this(chunk, node, volume, Optional.empty());
+        }
+
+        public ChunkReplica as(Fragment role) {
+            return new ChunkReplica(chunk, node, volume, Optional.of(role));
+        }
+
+        /** The file without its role, as garbage notes and lists of open reads name it. */
+        public ChunkReplica file() {
+            return fragment.isEmpty() ? this : new ChunkReplica(chunk, node, volume);
+        }
 
         /** Stands for a copy that could not be written, since too few nodes were there. It is made up for later. */
         public static ChunkReplica missing(ChunkId chunk) {
             return new ChunkReplica(chunk, new NodeId(NONE), new VolumeId(NONE));
+        }
+
+        /** Stands for any file on a volume, in questions about that volume and its node. */
+        public static ChunkReplica anyOn(NodeId node, VolumeId volume) {
+            return new ChunkReplica(new ChunkId("0".repeat(32)), node, volume);
         }
 
         /** Whether there is such a file. */

@@ -19,7 +19,7 @@ public sealed interface GarbageNote {
     /** Chunk files; due at once, and removed when nobody reads them. */
     record LocalChunks(long id, Instant due, List<ChunkReplica> replicas) implements GarbageNote {
         public LocalChunks {
-            replicas = List.copyOf(replicas);
+            replicas = replicas.stream().map(ChunkReplica::file).toList();
         }
     }
 

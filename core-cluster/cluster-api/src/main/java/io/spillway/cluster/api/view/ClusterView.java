@@ -2,6 +2,7 @@ package io.spillway.cluster.api.view;
 
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 
 import io.spillway.cluster.api.account.AccountUsage;
 import io.spillway.cluster.api.location.Location;
@@ -65,9 +66,11 @@ public interface ClusterView {
      * @param nodes all of them, by id
      * @param writable whether the directory takes writes now
      * @param damages that reads and writes have met in the directory's files since the start
+     * @param tolerance empty on a single volume, while no object has chunk files, and until repair has counted
      */
     public record ClusterStatus(ClusterId cluster, StoragePolicyName defaultStoragePolicy, List<AccountUsage> accounts,
-            List<VolumeReport> volumes, List<NodeReport> nodes, boolean writable, List<DamageReport> damages) {
+            List<VolumeReport> volumes, List<NodeReport> nodes, boolean writable, List<DamageReport> damages,
+            Optional<FaultTolerance> tolerance) {
         public ClusterStatus {
             accounts = List.copyOf(accounts);
             volumes = List.copyOf(volumes);

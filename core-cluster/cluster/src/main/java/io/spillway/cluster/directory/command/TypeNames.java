@@ -45,6 +45,7 @@ final class TypeNames {
             Map.entry(ContainerCommand.ImportMarker.class, "import-marker"),
             Map.entry(ContainerCommand.SetDocument.class, "document"),
             Map.entry(ContainerCommand.IndexFileTimes.class, "index-file-times"),
+            Map.entry(ContainerCommand.IndexChunks.class, "index-chunks"),
             Map.entry(ContainerCommand.BeginUpload.class, "upload"),
             Map.entry(ContainerCommand.CommitPart.class, "part"),
             Map.entry(ContainerCommand.CompleteUpload.class, "complete"),

@@ -2,7 +2,9 @@ package io.spillway.cluster.directory.container;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
+import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.transition.ContainerBackups;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 import io.spillway.cluster.directory.ContainerCommand.RecordBackup;
@@ -17,8 +19,18 @@ final class Backups {
      * A backup in a target.
      *
      * @param sequence of the last change that it holds
+     * @param owed backups that are due because chunks have moved, which is no change of an object
      */
-    record Recorded(RemoteObject object, long sequence) {}
+    record Recorded(RemoteObject object, long sequence, Optional<Integer> owed) {}
+
+    /** Chunk files were replaced. Two backups are due, since the next to be recorded may have been copied already. */
+    static void outdate(Header header) {
+        if (header.backup != null && header.level.isAtLeast(FormatLevel.V24)) {
+            header.backup = Cbor.encodeList(
+                    of(header).stream().map(each -> new Recorded(each.object, each.sequence, Optional.of(2))).toList(),
+                    Recorded.class);
+        }
+    }
 
     static List<Recorded> of(Header header) {
         byte[] stored = header.backup;
@@ -32,8 +44,11 @@ final class Backups {
 
     static void store(Header header, RemoteObject backup, long sequence) {
         List<Recorded> all = new ArrayList<>(of(header));
-        all.removeIf(former -> former.object().fingerprint().equals(backup.fingerprint()));
-        all.add(new Recorded(backup, sequence));
+        Optional<Recorded> former = all.stream()
+                .filter(each -> each.object().fingerprint().equals(backup.fingerprint())).findFirst();
+        former.ifPresent(all::remove);
+        all.add(new Recorded(backup, sequence,
+                former.flatMap(Recorded::owed).map(owed -> owed - 1).filter(owed -> owed > 0)));
         header.backup = Cbor.encodeList(all, Recorded.class);
         header.backupSequence = Math.max(header.backupSequence, sequence);
     }
@@ -46,6 +61,6 @@ final class Backups {
 
     static List<ContainerBackups.Recorded> recorded(Header header) {
         return of(header).stream().map(each -> new ContainerBackups.Recorded(each.object(), each.sequence(),
-                each.sequence() == header.lastChange)).toList();
+                each.sequence() == header.lastChange && each.owed().isEmpty())).toList();
     }
 }

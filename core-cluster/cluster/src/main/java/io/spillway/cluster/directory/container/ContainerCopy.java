@@ -52,12 +52,15 @@ final class ContainerCopy {
             }
             beside.execute("DROP INDEX copy.version_created");
             // Answers are remembered for callers who repeat an operation, and changes for those who follow; a restored node has
-            // neither.
+            // neither. It rebuilds the reverse directory.
             for (String table : beside.all(
-                    "SELECT name FROM copy.sqlite_schema WHERE type='table' AND name NOT IN ('operation', 'change')",
+                    "SELECT name FROM copy.sqlite_schema WHERE type='table' AND name NOT IN ('operation', 'change', 'held', 'holding')",
                     row -> row.text(1))) {
                 String columns = table.equals("body") ? "id, zeroblob(0)" : "*";
                 beside.execute("INSERT INTO copy." + table + " SELECT " + columns + " FROM main." + table);
+            }
+            if (level.isAtLeast(FormatLevel.V24)) {
+                beside.execute(HeldTable.NEEDS_FILL.formatted("copy"));
             }
             beside.update("COMMIT");
             return true;

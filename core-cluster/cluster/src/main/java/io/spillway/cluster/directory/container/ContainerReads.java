@@ -50,6 +50,7 @@ import io.spillway.cluster.directory.ContainerRows.Copies;
 import io.spillway.cluster.directory.ContainerRows.UploadEntry;
 import io.spillway.cluster.directory.ContainerRows.VersionPage;
 import io.spillway.cluster.directory.ContainerRows.WriteState;
+import io.spillway.cluster.directory.Holding;
 import io.spillway.cluster.directory.Metachunk;
 import io.spillway.cluster.directory.ObjectVersion;
 import io.spillway.cluster.directory.Section;
@@ -296,6 +297,14 @@ public final class ContainerReads {
                 row -> Map.entry(row.text(1), Ids.key(row.bytes(2))),
                 versions.stream().collect(Collectors.joining("\",\"", "[\"", "\"]"))).stream()
                 .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue, (one, _) -> one));
+    }
+
+    public Optional<List<Holding>> holdings() {
+        return HeldTable.holdings(file);
+    }
+
+    public List<Copies> held(List<Holding> holdings, String owner, int index, int limit) {
+        return HeldTable.page(file, holdings, owner, index, limit);
     }
 
     public List<Copies> copies(String owner, int index, int limit) {

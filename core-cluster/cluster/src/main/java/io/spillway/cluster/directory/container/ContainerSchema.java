@@ -159,7 +159,14 @@ final class ContainerSchema {
                     CREATE INDEX file_time_order ON file_time (time, key)""", """
                     CREATE TABLE fill (
                       name TEXT PRIMARY KEY, position BLOB NOT NULL) STRICT, WITHOUT ROWID""", """
-                    INSERT INTO fill SELECT 'file_time', x'' WHERE EXISTS (SELECT 1 FROM attributes)"""))));
+                    INSERT INTO fill SELECT 'file_time', x'' WHERE EXISTS (SELECT 1 FROM attributes)""", """
+                    CREATE TABLE holding (
+                      id INTEGER PRIMARY KEY, key BLOB NOT NULL UNIQUE, chunks INTEGER NOT NULL, bytes INTEGER NOT NULL,
+                      metachunks INTEGER NOT NULL, object_bytes INTEGER NOT NULL) STRICT""", """
+                    CREATE TABLE held (
+                      holding INTEGER NOT NULL, owner BLOB NOT NULL, idx INTEGER NOT NULL,
+                      PRIMARY KEY (holding, owner, idx)) STRICT, WITHOUT ROWID""",
+                    HeldTable.NEEDS_FILL.formatted("main")))));
 
     private ContainerSchema() {}
 }

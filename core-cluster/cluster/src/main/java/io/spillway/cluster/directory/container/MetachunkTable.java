@@ -1,6 +1,7 @@
 package io.spillway.cluster.directory.container;
 
 import java.sql.SQLException;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -79,10 +80,14 @@ final class MetachunkTable {
 
         void insert(Transaction tx) {
             store(tx, "INSERT INTO metachunk VALUES (?,?,?,?,?,?,?,?,?,?,?,?,?)");
+            HeldTable.add(tx, this);
         }
 
-        /** For a row that is there already. */
-        void update(Transaction tx) {
+        void replace(Transaction tx, Stored former) {
+            if (!Arrays.equals(local, former.local) || !Objects.equals(policy, former.policy)) {
+                HeldTable.remove(tx, former);
+                HeldTable.add(tx, this);
+            }
             store(tx, """
                     UPDATE metachunk SET write=?5, local=?6, pack=?7, place=?8, stored=?9, body=?11, policy=?12, crc=?13
                     WHERE owner=?1 AND idx=?2""");
@@ -205,6 +210,11 @@ final class MetachunkTable {
         return found;
     }
 
+    static List<Stored> behind(Database file, byte[] owner, int index, int limit) {
+        return file.all(SELECT + "WHERE (m.owner, m.idx)>(?,?) ORDER BY m.owner, m.idx LIMIT ?", Stored::read, owner,
+                index, limit);
+    }
+
     /** Rows with chunk files behind one of them, by owner. */
     static List<Stored> inFiles(Database file, byte[] owner, int index, int limit) {
         return file.all(SELECT + "WHERE (m.owner, m.idx)>(?,?) AND m.local IS NOT NULL ORDER BY m.owner, m.idx LIMIT ?",
@@ -252,14 +262,21 @@ final class MetachunkTable {
     /** Hands metachunks over to another owner, behind what that has already. */
     static void move(Transaction tx, byte[] from, byte[] to, int firstIndex, long offset) {
         List<Stored> rows = rows(tx.file(), from);
+        rows.forEach(row -> HeldTable.remove(tx, row));
         tx.file().update("DELETE FROM metachunk WHERE owner=?", from);
         rows.forEach(row -> new Stored(to, firstIndex + row.index, offset + row.position, row.length, row.write,
                 row.local, row.remote, row.blocks, row.body, row.policy).insert(tx));
     }
 
     static void delete(Transaction tx, byte[] owner) {
-        rows(tx.file(), owner).forEach(row -> deleteBody(tx, row));
+        rows(tx.file(), owner).forEach(row -> forget(tx, row));
         tx.file().update("DELETE FROM metachunk WHERE owner=?", owner);
+    }
+
+    /** Removes what depends on a row that is about to be deleted. */
+    private static void forget(Transaction tx, Stored row) {
+        HeldTable.remove(tx, row);
+        deleteBody(tx, row);
     }
 
     private static void deleteBody(Transaction tx, Stored row) {
@@ -273,7 +290,7 @@ final class MetachunkTable {
         int noted = 0;
         for (Stored row : rows(tx.file(), owner)) {
             noted += noteLocal(tx, row);
-            deleteBody(tx, row);
+            forget(tx, row);
         }
         tx.file().update("DELETE FROM metachunk WHERE owner=?", owner);
         return noted;
@@ -292,7 +309,7 @@ final class MetachunkTable {
         int noted = 0;
         for (Stored row : rows(tx.file(), owner, index)) {
             noted += noteLocal(tx, row);
-            deleteBody(tx, row);
+            forget(tx, row);
         }
         tx.file().update("DELETE FROM metachunk WHERE owner=? AND idx=?", owner, index);
         return noted;
@@ -311,18 +328,18 @@ final class MetachunkTable {
         List<Stored> rows = rows(tx.file(), owner);
         for (int i = 0; i < rows.size(); i++) {
             Stored row = rows.get(i);
-            row.at(row.local, new Place(pack, places.get(i)), row.body).update(tx);
+            row.at(row.local, new Place(pack, places.get(i)), row.body).replace(tx, row);
         }
     }
 
     /** Says which pack has the metachunks that came with their places alone. */
     static void point(Transaction tx, byte[] owner, long pack) {
         rows(tx.file(), owner).stream().filter(row -> row.remote != null && row.remote.pack == UNNAMED)
-                .forEach(row -> row.at(null, new Place(pack, row.remote.entry), null).update(tx));
+                .forEach(row -> row.at(null, new Place(pack, row.remote.entry), null).replace(tx, row));
     }
 
     static void forgetRemote(Transaction tx, byte[] owner) {
-        rows(tx.file(), owner).forEach(row -> row.at(row.local, null, row.body).update(tx));
+        rows(tx.file(), owner).forEach(row -> row.at(row.local, null, row.body).replace(tx, row));
     }
 
     /** The pack that holds the remote bytes of a version. */
@@ -351,14 +368,14 @@ final class MetachunkTable {
                 released.add(tx, row.replicas(), row.write, row.length);
             }
             deleteBody(tx, row);
-            row.at(null, row.remote, null).update(tx);
+            row.at(null, row.remote, null).replace(tx, row);
         }
     }
 
     /** Has the chunk files of a version follow another storage policy; {@code Repair} sees to it. */
     static void storeAs(Transaction tx, byte[] owner, StoragePolicyName policy) {
         rows(tx.file(), owner).stream().filter(row -> row.local != null)
-                .forEach(row -> row.as(policy.value()).update(tx));
+                .forEach(row -> row.as(policy.value()).replace(tx, row));
     }
 
     /** A page of metachunks with chunk files, behind the last one of the page before. */
@@ -382,14 +399,18 @@ final class MetachunkTable {
         for (TakeCopies.Exchange exchange : command.exchanges()) {
             for (Stored row : rows(tx.file(), HEX.parseHex(exchange.owner()), exchange.index())) {
                 if (row.local != null && row.replicas().equals(exchange.former())) {
-                    row.at(encode(exchange.now()), row.remote, row.body).update(tx);
-                    exchange.former().stream().filter(ChunkReplica::isMade).forEach(unused::add);
-                    exchange.now().forEach(unused::remove);
+                    row.at(encode(exchange.now()), row.remote, row.body).replace(tx, row);
+                    exchange.former().stream().filter(ChunkReplica::isMade).map(ChunkReplica::file)
+                            .forEach(unused::add);
+                    exchange.now().stream().map(ChunkReplica::file).forEach(unused::remove);
                     taken++;
                 }
             }
         }
         GarbageTable.forget(tx, command.expected());
+        if (taken > 0) {
+            Backups.outdate(tx.header());
+        }
         if (!unused.isEmpty()) {
             GarbageTable.noteUnused(tx, List.copyOf(unused));
         }
@@ -400,7 +421,7 @@ final class MetachunkTable {
         for (Stored row : rows(tx.file(), owner, index)) {
             deleteBody(tx, row);
             new Stored(owner, index, row.position, row.length, write, encode(replicas), null, row.blocks, null, null)
-                    .update(tx);
+                    .replace(tx, row);
         }
     }
 }

@@ -20,7 +20,7 @@ public record VolumesAtHand(Set<VolumeId> ids) {
     /** Whether the bytes of a metachunk are nowhere any more. */
     boolean isLost(Location location) {
         return switch (location) {
-            case Location.Local local -> local.replicas().stream().noneMatch(replica -> ids.contains(replica.volume()));
+            case Location.Local local -> !local.survivesOn(replica -> ids.contains(replica.volume()));
             case Location.Inline(InlineBytes bytes) -> bytes.length() == 0;
             case Location.Both _,Location.Remote _ -> false;
         };

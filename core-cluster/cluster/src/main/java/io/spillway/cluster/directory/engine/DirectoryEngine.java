@@ -401,11 +401,16 @@ public final class DirectoryEngine implements Directory, AutoCloseable {
         return new DirectoryMetachunks(group);
     }
 
+    public ReverseDirectory reverse() {
+        return new ReverseDirectory(group);
+    }
+
     /** What operators and jobs keep for all nodes. */
     public KeptTexts texts() {
         return new DirectoryTexts(group);
     }
 
+    @Override
     public FormatLevels levels() {
         return group::level;
     }

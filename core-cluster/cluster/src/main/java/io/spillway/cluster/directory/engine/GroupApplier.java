@@ -17,6 +17,7 @@ import java.util.concurrent.locks.ReentrantLock;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.location.Location;
+import io.spillway.cluster.api.location.Location.ChunkReplica;
 import io.spillway.cluster.directory.ContainerCommand;
 import io.spillway.cluster.directory.ContainerCommand.CreateFile;
 import io.spillway.cluster.directory.Metachunk;
@@ -224,7 +225,8 @@ final class GroupApplier implements BatchApplier {
             case ContainerCommand _ -> List.of();
         };
         for (Metachunk metachunk : written) {
-            if (metachunk.location() instanceof Location.Local(var replicas) && !replicas.getLast().isMade()) {
+            if (metachunk.location() instanceof Location.Local(var replicas)
+                    && !replicas.stream().allMatch(ChunkReplica::isMade)) {
                 return true;
             }
         }

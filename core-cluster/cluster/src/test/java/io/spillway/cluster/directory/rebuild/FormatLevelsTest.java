@@ -242,4 +242,33 @@ class FormatLevelsTest extends RebuildScenario {
         }
         return keys;
     }
+
+    @Test
+    void theReverseDirectoryIsFilledAfterAnUpgradeAndAfterARestore() throws Exception {
+        for (int i = 0; i < 260; i++) {
+            put(bucket, "old-" + i);
+        }
+        assertThat(directory.reverse().fill(bucket)).isFalse();
+        raise();
+        assertThat(directory.reverse().fill(bucket)).isTrue();
+        // On both sides of the fill's position.
+        delete(bucket, "old-0");
+        delete(bucket, "old-259");
+        put(bucket, "new");
+        assertFills(259);
+
+        rebuild(Optional.of(namespace()), copyOf(bucket));
+        assertFills(259);
+    }
+
+    private void assertFills(int objects) throws Exception {
+        assertThat(directory.reverse().holdings(bucket)).isEmpty();
+        while (directory.reverse().holdings(bucket).isEmpty()) {
+            boolean _ = directory.reverse().fill(bucket);
+        }
+        var holdings = directory.reverse().holdings(bucket).orElseThrow();
+        assertThat(holdings.stream().mapToLong(holding -> holding.metachunks()).sum()).isEqualTo(objects);
+        assertThat(directory.reverse().page(bucket, holdings, "", -1, 1_000_000))
+                .isEqualTo(directory.copies(bucket, "", -1, 1000));
+    }
 }

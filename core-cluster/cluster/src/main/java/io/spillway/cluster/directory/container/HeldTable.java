@@ -1,0 +1,166 @@
+package io.spillway.cluster.directory.container;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.sql.SQLException;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.UUID;
+
+import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.location.Redundancy;
+import io.spillway.cluster.api.name.NodeId;
+import io.spillway.cluster.api.name.StoragePolicyName;
+import io.spillway.cluster.api.name.VolumeId;
+import io.spillway.cluster.directory.ContainerRows.Copies;
+import io.spillway.cluster.directory.Holding;
+import io.spillway.cluster.directory.Outcome;
+import io.spillway.cluster.directory.sqlite.Database;
+import io.spillway.cluster.directory.sqlite.Row;
+/**
+ * The container's reverse directory: its metachunks by volume. It is derived from their rows and written in the same transaction. Adding
+ * and removing are idempotent, so the fill of an older or restored file needs no coordination with writes.
+ */
+final class HeldTable {
+    /** Marks the index as incomplete; {@code %s} is the schema. */
+    static final String NEEDS_FILL = "REPLACE INTO %s.fill SELECT 'held', x'' WHERE EXISTS (SELECT 1 FROM main.metachunk)";
+    /** Metachunks that one command indexes: some milliseconds, for which writers wait. */
+    private static final int PAGE = 250;
+    /** Two ids and six small numbers; the policy's name follows. */
+    private static final int KEY_BYTES = 38;
+    private static final HexFormat HEX = HexFormat.of();
+
+    private HeldTable() {}
+
+    static void add(Transaction tx, MetachunkTable.Stored row) {
+        for (Holding share : shares(tx, row)) {
+            byte[] key = key(share);
+            long id = find(tx, key).orElseGet(() -> {
+                tx.file().update("INSERT OR IGNORE INTO holding VALUES (NULL,?,0,0,0,0)", key);
+                return find(tx, key).orElse(0L);
+            });
+            count(tx, id, share,
+                    tx.file().update("INSERT OR IGNORE INTO held VALUES (?,?,?)", id, row.owner(), row.index()));
+        }
+    }
+
+    static void remove(Transaction tx, MetachunkTable.Stored row) {
+        for (Holding share : shares(tx, row)) {
+            find(tx, key(share)).ifPresent(id -> {
+                count(tx, id, share, -tx.file().update("DELETE FROM held WHERE holding=? AND owner=? AND idx=?", id,
+                        row.owner(), row.index()));
+                tx.file().update("DELETE FROM holding WHERE id=?1 AND NOT EXISTS (SELECT 1 FROM held WHERE holding=?1)",
+                        id);
+            });
+        }
+    }
+
+    private static List<Holding> shares(Transaction tx, MetachunkTable.Stored row) {
+        return row.local() == null || !tx.header().level.isAtLeast(FormatLevel.V24)
+                ? List.of()
+                : Holding.of(row.replicas(), row.length(),
+                        Optional.ofNullable(row.policy()).map(StoragePolicyName::new));
+    }
+
+    private static Optional<Long> find(Transaction tx, byte[] key) {
+        return tx.file().one("SELECT id FROM holding WHERE key=?", row -> row.number(1), key);
+    }
+
+    private static void count(Transaction tx, long id, Holding share, long times) {
+        tx.file().update("""
+                UPDATE holding SET chunks=chunks+?, bytes=bytes+?, metachunks=metachunks+?, object_bytes=object_bytes+?
+                WHERE id=?""", times, times * share.bytes(), times * share.metachunks(), times * share.objectBytes(),
+                id);
+    }
+
+    private static byte[] key(Holding holding) {
+        Holding.Shape shape = holding.shape();
+        byte[] policy = shape.policy().map(StoragePolicyName::value).orElse("").getBytes(StandardCharsets.UTF_8);
+        ByteBuffer key = ByteBuffer.allocate(KEY_BYTES + policy.length);
+        for (UUID id : List.of(holding.node().value(), holding.volume().value())) {
+            key.putLong(id.getMostSignificantBits()).putLong(id.getLeastSignificantBits());
+        }
+        for (int number : new int[]{shape.needed(), shape.files(), shape.redundancy().volumes(),
+                shape.redundancy().nodes(), shape.redundancy().crowd(), shape.cells()}) {
+            key.put((byte) number);
+        }
+        return key.put(policy).array();
+    }
+
+    private static Holding read(Row row) throws SQLException {
+        ByteBuffer key = ByteBuffer.wrap(row.bytes(2));
+        String policy = new String(key.array(), KEY_BYTES, key.limit() - KEY_BYTES, StandardCharsets.UTF_8);
+        return new Holding(row.number(1), new NodeId(new UUID(key.getLong(), key.getLong())),
+                new VolumeId(new UUID(key.getLong(), key.getLong())),
+                new Holding.Shape(key.get(), key.get(), new Redundancy(key.get(), key.get(), key.get()),
+                        Optional.of(policy).filter(name -> !name.isEmpty()).map(StoragePolicyName::new), key.get()),
+                row.number(3), row.number(4), row.number(5), row.number(6));
+    }
+
+    /** Empty while the index is missing, incomplete or unreadable. */
+    static Optional<List<Holding>> holdings(Database file) {
+        if (!ContainerSchema.FORMAT.levelOf(file).isAtLeast(FormatLevel.V24) || fillPosition(file).isPresent()) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(file.all("SELECT * FROM holding", HeldTable::read));
+        } catch (IllegalArgumentException | IndexOutOfBoundsException _) {
+            return Optional.empty();
+        }
+    }
+
+    private record Position(String owner, int index) implements Comparable<Position> {
+        @Override
+        public int compareTo(Position other) {
+            return owner.equals(other.owner) ? Integer.compare(index, other.index) : owner.compareTo(other.owner);
+        }
+    }
+
+    /** Merges the metachunks of several holdings, in order and each once. A short page is not the last; an empty one is. */
+    static List<Copies> page(Database file, List<Holding> holdings, String owner, int index, int limit) {
+        int each = Math.max(16, limit / Math.max(1, holdings.size()));
+        NavigableSet<Position> found = new TreeSet<>();
+        NavigableSet<Position> cutOff = new TreeSet<>();
+        for (Holding holding : holdings) {
+            List<Position> some = file.all(
+                    "SELECT owner, idx FROM held WHERE holding=? AND (owner, idx)>(?,?) ORDER BY owner, idx LIMIT ?",
+                    row -> new Position(HEX.formatHex(row.bytes(1)), row.integer(2)), holding.id(), HEX.parseHex(owner),
+                    index, each);
+            found.addAll(some);
+            if (some.size() == each) {
+                cutOff.add(some.getLast());
+            }
+        }
+        return (cutOff.isEmpty() ? found : found.headSet(cutOff.first(), true)).stream().limit(limit)
+                .flatMap(at -> MetachunkTable.copies(file, at.owner, at.index - 1, 1).stream()).toList();
+    }
+
+    /** The last metachunk that was indexed, if older ones are still to be: its index, then its owner. */
+    private static Optional<ByteBuffer> fillPosition(Database file) {
+        return file.one("SELECT position FROM fill WHERE name='held'",
+                row -> ByteBuffer.wrap(Objects.requireNonNullElse(row.bytesOrNull(1), new byte[0])));
+    }
+
+    /** Indexes the next page, and returns how many rows it read; 0 when the index is complete. */
+    static Outcome fill(Transaction tx) {
+        List<MetachunkTable.Stored> page = fillPosition(tx.file()).map(after -> {
+            int index = after.hasRemaining() ? after.getInt() : -1;
+            return MetachunkTable.behind(tx.file(), Arrays.copyOfRange(after.array(), after.position(), after.limit()),
+                    index, PAGE);
+        }).orElse(List.of());
+        page.forEach(row -> add(tx, row));
+        if (page.isEmpty()) {
+            tx.file().update("DELETE FROM fill WHERE name='held'");
+        } else {
+            MetachunkTable.Stored last = page.getLast();
+            tx.file().update("UPDATE fill SET position=? WHERE name='held'", ByteBuffer
+                    .allocate(Integer.BYTES + last.owner().length).putInt(last.index()).put(last.owner()).array());
+        }
+        return new Outcome.Moved(page.size());
+    }
+}

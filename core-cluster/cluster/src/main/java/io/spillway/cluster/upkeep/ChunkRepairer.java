@@ -1,0 +1,233 @@
+package io.spillway.cluster.upkeep;
+
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Future;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+
+import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.location.Location.ChunkReplica;
+import io.spillway.cluster.api.location.Redundancy;
+import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.name.StoragePolicyName;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.chunk.BlockBuffers;
+import io.spillway.cluster.chunk.ChunkDescription;
+import io.spillway.cluster.chunk.ChunkException;
+import io.spillway.cluster.conscience.Conscience;
+import io.spillway.cluster.directory.ContainerCommand.ExpectCopies;
+import io.spillway.cluster.directory.ContainerCommand.TakeCopies;
+import io.spillway.cluster.directory.ContainerCommand.TakeCopies.Exchange;
+import io.spillway.cluster.directory.ContainerRows.Copies;
+import io.spillway.cluster.directory.Outcome;
+import io.spillway.cluster.directory.engine.DirectoryEngine;
+import io.spillway.cluster.erasure.StripeBuffers;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Rebuilds, moves and converts metachunks in batches, with two commits for each batch: one notes the new files as garbage before they are
+ * written, and one takes them where the former files are still named. So a crash leaks nothing, and two nodes that repair the same
+ * metachunk do no harm.
+ */
+final class ChunkRepairer {
+    private static final Logger LOG = LoggerFactory.getLogger(ChunkRepairer.class);
+    private static final Duration LONGEST = Duration.ofHours(1);
+    private static final int AT_ONCE = 16;
+    /** Cells in each pool: eight stripes of erasure(4+2), or two of the widest code. */
+    private static final int STRIPE_CELLS = 48;
+
+    private final RepairPlanner planner;
+    private final DirectoryEngine directory;
+    private final Conscience conscience;
+    private final Job job;
+    /** Platform threads, since they read files. They end when idle. */
+    private final ThreadPoolExecutor threads = new ThreadPoolExecutor(AT_ONCE, AT_ONCE, 10, TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(),
+            Thread.ofPlatform().daemon().name("repair-", 0).factory());
+    private final BlockBuffers blocks = new BlockBuffers(AT_ONCE, LONGEST);
+    private final StripeBuffers stripes = new StripeBuffers(STRIPE_CELLS, LONGEST);
+
+    ChunkRepairer(RepairPlanner planner, Job job) {
+        this.planner = planner;
+        this.directory = planner.directory();
+        this.conscience = planner.conscience();
+        this.job = job;
+        threads.allowCoreThreadTimeOut(true);
+    }
+
+    /** Goals of one container that are committed together. */
+    static final class Batch {
+        /** One log entry names the files as they were and as they will be. */
+        private static final int FILES = 256;
+        private static final long BYTES = 128 << 20;
+
+        private final List<RepairGoal> goals = new ArrayList<>();
+        private int files;
+        private long bytes;
+
+        /** Returns whether the batch is full. */
+        boolean add(RepairGoal goal) {
+            goals.add(goal);
+            bytes += goal.copies().length();
+            files += Math.max(goal.policy().security().volumes(), goal.copies().replicas().size());
+            return files >= FILES || bytes >= BYTES;
+        }
+
+        List<RepairGoal> drain() {
+            List<RepairGoal> all = List.copyOf(goals);
+            goals.clear();
+            files = 0;
+            bytes = 0;
+            return all;
+        }
+    }
+
+    /** @param now the row after the attempt */
+    record Result(Copies before, Copies now, Optional<ChunkException> failure) {
+        boolean changed() {
+            return !now.equals(before);
+        }
+    }
+
+    /** One metachunk on its way. */
+    private final class Task {
+        private final ContainerRef container;
+        private final RepairGoal goal;
+        private Optional<RepairPlanner.Plan> plan = Optional.empty();
+        private Optional<ChunkDescription> description = Optional.empty();
+        private Optional<List<ChunkReplica>> written = Optional.empty();
+        private Optional<ChunkException> failure = Optional.empty();
+
+        Task(ContainerRef container, RepairGoal goal) {
+            this.container = container;
+            this.goal = goal;
+        }
+
+        void plan() throws ChunkException {
+            // Only the disk knows by which policy a chunk was written. Do not ask it while no volume could help.
+            if (planner.plan(goal, goal.copies().policy()).isPresent()) {
+                ChunkDescription old = describe(container, goal);
+                StoragePolicyName name = goal.copies().policy().orElse(old.policy());
+                description = Optional.of(new ChunkDescription(old.owner(), old.position(), name,
+                        RepairGoal.digest(goal.copies()), old.provenance()));
+                // Balancing is the only caller that avoids volumes, and it must not cost redundancy.
+                plan = planner.plan(goal, Optional.of(name)).filter(next -> goal.avoided().isEmpty()
+                        || Redundancy.of(next.files()).nodes() >= Redundancy.of(goal.good()).nodes());
+            }
+        }
+
+        void write() throws ChunkException, InterruptedException {
+            ByteBuffer buffer = blocks.take().orElseThrow(ChunkException.TooManyReads::new);
+            ChunkRewriter rewriter = new ChunkRewriter(conscience, stripes, job, goal, description.orElseThrow(),
+                    buffer);
+            try {
+                written = Optional.of(rewriter.carryOut(plan.orElseThrow()));
+            } finally {
+                blocks.give(buffer);
+                // A failed replacement must not ask for itself again.
+                if (rewriter.metDamage()
+                        && (written.isPresent() || goal.good().equals(planner.goal(goal.copies(), 1).good()))) {
+                    conscience.doubt(new Conscience.Doubt(container, goal.copies().owner(), goal.copies().index()));
+                }
+            }
+        }
+
+        Result result() {
+            Copies row = goal.copies();
+            return new Result(row, new Copies(row.owner(), row.index(), row.length(), row.write(), row.blocks(),
+                    written.orElse(row.replicas()), row.isRemote(), row.policy()), failure);
+        }
+    }
+
+    /** @param goals each with at least one good file */
+    List<Result> repair(ContainerRef container, List<RepairGoal> goals)
+            throws ObjectStoreException, InterruptedException {
+        List<Task> all = goals.stream().map(goal -> new Task(container, goal)).toList();
+        inParallel(all, Task::plan);
+        List<Task> planned = all.stream().filter(task -> task.plan.isPresent()).toList();
+        if (!planned.isEmpty()) {
+            long note = ((Outcome.Drawn) directory
+                    .propose(new ExpectCopies(container, fresh(planned), planner.clock().instant().plus(LONGEST)))
+                    .applied()).number();
+            inParallel(planned, Task::write);
+            commit(container, planned.stream().filter(task -> task.written.isPresent()).toList(), note);
+        }
+        return all.stream().map(Task::result).toList();
+    }
+
+    private static List<ChunkReplica> fresh(List<Task> tasks) {
+        return tasks.stream().flatMap(task -> task.plan.orElseThrow().fresh().stream()).map(ChunkReplica::file)
+                .toList();
+    }
+
+    private void commit(ContainerRef container, List<Task> written, long note) throws ObjectStoreException {
+        List<Exchange> exchanges = written.stream().map(Task::result)
+                .map(result -> new Exchange(result.now.owner(), result.now.index(), result.before.replicas(),
+                        result.now.replicas()))
+                .toList();
+        long taken = ((Outcome.Moved) directory.propose(new TakeCopies(container, exchanges, note)).applied())
+                .versions();
+        job.count(Repair.MADE, taken == written.size() ? fresh(written).size() : taken);
+        if (taken < written.size()) {
+            // Some were deleted or moved meanwhile; the next pass tells which.
+            written.forEach(task -> task.written = Optional.empty());
+        }
+    }
+
+    private interface Step {
+        void take(Task task) throws ChunkException, InterruptedException;
+    }
+
+    private void inParallel(List<Task> tasks, Step step) throws InterruptedException {
+        threads.invokeAll(tasks.stream().<Callable<Task>>map(task -> () -> {
+            try {
+                step.take(task);
+            } catch (ChunkException e) {
+                task.failure = Optional.of(e);
+            }
+            return task;
+        }).toList()).stream().filter(done -> done.state() == Future.State.FAILED)
+                .forEach(
+                        done -> LOG.warn("a chunk was not repaired because of an internal error", done.exceptionNow()));
+    }
+
+    private ChunkDescription describe(ContainerRef container, RepairGoal goal) throws ChunkException {
+        ChunkException failure = null;
+        for (ChunkReplica from : conscience.nearestFirst(goal.good())) {
+            try {
+                return conscience.volumeOf(from).describe(from.chunk());
+            } catch (ChunkException e) {
+                failure = e;
+            }
+        }
+        Optional<ChunkDescription> known = failure instanceof ChunkException.CorruptChunk
+                ? describe(container, goal.copies())
+                : Optional.empty();
+        if (known.isEmpty()) {
+            throw Objects.requireNonNull(failure, "a goal has a good file");
+        }
+        return known.get();
+    }
+
+    /** As far as the directory knows it, for bytes that may be whole though their description is not. It does not know their part. */
+    private Optional<ChunkDescription> describe(ContainerRef container, Copies copies) {
+        try {
+            Optional<ObjectKey> key = directory.keyOf(container, copies.owner());
+            return directory.findContainer(container).flatMap(bucket -> key.map(known -> new ChunkDescription(
+                    new ChunkDescription.ChunkOwner(bucket.account(), bucket.name(), container, known, copies.write()),
+                    new ChunkDescription.ChunkPosition(0, copies.index()),
+                    bucket.storagePolicy().orElse(planner.policies().standard(conscience.nodes())),
+                    RepairGoal.digest(copies))));
+        } catch (ObjectStoreException _) {
+            return Optional.empty();
+        }
+    }
+}

@@ -1,0 +1,67 @@
+package io.spillway.cluster.upkeep;
+
+import java.util.List;
+import java.util.Set;
+
+import io.spillway.cluster.api.location.Location;
+import io.spillway.cluster.api.location.Location.ChunkReplica;
+import io.spillway.cluster.api.name.VolumeId;
+import io.spillway.cluster.chunk.BlockChecksums;
+import io.spillway.cluster.chunk.ChunkDescription.ChunkDigest;
+import io.spillway.cluster.directory.ContainerRows.Copies;
+import io.spillway.cluster.placement.DataSecurity;
+import io.spillway.cluster.placement.StoragePolicy;
+
+/**
+ * How a metachunk should be stored, and what it has.
+ *
+ * @param good the files that can be counted on
+ * @param leaving those of them that should move
+ * @param avoided volumes that must not get a new file
+ */
+record RepairGoal(Copies copies, StoragePolicy policy, List<ChunkReplica> good, List<ChunkReplica> leaving,
+        Set<VolumeId> avoided) {
+    /** The {@link #urgency} of a metachunk that lacks nothing. */
+    static final int NOT_URGENT = Integer.MAX_VALUE;
+
+    RepairGoal without(ChunkReplica bad) {
+        return new RepairGoal(copies, policy, good.stream().filter(file -> !file.equals(bad)).toList(), leaving,
+                avoided);
+    }
+
+    RepairGoal moving(ChunkReplica file, Set<VolumeId> notTo) {
+        return new RepairGoal(copies, policy, good, List.of(file), notTo);
+    }
+
+    /** How the metachunk is stored now, counting missing files. */
+    static DataSecurity stored(Copies copies) {
+        return new Location.Local(copies.replicas()).code().<DataSecurity>map(DataSecurity.Erasure::new)
+                .orElseGet(() -> new DataSecurity.Copies(
+                        (int) copies.replicas().stream().filter(file -> file.fragment().isEmpty()).count()));
+    }
+
+    /** Whether it must change between copies and fragments, or between two codes. */
+    boolean converts() {
+        return !policy.security().code().equals(stored(copies).code());
+    }
+
+    /** What to restore for as long as it cannot be converted. */
+    DataSecurity unconverted() {
+        return converts() ? stored(copies) : policy.security();
+    }
+
+    boolean isReadable() {
+        return good.size() >= unconverted().needed();
+    }
+
+    /** For a degraded metachunk, how many more files it can lose. */
+    int urgency() {
+        DataSecurity security = unconverted();
+        return good.size() < security.volumes() ? good.size() - security.needed() : NOT_URGENT;
+    }
+
+    /** As the directory has it: what a chunk file says of itself may be damaged. */
+    static ChunkDigest digest(Copies copies) {
+        return new ChunkDigest(Math.toIntExact(copies.length()), BlockChecksums.fromBytes(copies.blocks().bytes()));
+    }
+}

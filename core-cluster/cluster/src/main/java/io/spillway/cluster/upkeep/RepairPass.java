@@ -1,0 +1,261 @@
+package io.spillway.cluster.upkeep;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
+
+import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.location.Location.ChunkReplica;
+import io.spillway.cluster.api.location.Redundancy;
+import io.spillway.cluster.api.name.NodeId;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.chunk.ChunkException;
+import io.spillway.cluster.conscience.Conscience;
+import io.spillway.cluster.directory.ContainerRows.Copies;
+import io.spillway.cluster.directory.Holding;
+import io.spillway.cluster.directory.engine.DirectoryEngine;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One walk over the containers. It takes its totals from the reverse directory, and reads only the metachunks of holdings that may need
+ * work. It repairs those up to a given urgency for one turn, and counts the rest.
+ */
+final class RepairPass implements Job.Visitor, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(RepairPass.class);
+    /** Batches: one is planned and one is committed while the files of a third are written. */
+    private static final int AT_ONCE = 3;
+
+    private final RepairPlanner planner;
+    private final Conscience conscience;
+    private final ChunkRepairer repairer;
+    private final Job job;
+    private final Scope scope;
+    private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+    private final Semaphore slots = new Semaphore(AT_ONCE);
+    private final ChunkRepairer.Batch batch = new ChunkRepairer.Batch();
+    private @Nullable ContainerRef container;
+    private int least = 1;
+    /** Empty while all rows of the container are read. */
+    private Optional<List<Holding>> selected = Optional.empty();
+    /** Counted from the first success, so that what cannot be repaired now takes nobody's turn. */
+    private volatile Instant turnEnds = Instant.MAX;
+    private OptionalInt left = OptionalInt.empty();
+    private volatile Optional<ChunkException> failure = Optional.empty();
+
+    /**
+     * What a pass does.
+     *
+     * @param state of the conscience; the pass ends when it changes
+     * @param urgency the highest {@link RepairGoal#urgency} that it works on
+     * @param fullScan whether it reads every row instead of trusting the reverse directory
+     */
+    record Scope(String state, int urgency, Duration turn, boolean fullScan) {}
+
+    RepairPass(RepairPlanner planner, ChunkRepairer repairer, Job job, Scope scope) {
+        this.planner = planner;
+        this.conscience = planner.conscience();
+        this.repairer = repairer;
+        this.job = job;
+        this.scope = scope;
+    }
+
+    /** The most urgent work of this node that the pass did not attempt. */
+    OptionalInt left() {
+        return left;
+    }
+
+    Optional<ChunkException> failure() {
+        return failure;
+    }
+
+    private void leave(int urgency) {
+        left = OptionalInt.of(Math.min(urgency, left.orElse(urgency)));
+    }
+
+    @Override
+    public List<Copies> page(ContainerRef ref, String owner, int index)
+            throws ObjectStoreException, InterruptedException {
+        DirectoryEngine directory = planner.directory();
+        if (!ref.equals(container)) {
+            submit();
+            container = ref;
+            least = planner.leastCopies(ref);
+            Optional<List<Holding>> holdings = directory.reverse().holdings(ref);
+            job.count(Repair.UNINDEXED, holdings.isEmpty() ? 1 : 0);
+            selected = holdings.filter(_ -> !scope.fullScan).map(this::select);
+        }
+        return selected.isPresent()
+                ? directory.reverse().page(ref, selected.get(), owner, index, Job.PAGE)
+                : directory.copies(ref, owner, index, Job.PAGE);
+    }
+
+    private List<Holding> select(List<Holding> holdings) {
+        List<Holding> chosen = new ArrayList<>();
+        for (Holding holding : holdings) {
+            total(holding, 1);
+            RepairPlanner.Need need = planner.need(holding, least);
+            if (need == RepairPlanner.Need.NOTHING) {
+                continue;
+            }
+            if (need == RepairPlanner.Need.REBUILD || scope.urgency == RepairGoal.NOT_URGENT) {
+                chosen.add(holding);
+            } else {
+                // An estimate, so that a long drain or conversion is not even read while data is at risk.
+                leave(RepairGoal.NOT_URGENT);
+                job.count(Repair.LEAVING, switch (need) {
+                    case MOVE -> holding.chunks();
+                    case RESHAPE -> holding.metachunks();
+                    case CHECK, NOTHING, REBUILD -> 0;
+                });
+            }
+        }
+        return chosen;
+    }
+
+    private void total(Holding holding, int sign) {
+        job.count(Repair.EXAMINED, sign * holding.metachunks());
+        job.count(Repair.OBJECT_BYTES, sign * holding.objectBytes());
+        if (holding.anyFile().isMade()) {
+            job.count(Repair.held(holding.volume()), sign * holding.chunks());
+            job.count(Repair.at(holding.node()), sign * holding.chunks());
+            job.count(Repair.STORED_BYTES, sign * holding.bytes());
+        }
+        total(holding.shape().redundancy(), sign * holding.metachunks(), sign * holding.objectBytes());
+    }
+
+    private void total(Copies row, int sign) {
+        Holding.of(row.replicas(), row.length(), row.policy()).forEach(share -> total(share, sign));
+    }
+
+    private void total(Redundancy redundancy, long metachunks, long bytes) {
+        job.count(Repair.SURVIVE_VOLUMES + Math.max(0, redundancy.volumes()), metachunks);
+        job.count(Repair.SURVIVE_NODES + redundancy.nodes(), metachunks);
+        if (redundancy.volumes() >= 0 && redundancy.nodes() == 0) {
+            job.count(Repair.SINGLE, metachunks);
+            job.count(Repair.SINGLE_BYTES, bytes);
+        }
+    }
+
+    @Override
+    public void visit(ContainerRef ref, Copies copies) throws InterruptedException {
+        job.count(Repair.READ, 1);
+        if (selected.isEmpty()) {
+            total(copies, 1);
+        }
+        RepairGoal goal = planner.goal(copies, least);
+        if (planner.isMet(goal)) {
+            return;
+        }
+        if (!goal.isReadable() || !isOurs(goal)) {
+            count(goal);
+        } else if (goal.urgency() > scope.urgency || !planner.clock().instant().isBefore(turnEnds)) {
+            leave(goal.urgency());
+            count(goal);
+        } else if (batch.add(goal)) {
+            submit();
+        }
+    }
+
+    /** Counts what a metachunk still needs, and corrects the totals, which take all its files for good. */
+    private void count(RepairGoal goal) {
+        Copies row = goal.copies();
+        total(Redundancy.of(row.replicas()), -1, -row.length());
+        total(Redundancy.of(goal.good()), 1, row.length());
+        if (goal.isReadable()) {
+            job.count(goal.urgency() == RepairGoal.NOT_URGENT ? Repair.LEAVING : Repair.WAITING,
+                    planner.isMet(goal) ? 0 : 1);
+        } else if (!row.isRemote() && conscience.areAllLost(row.replicas())) {
+            job.count(Repair.LOST, 1);
+        } else if (!row.isRemote() && row.replicas().stream().anyMatch(conscience::mayReturn)) {
+            job.count(Repair.WAITING, 1);
+        }
+    }
+
+    /** The nodes that have a good file draw lots for each metachunk, so that they share the work. */
+    private boolean isOurs(RepairGoal goal) {
+        return goal.good().stream().filter(conscience::isReadable).map(ChunkReplica::node)
+                .min(Comparator.comparingLong(node -> lot(node, goal.copies()))).filter(conscience::isThisNode)
+                .isPresent();
+    }
+
+    /** Every node works out the same number. The odd factor spreads it evenly. */
+    private static long lot(NodeId node, Copies copies) {
+        long metachunk = 31L * copies.owner().hashCode() + copies.index();
+        return (node.value().getLeastSignificantBits() ^ metachunk) * 0x9E3779B97F4A7C15L;
+    }
+
+    private void submit() throws InterruptedException {
+        List<RepairGoal> goals = batch.drain();
+        if (goals.isEmpty()) {
+            return;
+        }
+        ContainerRef of = Objects.requireNonNull(container);
+        int copies = least;
+        slots.acquire();
+        threads.execute(() -> {
+            try {
+                repairer.repair(of, goals).forEach(result -> done(result, copies));
+            } catch (ObjectStoreException e) {
+                LOG.debug("chunks cannot be repaired now", e);
+                goals.forEach(this::count);
+            } catch (InterruptedException _) {
+                Thread.currentThread().interrupt();
+            } finally {
+                slots.release();
+            }
+        });
+    }
+
+    private void done(ChunkRepairer.Result result, int copies) {
+        if (result.failure().isPresent()) {
+            failure = result.failure();
+        }
+        if (result.changed()) {
+            total(result.before(), -1);
+            total(result.now(), 1);
+            if (turnEnds.equals(Instant.MAX)) {
+                turnEnds = planner.clock().instant().plus(scope.turn);
+            }
+        }
+        count(planner.goal(result.now(), copies));
+    }
+
+    @Override
+    public boolean goesOn() {
+        return scope.state.equals(conscience.state());
+    }
+
+    /** Repaired metachunks leave their holdings, so starting over repeats nothing. */
+    @Override
+    public boolean resumes() {
+        return false;
+    }
+
+    @Override
+    public Set<String> sums() {
+        return Set.of(Repair.MADE);
+    }
+
+    @Override
+    public void await() throws InterruptedException {
+        submit();
+        slots.acquire(AT_ONCE);
+        slots.release(AT_ONCE);
+    }
+
+    @Override
+    public void close() {
+        threads.close();
+    }
+}

@@ -1,0 +1,185 @@
+package io.spillway.cluster.upkeep;
+
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
+
+import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.location.ErasureCode;
+import io.spillway.cluster.api.location.Location.ChunkReplica;
+import io.spillway.cluster.api.location.Location.Fragment;
+import io.spillway.cluster.api.name.StoragePolicyName;
+import io.spillway.cluster.chunk.ChunkVolume;
+import io.spillway.cluster.conscience.Conscience;
+import io.spillway.cluster.directory.ContainerRows.Copies;
+import io.spillway.cluster.directory.Holding;
+import io.spillway.cluster.directory.engine.DirectoryEngine;
+import io.spillway.cluster.placement.DataSecurity;
+import io.spillway.cluster.placement.Placement;
+import io.spillway.cluster.placement.StoragePolicies;
+import io.spillway.cluster.placement.StoragePolicy;
+import io.spillway.cluster.store.NewChunks;
+
+/** Compares metachunks and holdings with their storage policies, and chooses volumes. It reads no disk. */
+record RepairPlanner(DirectoryEngine directory, Conscience conscience, StoragePolicies policies, InstantSource clock,
+        RandomGenerator random) {
+    /** Any slot and location. */
+    private static final StoragePolicy ANYWHERE = StoragePolicy.copies(1);
+
+    private Placement placement() {
+        return new Placement(conscience, random);
+    }
+
+    /** A container that names a policy means it; the others have at least the default for so many nodes. */
+    int leastCopies(ContainerRef container) {
+        return directory.findContainer(container).filter(entry -> entry.storagePolicy().isEmpty()).isPresent()
+                ? policies.standardCopies(conscience.nodes())
+                : 1;
+    }
+
+    private Optional<StoragePolicy> assigned(Optional<StoragePolicyName> name, long length) {
+        return name.flatMap(policies::find).map(policy -> directory.levels().current().isAtLeast(FormatLevel.V24)
+                ? policy.forLength(length, conscience.nodes())
+                : policy.asCopies(conscience.nodes()));
+    }
+
+    /** @param least copies, unless a rule has given the object another storage policy */
+    RepairGoal goal(Copies copies, int least) {
+        List<ChunkReplica> good = copies.replicas().stream().filter(conscience::isGood).toList();
+        StoragePolicy policy = assigned(copies.policy(), copies.length()).orElseGet(() -> ANYWHERE.with(
+                copies.replicas().getLast().fragment()
+                        .<DataSecurity>map(fragment -> new DataSecurity.Erasure(fragment.code()))
+                        .orElseGet(() -> new DataSecurity.Copies(Math.max(least, copies.replicas().size())))));
+        return new RepairGoal(copies, policy, good, good.stream().filter(conscience::isLeaving).toList(), Set.of());
+    }
+
+    boolean isMet(RepairGoal goal) {
+        return !goal.converts() && goal.leaving().isEmpty() && goal.good().size() == goal.copies().replicas().size()
+                && placement().suits(goal.policy(), goal.good());
+    }
+
+    /** What the metachunks of a holding may need. */
+    enum Need {
+        NOTHING, REBUILD,
+        /** Each of the holding's chunks must move. */
+        MOVE,
+        /** Its metachunks have the wrong shape. */
+        RESHAPE,
+        /** Only their rows tell whether they follow their policy's rule on locations. */
+        CHECK
+    }
+
+    Need need(Holding holding, int least) {
+        Holding.Shape shape = holding.shape();
+        Optional<StoragePolicy> policy = assigned(shape.policy(), (long) shape.cells() * ErasureCode.CELL);
+        int needed = policy.map(named -> named.security().needed()).orElse(shape.needed());
+        int files = policy.map(named -> named.security().volumes())
+                .orElse(needed == 1 ? Math.max(least, shape.files()) : shape.files());
+        if (!conscience.isGood(holding.anyFile()) || (needed == 1 && shape.needed() == 1 && shape.files() < files)) {
+            return Need.REBUILD;
+        }
+        if (needed != shape.needed() || files != shape.files()
+                || (conscience.nodes() > 1 && shape.redundancy().crowd() > (needed == 1 ? 1 : files - needed))) {
+            return Need.RESHAPE;
+        }
+        if (conscience.isLeaving(holding.anyFile()) || conscience.scoreOf(holding.volume())
+                .filter(volume -> !policy.orElse(ANYWHERE).allows(volume.slots())).isPresent()) {
+            return Need.MOVE;
+        }
+        return policy.flatMap(StoragePolicy::spread).isPresent() ? Need.CHECK : Need.NOTHING;
+    }
+
+    /**
+     * The next state of a metachunk.
+     *
+     * @param files all of them; after a conversion, the parity fragments still lack their checksums
+     * @param fresh those that must be written
+     */
+    record Plan(List<ChunkReplica> files, List<ChunkReplica> fresh, boolean converts) {}
+
+    /**
+     * Empty if nothing can be improved now.
+     *
+     * @param rules the policy whose slots and locations apply
+     */
+    Optional<Plan> plan(RepairGoal goal, Optional<StoragePolicyName> rules) {
+        StoragePolicy policy = rules.flatMap(policies::find).orElse(ANYWHERE).with(goal.policy().security());
+        if (goal.converts()) {
+            List<ChunkVolume> volumes = placement().choose(policy, goal.avoided());
+            if (volumes.size() == policy.security().volumes()) {
+                return Optional.of(conversion(policy.security(), volumes));
+            }
+            policy = ANYWHERE.with(goal.unconverted());
+        }
+        Placement.Arrangement places = placement().arrange(policy, goal.good(), goal.leaving(), goal.avoided());
+        List<ChunkReplica> former = goal.copies().replicas();
+        List<ChunkReplica> files = policy.security().code().isPresent()
+                ? fragments(former, places)
+                : copies(goal, places);
+        boolean unchanged = files.size() == former.size() && made(files).equals(made(former));
+        return unchanged || made(files).isEmpty()
+                ? Optional.empty()
+                : Optional.of(new Plan(files,
+                        files.stream().filter(file -> file.isMade() && !former.contains(file)).toList(), false));
+    }
+
+    private static Set<ChunkReplica> made(List<ChunkReplica> files) {
+        return files.stream().filter(ChunkReplica::isMade).collect(Collectors.toSet());
+    }
+
+    private Plan conversion(DataSecurity security, List<ChunkVolume> volumes) {
+        List<ChunkReplica> files = new ArrayList<>();
+        for (ChunkVolume volume : volumes) {
+            ChunkReplica file = newFile(volume);
+            files.add(security.code().map(code -> file.as(new Fragment(code, files.size(), List.of()))).orElse(file));
+        }
+        return new Plan(files, files, true);
+    }
+
+    /** A fragment keeps its place until a new file takes it, so nothing that might be readable is dropped. */
+    private List<ChunkReplica> fragments(List<ChunkReplica> former, Placement.Arrangement places) {
+        List<ChunkVolume> fresh = new ArrayList<>(places.fresh());
+        List<ChunkReplica> files = new ArrayList<>();
+        for (ChunkReplica file : former) {
+            // A volume that holds a damaged fragment takes only the replacement of that fragment.
+            Optional<ChunkVolume> to = places.staying().contains(file)
+                    ? Optional.empty()
+                    : fresh.stream().filter(volume -> volume.id().equals(file.volume())).findFirst()
+                            .or(() -> fresh.stream().filter(
+                                    volume -> former.stream().noneMatch(other -> other.volume().equals(volume.id())))
+                                    .findFirst());
+            to.ifPresent(fresh::remove);
+            files.add(to.map(volume -> newFile(volume).as(file.fragment().orElseThrow())).orElse(file));
+        }
+        return files;
+    }
+
+    private List<ChunkReplica> copies(RepairGoal goal, Placement.Arrangement places) {
+        List<ChunkReplica> former = goal.copies().replicas();
+        int count = goal.unconverted().volumes();
+        List<ChunkReplica> files = new ArrayList<>(places.staying());
+        places.fresh().forEach(volume -> files.add(newFile(volume)));
+        if (files.isEmpty()) {
+            return former;
+        }
+        // A copy that is only away is better than none, as long as no other can be made.
+        files.addAll(former.stream()
+                .filter(copy -> !goal.good().contains(copy) && !conscience.isGood(copy) && conscience.mayReturn(copy))
+                .limit(count - files.size()).toList());
+        files.addAll(Collections.nCopies(count - files.size(), ChunkReplica.missing(files.getFirst().chunk())));
+        if (goal.converts() && former.getLast().fragment().isPresent()) {
+            files.add(former.getLast());
+        }
+        return files;
+    }
+
+    private ChunkReplica newFile(ChunkVolume volume) {
+        return new ChunkReplica(NewChunks.id(clock.millis(), random), volume.node(), volume.id());
+    }
+}

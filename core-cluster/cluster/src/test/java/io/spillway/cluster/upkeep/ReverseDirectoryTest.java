@@ -1,0 +1,119 @@
+package io.spillway.cluster.upkeep;
+
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+import io.spillway.cluster.chunk.ChunkVolume;
+import io.spillway.cluster.conscience.Conscience;
+import io.spillway.cluster.directory.ContainerRows.Copies;
+import io.spillway.cluster.directory.Holding;
+import io.spillway.cluster.directory.engine.ReverseDirectory;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+class ReverseDirectoryTest extends ManyVolumes {
+    @Test
+    void repairReadsOnlyTheRowsOfTheLostVolume() throws Exception {
+        open(4);
+        writeTo(volumes.subList(0, 2));
+        for (int i = 0; i < 50; i++) {
+            put("other-" + i, "double", 10);
+        }
+        writeTo(volumes.subList(2, 4));
+        put("affected", "double", 10);
+        writeTo(volumes);
+        lose(volumes.getLast());
+
+        assertThat(repair().counts()).containsEntry(Repair.READ, 1L).containsEntry(Repair.MADE, 1L)
+                .containsEntry(Repair.EXAMINED, 51L);
+        assertAllReadable();
+    }
+
+    @Test
+    void pagesOfSeveralVolumesListEachMetachunkOnce() throws Exception {
+        open(4);
+        for (int i = 0; i < 100; i++) {
+            put("key-" + i % 90, i % 3 == 0 ? "single" : "double", 10);
+        }
+        List<Copies> found = new ArrayList<>();
+        ReverseDirectory reverse = node.directory().reverse();
+        for (List<Copies> page = reverse.on(Set.copyOf(volumes), bucket, "", -1, 64); !page.isEmpty(); page = reverse
+                .on(Set.copyOf(volumes), bucket, page.getLast().owner(), page.getLast().index(), 64)) {
+            found.addAll(page);
+        }
+        assertThat(found).hasSize(90).isEqualTo(rows());
+    }
+
+    @Test
+    void theMostEndangeredGoFirstAndAStoreRuleDoesNotEndThePass() throws Exception {
+        open(7);
+        writeTo(volumes.subList(0, 6));
+        put("one-to-spare", "wide", 1 << 20);
+        writeTo(volumes.subList(0, 2));
+        put("last-copy", "double", 10);
+        writeTo(volumes);
+        lose(volumes.getFirst());
+        RepairPlanner planner = new RepairPlanner(node.directory(), node.conscience(), POLICIES, InstantSource.system(),
+                new Random());
+        try (Job job = new Job("test", node.directory(), owner.node(), InstantSource.system());
+                RepairPass pass = new RepairPass(planner, new ChunkRepairer(planner, job), job,
+                        new RepairPass.Scope(node.conscience().state(), 0, Duration.ofHours(1), false))) {
+            store("one-to-spare", "narrow");
+
+            assertThat(job.run("test", pass)).isTrue();
+
+            assertThat(pass.left()).hasValue(1);
+            assertThat(rows()).filteredOn(row -> row.replicas().stream().allMatch(node.conscience()::isGood))
+                    .extracting(Copies::length).containsExactly(10L);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"single,1,10000,60,1000000", "narrow,3,524288,16,8000000"})
+    void aNewVolumeIsFilledUntilUtilisationIsWithinFivePoints(String policy, int old, int size, int objects,
+            long capacity) throws Exception {
+        open(old + 1);
+        writeTo(volumes.subList(0, old));
+        for (int i = 0; i < objects; i++) {
+            put("key-" + i, policy, size);
+        }
+        // The test's volumes share one large file system.
+        Conscience small = new Conscience(
+                node.conscience().own().stream().map(volume -> withCapacity(volume, capacity)).toList(),
+                InstantSource.system());
+
+        try (Balancer balancer = new Balancer(node.directory(), small, POLICIES, owner.node(), InstantSource.system(),
+                new Random())) {
+            balancer.runIfDue();
+            balancer.runIfDue();
+            List<Copies> balanced = rows();
+            balancer.runIfDue();
+            assertThat(rows()).isEqualTo(balanced);
+        }
+
+        Collection<Long> used = node.directory().reverse().holdings(bucket).orElseThrow().stream()
+                .collect(Collectors.groupingBy(Holding::volume, Collectors.summingLong(Holding::bytes))).values();
+        assertThat(used).hasSize(old + 1);
+        assertThat(Collections.max(used) - Collections.min(used)).isLessThan(capacity / 20);
+        assertAllReadable();
+    }
+
+    private static ChunkVolume withCapacity(ChunkVolume volume, long bytes) {
+        return (ChunkVolume) Proxy.newProxyInstance(ChunkVolume.class.getClassLoader(),
+                new Class<?>[]{ChunkVolume.class},
+                (_, method, arguments) -> method.getName().equals("status")
+                        ? new ChunkVolume.VolumeStatus(volume.id(), volume.status().state(), bytes, bytes / 2)
+                        : method.invoke(volume, arguments));
+    }
+}
