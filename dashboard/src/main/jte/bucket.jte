@@ -30,7 +30,7 @@
 </tbody>
 </table>
 @if(listing.page().next() != null)
-<p><a href="${listing.next()}">The next keys</a></p>
+<p><a href="${listing.next()}">Next page</a></p>
 @endif
 @endif
 </div>

@@ -21,7 +21,7 @@
 <p>Each object can be restored until the time shown. Then rules leave it alone for 30 days.</p>
 @template.part.deleted(visit = visit, bucket = expired.bucket(), objects = expired.page().objects(), keys = true)
 @if(expired.page().next() != null)
-<p><a href="${expired.next()}">The next ones</a></p>
+<p><a href="${expired.next()}">Next page</a></p>
 @endif
 @endif
 `)

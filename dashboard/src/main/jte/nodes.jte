@@ -36,10 +36,10 @@
 </div>
 @endif
 <table class="stack">
-<thead><tr><th scope="col">Volume</th><th scope="col" class="n">Writes</th><th scope="col" class="n">Reads</th><th scope="col">Why</th><th scope="col" class="n">Free</th><th scope="col" class="n">Chunks</th><th scope="col"><span class="unseen">Actions</span></th></tr></thead>
+<thead><tr><th scope="col">Volume</th><th scope="col" class="n">Write score</th><th scope="col" class="n">Read score</th><th scope="col">Why</th><th scope="col" class="n">Free</th><th scope="col" class="n">Chunks</th><th scope="col"><span class="unseen">Actions</span></th></tr></thead>
 <tbody>
 @for(var volume : nodes.volumes(node))
-<tr><td class="key">${volume.folder()}<br><small>${volume.volume()}</small>@if(!volume.slots().isEmpty())<br><small>${String.join(", ", volume.slots())}</small>@endif</td><td class="n" data-name="Writes">${Integer.toString(volume.writing())}</td><td class="n" data-name="Reads">${Integer.toString(volume.reading())}</td><td data-name="Why">${Words.sentence(volume.why())}</td><td class="n" data-name="Free">${Words.size(volume.freeBytes())}</td><td class="n" data-name="Chunks">${volume.copies() == null ? "not counted" : Words.count(volume.copies())}</td><td>@if(visit.may("operator") && nodes.services().volumes().size() > 1)<button class="quiet" hx-post="/nodes/${volume.volume()}/${volume.mark() != null ? "unlocked" : "draining"}" hx-target="#answer">${volume.mark() != null ? "Return to service" : "Drain"}<span class="unseen"> ${volume.volume()}</span></button>@endif</td></tr>
+<tr><td class="key">${volume.folder()}<br><small>${volume.volume()}</small>@if(!volume.slots().isEmpty())<br><small>${String.join(", ", volume.slots())}</small>@endif</td><td class="n" data-name="Write score">${Integer.toString(volume.writing())}</td><td class="n" data-name="Read score">${Integer.toString(volume.reading())}</td><td data-name="Why">${Words.sentence(volume.why())}</td><td class="n" data-name="Free">${Words.size(volume.freeBytes())}</td><td class="n" data-name="Chunks">${volume.copies() == null ? "not counted" : Words.count(volume.copies())}</td><td>@if(visit.may("operator") && nodes.services().volumes().size() > 1)<button class="quiet" hx-post="/nodes/${volume.volume()}/${volume.mark() != null ? "unlocked" : "draining"}" hx-target="#answer">${volume.mark() != null ? "Return to service" : "Drain"}<span class="unseen"> ${volume.volume()}</span></button>@endif</td></tr>
 @endfor
 </tbody>
 </table>

@@ -23,10 +23,10 @@
 <p class="alarm"><strong>Needs attention.</strong> ${Words.count(sites.site().left(), "object")} of the former primary did not replicate before the failover. List these divergent writes with <code>spillway site left-behind list</code>.</p>
 @endif
 <table class="stack">
-<thead><tr><th scope="col">Site</th><th scope="col">Role</th><th scope="col">Complete up to</th><th scope="col">Last contact</th></tr></thead>
+<thead><tr><th scope="col">Site</th><th scope="col">Role</th><th scope="col">Recovery point</th><th scope="col">Last contact</th></tr></thead>
 <tbody>
-<tr><td>This one</td><td data-name="Role">${sites.here()}</td><td data-name="Complete up to">${sites.isFollowing() ? Words.second(sites.site().complete()) : "now"}</td><td data-name="Last contact">now</td></tr>
-<tr><td>${sites.site().name()}</td><td data-name="Role">${sites.there()}</td><td data-name="Complete up to">${sites.isFollowing() ? "now" : Words.second(sites.site().complete())}</td><td data-name="Last contact">${Words.second(sites.site().heard())}</td></tr>
+<tr><td>This one</td><td data-name="Role">${sites.here()}</td><td data-name="Recovery point">${sites.isFollowing() ? Words.second(sites.site().complete()) : "now"}</td><td data-name="Last contact">now</td></tr>
+<tr><td>${sites.site().name()}</td><td data-name="Role">${sites.there()}</td><td data-name="Recovery point">${sites.isFollowing() ? "now" : Words.second(sites.site().complete())}</td><td data-name="Last contact">${Words.second(sites.site().heard())}</td></tr>
 </tbody>
 </table>
 <p class="muted">Epoch ${Long.toString(sites.site().epoch())}: it increases with each failover, and the site with the higher epoch wins.</p>
@@ -107,10 +107,10 @@
 <div class="answer" aria-live="polite"></div>
 @if(!sites.history().drills().isEmpty())
 <table class="stack">
-<thead><tr><th scope="col">Held</th><th scope="col">Result</th><th scope="col">Complete up to</th><th scope="col" class="n">Objects read</th></tr></thead>
+<thead><tr><th scope="col">Held</th><th scope="col">Result</th><th scope="col">Recovery point</th><th scope="col" class="n">Objects read</th></tr></thead>
 <tbody>
 @for(var drill : sites.history().drills())
-<tr><td>@template.part.time(at = drill.at())</td><td data-name="Result">${SitePages.result(drill)}</td><td data-name="Complete up to">${Words.second(drill.complete())}</td><td class="n" data-name="Objects read">${Words.count(SitePages.read(drill))}</td></tr>
+<tr><td>@template.part.time(at = drill.at())</td><td data-name="Result">${SitePages.result(drill)}</td><td data-name="Recovery point">${Words.second(drill.complete())}</td><td class="n" data-name="Objects read">${Words.count(SitePages.read(drill))}</td></tr>
 @endfor
 </tbody>
 </table>

@@ -16,11 +16,11 @@
 <section>
 <h2>Accounts</h2>
 <table class="stack">
-<thead><tr><th scope="col">Account</th><th scope="col" class="n">Buckets</th><th scope="col" class="n">Objects</th><th scope="col" class="n">Old versions</th><th scope="col" class="n">Open uploads</th><th scope="col" class="n">Size</th><th scope="col">Where</th><th scope="col">Quota</th></tr></thead>
+<thead><tr><th scope="col">Account</th><th scope="col" class="n">Buckets</th><th scope="col" class="n">Objects</th><th scope="col" class="n">Noncurrent versions</th><th scope="col" class="n">Open uploads</th><th scope="col" class="n">Size</th><th scope="col">Where</th><th scope="col">Quota</th></tr></thead>
 <tbody>
 @for(var account : usage.limits())
 !{var held = usage.of(account);}
-<tr><td>${account.account()}</td><td class="n" data-name="Buckets">${Words.count(account.buckets().has())}</td><td class="n" data-name="Objects">${Words.count(held.usage().objects())}</td><td class="n" data-name="Old versions">${Words.count(held.usage().oldVersions())}</td><td class="n" data-name="Open uploads">${Words.count(account.uploads().has())}</td><td class="n" data-name="Size">${Words.size(held.bytes())}</td><td data-name="Where">@template.part.places(places = usage.places(), parts = held.parts())</td><td data-name="Quota">@template.part.may(limits = UsagePage.may(account))</td></tr>
+<tr><td>${account.account()}</td><td class="n" data-name="Buckets">${Words.count(account.buckets().has())}</td><td class="n" data-name="Objects">${Words.count(held.usage().objects())}</td><td class="n" data-name="Noncurrent versions">${Words.count(held.usage().oldVersions())}</td><td class="n" data-name="Open uploads">${Words.count(account.uploads().has())}</td><td class="n" data-name="Size">${Words.size(held.bytes())}</td><td data-name="Where">@template.part.places(places = usage.places(), parts = held.parts())</td><td data-name="Quota">@template.part.may(limits = UsagePage.may(account))</td></tr>
 @endfor
 </tbody>
 </table>
@@ -45,11 +45,11 @@
 <p>There is no bucket yet.</p>
 @else
 <table class="stack">
-<thead><tr><th scope="col">Bucket</th><th scope="col">Account</th><th scope="col" class="n">Objects</th><th scope="col" class="n">Old versions</th><th scope="col" class="n">Size</th><th scope="col">Where</th><th scope="col">Quota</th></tr></thead>
+<thead><tr><th scope="col">Bucket</th><th scope="col">Account</th><th scope="col" class="n">Objects</th><th scope="col" class="n">Noncurrent versions</th><th scope="col" class="n">Size</th><th scope="col">Where</th><th scope="col">Quota</th></tr></thead>
 <tbody>
 @for(var bucket : usage.page().buckets())
 !{var held = usage.of(bucket);}
-<tr><td><a href="/objects/${bucket.bucket()}">${bucket.bucket()}</a></td><td data-name="Account">${bucket.account()}</td><td class="n" data-name="Objects">${Words.count(held.usage().objects())}</td><td class="n" data-name="Old versions">${Words.count(held.usage().oldVersions())}</td><td class="n" data-name="Size">${Words.size(held.bytes())}</td><td data-name="Where">@template.part.places(places = usage.places(), parts = held.parts())</td><td data-name="Quota">@if(bucket.problem() == null)@template.part.may(limits = UsagePage.may(bucket))@else<span class="alarm">Not readable: ${bucket.problem()}</span>@endif</td></tr>
+<tr><td><a href="/objects/${bucket.bucket()}">${bucket.bucket()}</a></td><td data-name="Account">${bucket.account()}</td><td class="n" data-name="Objects">${Words.count(held.usage().objects())}</td><td class="n" data-name="Noncurrent versions">${Words.count(held.usage().oldVersions())}</td><td class="n" data-name="Size">${Words.size(held.bytes())}</td><td data-name="Where">@template.part.places(places = usage.places(), parts = held.parts())</td><td data-name="Quota">@if(bucket.problem() == null)@template.part.may(limits = UsagePage.may(bucket))@else<span class="alarm">Not readable: ${bucket.problem()}</span>@endif</td></tr>
 @endfor
 </tbody>
 </table>

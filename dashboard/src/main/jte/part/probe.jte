@@ -18,6 +18,6 @@
 </ul>
 @endif
 @if(probe.left() != null)
-<p>Something of the probe may still be there: ${probe.left()}</p>
+<p>Probe objects may remain: ${probe.left()}</p>
 @endif
 </div>

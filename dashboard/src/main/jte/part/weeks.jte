@@ -37,5 +37,5 @@
 @endfor
 </tbody>
 </table>
-<p class="muted">A read postpones what a rule on idle objects would take.</p>
+<p class="muted">Reading an object resets its idle time and postpones its move.</p>
 </details>

@@ -19,7 +19,7 @@
 </table>
 @endif
 <section>
-<h2>Make a key</h2>
+<h2>Create a key</h2>
 <form class="fields" hx-post="/settings/administrators" hx-target="#answer" hx-disabled-elt="find button">
 <label>Name <input name="name" required autocomplete="off" placeholder="anna"></label>
 <label>Role <select name="role"><option value="viewer">viewer: read-only access</option><option value="author">author: writes and runs policies, recalls objects</option><option value="operator">operator: full access</option></select></label>

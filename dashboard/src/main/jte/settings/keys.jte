@@ -30,13 +30,13 @@
 </tbody>
 </table>
 <section>
-<h2>Make a key</h2>
+<h2>Create a key</h2>
 <form class="fields" hx-post="/settings/keys" hx-target="#answer" hx-disabled-elt="find button">
 <label>Account <input name="account" required autocomplete="off" placeholder="research"></label>
 <label>Only this bucket <input name="bucket" autocomplete="off" placeholder="any"></label>
 <label>Only this prefix <input name="prefix" autocomplete="off" placeholder="any"></label>
 <label>Works for <input name="expires" autocomplete="off" placeholder="ever, or 90d"></label>
-<label class="check"><input type="checkbox" name="readOnly" value="yes"> Reads only</label>
+<label class="check"><input type="checkbox" name="readOnly" value="yes"> Read-only</label>
 <label class="check"><input type="checkbox" name="bypassGovernance" value="yes"> May bypass governance retention and remove legal holds</label>
 <div>@template.part.deed(visit = visit, needs = "operator", label = "Make the key", look = "main")</div>
 </form>

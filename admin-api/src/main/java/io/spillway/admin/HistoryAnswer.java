@@ -61,7 +61,7 @@ public record HistoryAnswer(@Nullable Transition last, @Nullable Proof proof, @N
         /** For people; {@code when} writes a time. */
         public String text(Function<Instant, String> when) {
             String passed = switch (grade) {
-                case "digest" -> "the target's stored digest";
+                case "digest" -> "checksum reported by the target";
                 case "sample" -> "a sampled range";
                 default -> "a full read";
             } + ", " + when.apply(at);

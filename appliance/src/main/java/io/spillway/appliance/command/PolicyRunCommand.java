@@ -100,7 +100,7 @@ final class PolicyRunCommand implements Callable<Integer> {
         return waiting.wanted() && !dryRun && over.run().state().equals("done")
                 ? Waiting.until(now -> Boolean.TRUE.equals(now.run().settled()), end, over,
                         () -> Heard.of(client.json(PolicyCalls.settleOneOffRun(begun.run().run(), PATIENCE_SECONDS))),
-                        now -> "%,d moves are open".formatted(count(now.run().numbered(), OPEN)), err).json()
+                        now -> "open moves: %,d".formatted(count(now.run().numbered(), OPEN)), err).json()
                 : over.json();
     }
 
@@ -130,7 +130,7 @@ final class PolicyRunCommand implements Callable<Integer> {
                 ? Waiting.until(now -> Boolean.TRUE.equals(now.settled()), end, run,
                         () -> client.call(
                                 PolicyCalls.settle(PolicyCommand.validName(name), asked.run().run(), PATIENCE_SECONDS)),
-                        now -> "%,d moves are open%s".formatted(count(now, OPEN), waitsFor(now)), err)
+                        now -> "open moves: %,d%s".formatted(count(now, OPEN), waitsFor(now)), err)
                 : run;
     }
 

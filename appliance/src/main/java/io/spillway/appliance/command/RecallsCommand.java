@@ -68,7 +68,7 @@ final class RecallsCommand {
         if (recalls.isEmpty()) {
             return "no recall of many objects is known%n".formatted();
         }
-        TextTable table = new TextTable("RECALL", "STATE", "OBJECTS", "BYTES", "NOT HERE YET", "WHAT");
+        TextTable table = new TextTable("RECALL", "STATE", "OBJECTS", "BYTES", "PENDING", "WHAT");
         recalls.forEach(recall -> table.add(recall.recall(), recall.state(), recall.objects(),
                 new DataSize(recall.bytes()), recall.left(), what(recall)));
         StringBuilder text = new StringBuilder(table.toString());

@@ -143,7 +143,7 @@ final class RestoreCommand implements Callable<Integer> {
                 new DataSize(bucket.bytes())));
         StringBuilder text = new StringBuilder();
         text.append((restored.rehearsal()
-                ? "a restore from target %s would bring this, as of %s:%n%n".formatted(restored.target(),
+                ? "a restore from target %s would recover the following, as of %s:%n%n".formatted(restored.target(),
                         restored.newestCopy())
                 : "restored from target %s, as of %s, into %s%n%n".formatted(restored.target(), restored.newestCopy(),
                         data)));

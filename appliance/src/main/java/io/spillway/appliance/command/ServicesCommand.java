@@ -46,7 +46,7 @@ final class ServicesCommand implements Callable<Integer> {
             nodes.add(node.node(), node.writing(), node.reading(), node.location().isEmpty() ? "-" : node.location(),
                     node.why());
         }
-        TextTable volumes = new TextTable("VOLUME", "WRITE", "READ", "SLOTS", "PARTS", "WHERE, AND WHY");
+        TextTable volumes = new TextTable("VOLUME", "WRITE", "READ", "SLOTS", "CHUNKS", "WHERE, AND WHY");
         for (VolumeService volume : services.volumes()) {
             volumes.add(volume.volume(), volume.writing(), volume.reading(),
                     volume.slots().isEmpty() ? "-" : String.join(",", volume.slots()),
@@ -54,7 +54,7 @@ final class ServicesCommand implements Callable<Integer> {
                     (volume.folder().isEmpty() ? "" : volume.folder() + ": ") + volume.why());
         }
         return nodes + "\n" + volumes + "\n"
-                + Paragraph.of("PARTS counts parts of objects, as of the last repair scan.");
+                + Paragraph.of("CHUNKS is the count at the last repair scan.");
     }
 
     @Command(name = "lock", description = {"Keeps the score of a node or volume at 0, or at --score.",

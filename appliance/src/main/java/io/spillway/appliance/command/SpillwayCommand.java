@@ -116,7 +116,7 @@ public final class SpillwayCommand {
                     ? "there is no \"" + unknown.getUnmatched().getFirst() + "\" here"
                     : e.getMessage()));
             if (!UnmatchedArgumentException.printSuggestions(e, err)) {
-                err.println("How it is written: " + command.getCommandSpec().qualifiedName() + " --help");
+                err.println("For usage, run: " + command.getCommandSpec().qualifiedName() + " --help");
             }
         }
         err.flush();

@@ -80,7 +80,7 @@ final class TargetCommand {
         try (AdminClient client = appliance.connect()) {
             answer.print(out, client, TargetCalls.add(target.request(name, more)), added -> readOnly
                     ? "target %s is %s, and is only read from here%n".formatted(added.name(), added.where())
-                    : "target %s is %s; readers see its class as %s; %sencryption is %s%n".formatted(
+                    : "target %s is %s; its S3 storage class is %s; %sencryption is %s%n".formatted(
                             added.name(),
                             added.where(), added.storageClass(),
                             added.layout().equals("native")

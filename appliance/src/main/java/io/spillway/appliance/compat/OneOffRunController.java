@@ -4,11 +4,13 @@ import java.time.Instant;
 import java.util.Objects;
 import java.util.Optional;
 
+import io.micronaut.http.HttpStatus;
 import io.micronaut.http.annotation.Body;
 import io.micronaut.http.annotation.Controller;
 import io.micronaut.http.annotation.Get;
 import io.micronaut.http.annotation.PathVariable;
 import io.micronaut.http.annotation.Post;
+import io.micronaut.http.exceptions.HttpStatusException;
 import io.micronaut.scheduling.TaskExecutors;
 import io.micronaut.scheduling.annotation.ExecuteOn;
 import io.micronaut.serde.annotation.Serdeable;
@@ -92,7 +94,11 @@ class OneOffRunController {
     }
 
     private static long number(String id) {
-        return Parameter.read(Long::valueOf, id.substring(id.lastIndexOf('.') + 1));
+        String number = id.substring(id.lastIndexOf('.') + 1);
+        if (!number.matches("[0-9]{1,18}")) {
+            throw new HttpStatusException(HttpStatus.BAD_REQUEST, id + " is not the id of a run; write POLICY.NUMBER");
+        }
+        return Long.parseLong(number);
     }
 
     /** Which policy to run; {@code at} is the instant that decides, now if it is left out. */

@@ -26,6 +26,12 @@ public record BootstrapConfiguration(List<NodeAddress> peers, Optional<Path> sec
             throw new IllegalArgumentException(
                     "cluster.peers is " + peers + "; list every node of the cluster once, this one included");
         }
+        for (NodeAddress peer : peers) {
+            if (peers.stream().anyMatch(other -> other.host().equals(peer.host()) && other.port() == peer.port() + 1)) {
+                throw new IllegalArgumentException(
+                        "cluster.peers: " + peer + " also uses the next port; keep the ports on one host two apart");
+            }
+        }
     }
 
     static BootstrapConfiguration from(Settings settings) throws ConfigurationException {

@@ -63,7 +63,8 @@ public final class RootCredentials {
         if (id == null && secret == null) {
             return Optional.empty();
         }
-        return Optional.of(key(id, secret, ID_VARIABLE, SECRET_VARIABLE));
+        return Optional.of(key(id == null ? null : id.strip(), secret == null ? null : secret.strip(), ID_VARIABLE,
+                SECRET_VARIABLE));
     }
 
     private Optional<AccessKey> read() throws CredentialsException {

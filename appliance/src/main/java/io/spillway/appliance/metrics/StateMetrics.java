@@ -234,7 +234,8 @@ public final class StateMetrics {
                 "Age of the last full metadata backup in a target, or of the target itself if it has none.",
                 backups);
         gauge("tier.waiting.objects", "Objects waiting for a move or recall.", waiting);
-        gauge("tier.restoring.objects", "Objects in archive classes of targets that are being restored; a pack is one.",
+        gauge("tier.restoring.objects",
+                "Objects in archive classes of targets that are being restored; a pack counts as one object.",
                 one(sources.engine().restores().underWay()));
         gauge("target.month.cost", "Monthly cost of the objects in a target, if its prices are known.", costs);
         gauge("target.objects", "Objects in a target.", objects);

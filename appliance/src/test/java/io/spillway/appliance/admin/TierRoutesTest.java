@@ -189,7 +189,7 @@ class TierRoutesTest {
         assertThat(addCold().pace()).as("other settings leave it alone").isEqualTo("20MiB/s; 50 calls a second");
         assertThatExceptionOfType(RefusedException.class).isThrownBy(
                 () -> client.post("/v1/targets/paces", Map.of("name", "cold", "bandwidth", "fast")))
-                .withMessageContaining("\"fast\" is no bandwidth");
+                .withMessageContaining("\"fast\" is not a valid bandwidth");
         assertThatExceptionOfType(RefusedException.class).isThrownBy(
                 () -> client.post("/v1/targets/paces", Map.of("name", "cald", "calls", "5")))
                 .withMessageContaining("there is no target \"cald\"");
@@ -518,6 +518,24 @@ class TierRoutesTest {
                 .isThrownBy(() -> client.post("/v1/policies/runs",
                         Map.of("text", POLICY.replace("tier: cold", "expire: {}"), "dryRun", false)))
                 .withMessageContaining("spillway policy apply FILE");
+    }
+
+    @Test
+    void aBooleanAsTextIsUnderstoodOrRefusedAndARefusedRunRegistersNothing() throws Exception {
+        addCold();
+        assertThat(AdminClient
+                .read(client.post("/v1/policies/runs", Map.of("text", POLICY, "dryRun", "True")), OneOffRunAnswer.class)
+                .dryRun()).isTrue();
+        assertThatExceptionOfType(RefusedException.class)
+                .isThrownBy(() -> client.post("/v1/policies/runs", Map.of("text", POLICY, "dryRun", "perhaps")));
+
+        apply(plan(Map.of("text", POLICY)));
+        client.post("/v1/policies/archive/pause", Map.of());
+        assertThatExceptionOfType(RefusedException.class)
+                .isThrownBy(
+                        () -> client.post("/v1/policies/runs", Map.of("text", POLICY + "# edited\n", "dryRun", false)))
+                .withMessageContaining("is paused");
+        assertThat(client.get("/v1/policies/archive", Map.of())).contains("tier: cold").doesNotContain("# edited");
     }
 
     @Test

@@ -175,7 +175,7 @@ class ClientCommandTest {
 
         assertThat(added.err()).isEmpty();
         assertThat(added.out().replaceAll("\\s+", " "))
-                .isEqualTo("target archive is " + place + "; readers see its class as ARCHIVE; encryption is off ");
+                .isEqualTo("target archive is " + place + "; its S3 storage class is ARCHIVE; encryption is off ");
         String list = CommandRun.of("target", "list", "--data", data).out();
         assertThat(list).containsPattern("archive +this node ");
         assertThat(list.replaceAll("\\s+", " "))

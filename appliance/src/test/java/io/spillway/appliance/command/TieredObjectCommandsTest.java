@@ -96,7 +96,7 @@ class TieredObjectCommandsTest {
     void explainShowsTheLastProofAsAuditsChangeIt() throws Exception {
         tiered("proven");
         assertThat(spillway("explain", "proven/a")).contains("last listed not yet")
-                .containsPattern("last verified the target's stored digest, [0-9]+ seconds? ago");
+                .containsPattern("last verified checksum reported by the target, [0-9]+ seconds? ago");
 
         audit("proven");
         assertThat(spillway("explain", "proven/a")).contains("last verified a full read, ",

@@ -35,7 +35,8 @@ class BootstrapConfigurationTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', value = {"cluster.secret-file=|set both", "cluster.peers=a:1|list every node",
             "cluster.peers=a:1,a:1|list every node",
-            "cluster.peers=a,b|HOST:PORT", "cluster.address=c:1|is not in cluster.peers", "buckets=Logs|bucket name"})
+            "cluster.peers=a,b|HOST:PORT", "cluster.peers=a:1,a:2|two apart",
+            "cluster.address=c:1|is not in cluster.peers", "buckets=Logs|bucket name"})
     void settingsThatCannotWorkAreRejected(String assignment, String message) {
         assertThatThrownBy(() -> new Configuration.Builder().set("cluster.peers=a:1,b:1")
                 .set("cluster.secret-file=/secret").set(assignment).build())

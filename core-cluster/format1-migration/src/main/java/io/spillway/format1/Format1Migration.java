@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.format.FormatLevel;
@@ -71,6 +72,7 @@ public final class Format1Migration {
         try {
             try (LogReplay log = LogReplay.read(directory.resolve("raft"), into.scratch())) {
                 Path copy = into.scratch().resolve("copy.db");
+                requireWholeLog(log, copy);
                 importNamespace(log, copy, into.namespaceFile(), now);
                 into.addContainers((container, file) -> importContainer(container, log, copy, file, site, now), now);
             }
@@ -85,6 +87,20 @@ public final class Format1Migration {
         }
     }
 
+    /** Asks every bucket's file, since the lost end of the log may have created the bucket. */
+    private void requireWholeLog(LogReplay log, Path copy) throws IOException {
+        Path containers = directory.resolve("containers");
+        try (Stream<Path> files = Files.isDirectory(containers) ? Files.walk(containers) : Stream.empty()) {
+            for (Path file : files.filter(path -> path.toString().endsWith(".db")).toList()) {
+                try (Database old = Format1File.CONTAINER.openCopy(file, copy)) {
+                    log.requireCovers(old, "container");
+                } catch (DamagedFileException e) {
+                    LOG.debug("{} is damaged; its import reports that if it is in use", file, e);
+                }
+            }
+        }
+    }
+
     private void importNamespace(LogReplay log, Path copy, Path file, Instant now) throws IOException {
         Path original = directory.resolve("directory.db");
         String remedy = "put back a sound copy, or restore from a backup";
@@ -92,6 +108,7 @@ public final class Format1Migration {
             throw new IOException(original + " is missing; " + remedy);
         }
         try (Database old = Format1File.NAMESPACE.openCopy(original, copy)) {
+            log.requireCovers(old, "namespace");
             log.applyToNamespace(old);
             NamespaceReader.importTo(file, old, now);
         } catch (DamagedFileException | UncheckedIOException | IllegalArgumentException e) {

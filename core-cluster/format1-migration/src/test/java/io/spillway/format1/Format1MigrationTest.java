@@ -101,6 +101,16 @@ class Format1MigrationTest {
     }
 
     @Test
+    void aLogThatEndsBeforeWhatAFileHasAppliedIsRefused() throws Exception {
+        try (var file = DriverManager.getConnection("jdbc:sqlite:" + file("stopped", "[0-9a-f]{64}[.]db"));
+                var statement = file.createStatement()) {
+            statement.execute("UPDATE container SET applied_index=1000000");
+        }
+
+        assertThatThrownBy(() -> migrate("stopped")).hasMessageContaining("entry 1000000 was applied");
+    }
+
+    @Test
     void missingMetadataIsRefusedOnceTheNodeHasRun() throws Exception {
         migrate("absent");
         Files.createFile(folder.resolve("master.key"));

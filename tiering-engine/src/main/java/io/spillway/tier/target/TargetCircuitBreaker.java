@@ -229,6 +229,6 @@ public final class TargetCircuitBreaker {
     }
 
     private String message(CloudException why) {
-        return "paused" + here() + ": " + why.getMessage() + "; it is tried again by itself, objects wait meanwhile";
+        return "paused" + here() + ": " + why.getMessage() + "; retrying automatically; moves are queued";
     }
 }

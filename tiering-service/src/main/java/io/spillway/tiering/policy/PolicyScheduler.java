@@ -151,11 +151,7 @@ public final class PolicyScheduler implements AutoCloseable {
      */
     public synchronized Asked ask(String policy, Optional<Instant> at) throws TierException {
         Timing _ = timing(policy).orElseThrow(() -> notInForce(policy));
-        Optional<Instant> paused = policies.pausedSince(policy);
-        if (paused.isPresent()) {
-            throw new TierException("policy " + policy + " is paused since " + paused.get()
-                    + "; resume it with: spillway policy resume " + policy);
-        }
+        requireUnpaused(policy);
         List<PolicyRunRecord> open = records.openRuns();
         Optional<PolicyRunRecord> running = open.stream()
                 .filter(run -> run.policy().equals(policy) && run.state() == State.RUNNING).findFirst();
@@ -192,11 +188,22 @@ public final class PolicyScheduler implements AutoCloseable {
         }
         // Scripts of the first release keep running the policies that its migration paused.
         boolean inForce = records.timing(policy.name()).filter(timing -> !timing.pausedByImport()).isPresent();
+        if (inForce) {
+            requireUnpaused(policy.name());
+        }
         policies.register(policy, text);
         if (!inForce) {
             records.time(policy.name(), new Timing(Optional.empty(), UNSCHEDULED));
         }
         return ask(policy.name(), at);
+    }
+
+    private void requireUnpaused(String policy) throws TierException {
+        Optional<Instant> paused = policies.pausedSince(policy);
+        if (paused.isPresent()) {
+            throw new TierException("policy " + policy + " is paused since " + paused.get()
+                    + "; resume it with: spillway policy resume " + policy);
+        }
     }
 
     static TierException notInForce(String policy) {

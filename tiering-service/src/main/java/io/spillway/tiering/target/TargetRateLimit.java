@@ -116,7 +116,7 @@ public final class TargetRateLimit {
     private static Rate rate(String written, ZoneId zone) throws TierException {
         Matcher parts = RATE.matcher(written);
         if (!parts.matches()) {
-            throw new TierException("\"" + written + "\" is no bandwidth; " + REMEDY);
+            throw new TierException("\"" + written + "\" is not a valid bandwidth; " + REMEDY);
         }
         try {
             DataSize bytes = DataSize.parse(parts.group(1) + parts.group(2));
@@ -127,7 +127,8 @@ public final class TargetRateLimit {
             }
             return new Rate(bytes.bytes(), when(parts, zone));
         } catch (IllegalArgumentException | DateTimeException e) {
-            throw new TierException("\"" + written + "\" is no bandwidth: " + e.getMessage() + "; " + REMEDY, e);
+            throw new TierException("\"" + written + "\" is not a valid bandwidth: " + e.getMessage() + "; " + REMEDY,
+                    e);
         }
     }
 

@@ -50,10 +50,12 @@ class TargetRateLimitTest {
     }
 
     @ParameterizedTest
-    @CsvSource(delimiter = '|', value = {"bandwidth | 20 | is no bandwidth", "bandwidth | fast/s | write a size",
+    @CsvSource(delimiter = '|', value = {"bandwidth | 20 | is not a valid bandwidth",
+            "bandwidth | fast/s | write a size",
             "bandwidth | 20Mb/s | means bits", "bandwidth | 100KiB/s | too little",
             "bandwidth | 5MiB/s mun-fri | are no days",
-            "bandwidth | 5MiB/s 25:00-26:00 | is no bandwidth", "bandwidth | 5MiB/s, 6MiB/s | hold at all times",
+            "bandwidth | 5MiB/s 25:00-26:00 | is not a valid bandwidth",
+            "bandwidth | 5MiB/s, 6MiB/s | hold at all times",
             "calls | 0 | is not a valid number of calls", "calls | -3 | is not a valid number of calls",
             "budget | 500GiB | is not a valid budget", "budget | 5GiB/week | is not a valid budget",
             "budget | 0 calls/day | is not a valid budget",

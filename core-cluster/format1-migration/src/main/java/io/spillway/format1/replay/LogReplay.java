@@ -33,7 +33,10 @@ public final class LogReplay implements AutoCloseable {
 
     private final Database spool;
 
-    private LogReplay(Database spool) {
+    private final long lastIndex;
+
+    private LogReplay(Database spool, long lastIndex) {
+        this.lastIndex = lastIndex;
         this.spool = spool;
     }
 
@@ -53,9 +56,10 @@ public final class LogReplay implements AutoCloseable {
         }
         Path path = scratch.resolve("spool.db");
         Database.create(path, SPOOL, _ -> {});
+        long lastIndex;
         try (Database spool = Database.open(path, SPOOL)) {
             spool.update("BEGIN");
-            LogEntries.recover(copy, (framed, index) -> {
+            lastIndex = LogEntries.recover(copy, (framed, index) -> {
                 byte[] operation = Arrays.copyOfRange(framed, 1, framed.length);
                 spool.update("INSERT INTO spool VALUES (?,?,?)", fileOf(decode(operation).required("command")), index,
                         operation);
@@ -65,13 +69,26 @@ public final class LogReplay implements AutoCloseable {
             // The operator has to repair the original.
             throw new IOException(String.valueOf(e.getMessage()).replace(copy.toString(), log.toString()), e);
         }
-        return new LogReplay(Database.openToRead(path, SPOOL));
+        return new LogReplay(Database.openToRead(path, SPOOL), lastIndex);
     }
 
     private static String fileOf(JsonNode command) {
         return NamespaceReplay.COMMANDS.contains(kind(command))
                 ? NAMESPACE
                 : HexFormat.of().formatHex(bytes(command, "container"));
+    }
+
+    /**
+    * Checks that the log has not lost its end, as far as a file can tell.
+    *
+    * @param header the table whose one row says how far the file has applied the log
+    */
+    public void requireCovers(Database file, String header) throws IOException {
+        long applied = file.one("SELECT applied_index FROM " + header, row -> row.number(1)).orElse(0L);
+        if (applied > lastIndex) {
+            throw new IOException("the Raft log ends at entry " + lastIndex + ", but entry " + applied
+                    + " was applied, so acknowledged writes may be missing; put the complete raft folder back, or restore from a backup");
+        }
     }
 
     public void applyToNamespace(Database copy) {

@@ -27,9 +27,10 @@ public final class LogEntries {
      * Passes on, in order and with its entry's index, each operation that the directory's files may lack after a crash. A torn last
      * entry is truncated first, as at a start.
      *
+     * @return the index of the last entry
      * @throws IOException if entries are damaged or missing
      */
-    public static void recover(Path log, ObjLongConsumer<byte[]> operations) throws IOException {
+    public static long recover(Path log, ObjLongConsumer<byte[]> operations) throws IOException {
         LogPosition durable = new DurablePosition(log).load().orElse(LogPosition.START);
         Path folder = new LogFolder(log).current();
         LogTail.mend(folder, LARGEST_ENTRY, durable, log.resolve(LogTail.GIVE_UP));
@@ -54,6 +55,7 @@ public final class LogEntries {
                 }
             }
         }
+        return next - 1;
     }
 
     private static List<LogSegmentPath> segments(Path folder) throws IOException {
