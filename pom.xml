@@ -102,6 +102,7 @@
       <dependency><groupId>io.spillway</groupId><artifactId>cluster-api</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
       <dependency><groupId>io.spillway</groupId><artifactId>cluster</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.spillway</groupId><artifactId>format1-migration</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.spillway</groupId><artifactId>erasure-codec</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.spillway</groupId><artifactId>policies</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.spillway</groupId><artifactId>cloud-api</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.spillway</groupId><artifactId>cloud-api</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>

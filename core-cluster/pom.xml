@@ -12,6 +12,7 @@
   <name>Spillway: core cluster</name>
   <modules>
     <module>cluster-api</module>
+    <module>erasure-codec</module>
     <module>cluster</module>
     <module>membership</module>
     <module>format1-migration</module>

@@ -13,8 +13,8 @@ import com.tngtech.archunit.core.domain.JavaClass;
  * @param root below {@code io.spillway}
  */
 record Module(String root, Set<String> known) {
-    private static final List<Module> ALL = List.of(module("policy"), module("cloud.api"),
-            module("cluster.api", "policy"), module("cluster", "cluster.api", "policy"),
+    private static final List<Module> ALL = List.of(module("policy"), module("cloud.api"), module("erasure"),
+            module("cluster.api", "policy"), module("cluster", "cluster.api", "policy", "erasure"),
             module("cloud.directory", "cloud.api"), module("cloud.s3", "cloud.api"), module("cloud.b2", "cloud.api"),
             module("cloud.ec2", "cloud.api"),
             module("gateway.s3", "cluster.api", "policy"), module("tier", "cluster.api", "cloud.api", "policy"),
@@ -24,7 +24,7 @@ record Module(String root, Set<String> known) {
             module("tiering", "policy", "cloud.api", "cluster.api", "cluster", "tier"),
             module("notifications", "policy", "cluster.api", "cluster", "tier"),
             module("admin", "cluster.api"), module("dashboard", "admin", "policy", "cluster.api"),
-            module("bench", "policy", "cloud.api", "cluster.api", "cluster", "cloud.directory", "tier"),
+            module("bench", "policy", "cloud.api", "cluster.api", "cluster", "cloud.directory", "tier", "erasure"),
             module("appliance", "policy", "cloud.api", "cluster.api", "cluster", "membership", "tiering", "format1",
                     "notifications", "gateway.s3", "tier", "transfer", "replication", "admin", "dashboard"));
 
