@@ -45,6 +45,8 @@ final class MeasureCommand implements Callable<Integer> {
         NODES,
         /** How fast the copies of a lost volume are made anew; only if asked for. */
         REPAIR,
+        /** The time to find the chunks of a lost volume; only if asked for. */
+        REVERSE,
         /** Memory with very many objects that wait for their move; only if asked for. */
         WAITING,
         /** An import beside rclone; only if asked for. */
@@ -65,9 +67,10 @@ final class MeasureCommand implements Callable<Integer> {
     private String command = "";
     @Option(names = "--label", defaultValue = "unknown", description = "what is measured, such as a commit")
     private String label = "";
-    @Option(names = "--only", split = ",", description = "some of: ${COMPLETION-CANDIDATES}; default: all but POLICY, SITES, NODES, REPAIR, WAITING, IMPORT, IMPORT_MEMORY and EARLIER")
-    private Set<Part> parts = EnumSet.complementOf(EnumSet.of(Part.POLICY, Part.SITES, Part.NODES, Part.REPAIR,
-            Part.WAITING, Part.IMPORT, Part.IMPORT_MEMORY, Part.EARLIER));
+    @Option(names = "--only", split = ",", description = "some of: ${COMPLETION-CANDIDATES}; default: all but POLICY, SITES, NODES, REPAIR, REVERSE, WAITING, IMPORT, IMPORT_MEMORY and EARLIER")
+    private Set<Part> parts = EnumSet
+            .complementOf(EnumSet.of(Part.POLICY, Part.SITES, Part.NODES, Part.REPAIR, Part.REVERSE,
+                    Part.WAITING, Part.IMPORT, Part.IMPORT_MEMORY, Part.EARLIER));
     @Option(names = "--earlier", description = "for the part EARLIER: ./spillway of a checkout that was built")
     private Optional<Path> earlier = Optional.empty();
     @Option(names = "--rclone", defaultValue = "rclone", description = "for the part IMPORT: the program; default: ${DEFAULT-VALUE}")
@@ -77,7 +80,7 @@ final class MeasureCommand implements Callable<Integer> {
     private int rounds;
     @Option(names = "--seconds", defaultValue = "10", description = "of each load of sizes, and of each quiet time of users; default: ${DEFAULT-VALUE}")
     private int seconds;
-    @Option(names = "--objects", description = "in the one container; default: 100000 for MANY, CALLS, SITES and IMPORT, 20000 for REPAIR, 1000000 for VERSIONS and IMPORT_MEMORY, 10000000 for POLICY and WAITING")
+    @Option(names = "--objects", description = "in the one container; default: 100000 for MANY, CALLS, SITES and IMPORT, 20000 for REPAIR, 1000000 for VERSIONS and IMPORT_MEMORY, 10000000 for POLICY, REVERSE and WAITING")
     private Optional<Long> objects = Optional.empty();
     @Option(names = "--large", defaultValue = "5GiB", description = "the large object; default: ${DEFAULT-VALUE}")
     private Size large = new Size(0);
@@ -135,6 +138,7 @@ final class MeasureCommand implements Callable<Integer> {
             case VERSIONS -> new Versions(bed, objects.orElse(1_000_000L));
             case SITES -> new SecondSite(bed, objects.orElse(100_000L), moved.orElse(16L));
             case NODES -> new SeveralNodes(bed, Duration.ofSeconds(seconds));
+            case REVERSE -> new ReverseLookup(bed, objects.orElse(10_000_000L));
             case REPAIR -> new LostVolume(bed, objects.orElse(20_000L));
             case WAITING -> new WaitingObjects(bed, objects.orElse(10_000_000L));
             case IMPORT -> new Imports(bed, rclone, objects.orElse(100_000L), moved.orElse(4L));

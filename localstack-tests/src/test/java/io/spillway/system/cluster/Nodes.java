@@ -60,7 +60,7 @@ final class Nodes implements AutoCloseable {
         this.settings = settings;
     }
 
-    /** Starts the first, and has the others join one by one. */
+    /** Starts the first, and has the others join one by one. In a setting, {data} stands for the node's data directory. */
     static Nodes start(Path folder, int count, String... settings) throws IOException, InterruptedException {
         return start(folder, count, _ -> new String[0], settings);
     }
@@ -84,7 +84,10 @@ final class Nodes implements AutoCloseable {
         int port = freePorts();
         Launch launch = Launch.on(folder.resolve("node-" + launches.size()))
                 .at("127.0.0." + (2 + launches.size()) + ":" + s3Port)
-                .with("cluster.address=127.0.0.1:" + port, "metachunk.size=1MiB").with(settings)
+                .with("cluster.address=127.0.0.1:" + port, "metachunk.size=1MiB")
+                .with(Stream.of(settings)
+                        .map(setting -> setting.replace("{data}", folder.resolve("node-" + launches.size()).toString()))
+                        .toArray(String[]::new))
                 .startedBy(starters.apply(launches.size())).of(lib);
         running.add(ApplianceProcess.start(launches.isEmpty() ? launch : launch.joining(invitation("invite"))));
         launches.add(launch);

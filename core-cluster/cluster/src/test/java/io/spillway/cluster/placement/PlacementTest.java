@@ -10,9 +10,12 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 import io.spillway.cluster.api.location.Location.ChunkId;
 import io.spillway.cluster.api.location.Location.ChunkReplica;
+import io.spillway.cluster.api.location.Redundancy;
 import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.name.StoragePolicyName;
 import io.spillway.cluster.api.name.VolumeId;
@@ -160,11 +163,12 @@ class PlacementTest {
     @Test
     void aStoragePolicyIsReadAsItIsWritten() {
         for (String text : List.of("copies(1)", "copies(3) on flash", "copies(2) on flash or disk, at most 1 a rack",
-                "copies(8), at most 2 a site")) {
+                "copies(8), at most 2 a site", "erasure(16+4) on disk, at most 4 a rack")) {
             assertThat(StoragePolicy.parse(text)).hasToString(text);
         }
         for (String text : List.of("copies(0)", "copies(9)", "copies(2) on", "copies(2) on Flash!",
-                "copies(2), at most 1 a shelf", "ec(4,2)")) {
+                "copies(2), at most 1 a shelf", "ec(4,2)", "erasure(4,2)", "erasure(1+1)", "erasure(2+0)",
+                "erasure(2+3)", "erasure(17+2)")) {
             assertThatThrownBy(() -> StoragePolicy.parse(text)).isInstanceOf(IllegalArgumentException.class);
         }
     }
@@ -194,5 +198,29 @@ class PlacementTest {
         assertThatThrownBy(() -> new StoragePolicies(Map.of(), new StoragePolicyName("single")))
                 .isInstanceOf(IllegalArgumentException.class).hasMessageContaining("single");
         assertThatThrownBy(() -> StoragePolicy.copies(0)).isInstanceOf(IllegalArgumentException.class);
+    }
+
+    @Test
+    void fragmentsSpreadEvenlyAndNoNodeHoldsMoreThanTheParity() {
+        StoragePolicy policy = StoragePolicy.parse("erasure(4+2)");
+        Map.of(2, new Redundancy(0, 0, 2), 3, new Redundancy(2, 1, 2), 6, new Redundancy(2, 2, 1))
+                .forEach((nodes, expected) -> {
+                    List<StatusOnlyVolume> volumes = IntStream.range(0, 4 * nodes)
+                            .mapToObj(i -> new StatusOnlyVolume(new NodeId(new UUID(1, i / 4)), 100, 90)).toList();
+                    Conscience conscience = new Conscience(volumes.subList(0, 4), InstantSource.fixed(Instant.EPOCH));
+                    conscience.others(volumes.subList(4, volumes.size()),
+                            volumes.stream().map(ChunkVolume::node).distinct().collect(Collectors.toMap(node -> node,
+                                    _ -> new OtherNode(Optional.of(NodeFacts.NOTHING), 0, true, false))));
+                    Placement placement = new Placement(conscience, new Random(1));
+                    for (int round = 0; round < 50; round++) {
+                        List<ChunkVolume> chosen = placement.choose(policy, Set.of());
+                        assertThat(chosen).doesNotHaveDuplicates();
+                        assertThat(Redundancy.of(4, chosen.stream().map(ChunkVolume::node).toList()))
+                                .isEqualTo(expected);
+                        assertThat(placement.isEnough(policy.security(), chosen)).isEqualTo(nodes > 2);
+                        assertThat(placement.isEnough(policy.security(), chosen.subList(1, chosen.size())))
+                                .isEqualTo(nodes == 6);
+                    }
+                });
     }
 }

@@ -3,7 +3,6 @@ package io.spillway.cluster.directory.container;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
-import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.NavigableSet;
@@ -150,7 +149,9 @@ final class HeldTable {
     static Outcome fill(Transaction tx) {
         List<MetachunkTable.Stored> page = fillPosition(tx.file()).map(after -> {
             int index = after.hasRemaining() ? after.getInt() : -1;
-            return MetachunkTable.behind(tx.file(), Arrays.copyOfRange(after.array(), after.position(), after.limit()),
+            byte[] owner = new byte[after.remaining()];
+            after.get(owner);
+            return MetachunkTable.behind(tx.file(), owner,
                     index, PAGE);
         }).orElse(List.of());
         page.forEach(row -> add(tx, row));
