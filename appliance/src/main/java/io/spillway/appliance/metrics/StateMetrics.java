@@ -35,6 +35,7 @@ import io.spillway.cluster.api.transition.RemoteObjects.Cause;
 import io.spillway.cluster.api.view.ClusterView;
 import io.spillway.cluster.api.view.ClusterView.ClusterStatus;
 import io.spillway.cluster.api.view.ClusterView.DamageReport;
+import io.spillway.cluster.api.view.FaultTolerance;
 import io.spillway.cluster.upkeep.Job;
 import io.spillway.notifications.Webhooks;
 import io.spillway.replication.status.ReplicationLag;
@@ -149,13 +150,7 @@ public final class StateMetrics {
             gauge("node.score", "Score of a node: 100 is best, and an unreachable node has 0.", nodes);
             gauge("volume.capacity.bytes", "Size of the file system of a volume.", capacity);
             gauge("volume.free.bytes", "Free space on a volume for new objects.", free);
-            gauge("tolerated.failures", "How many more volumes, or nodes, the least protected object survives.",
-                    status.tolerance().map(now -> Map.<Tags, Number>of(Tags.of("of", "volumes"), now.volumes(),
-                            Tags.of("of", "nodes"), now.nodes())).orElse(Map.of()));
-            gauge("storage.overhead", "Bytes of copies and fragments per byte of object in chunk files.",
-                    status.tolerance().map(
-                            now -> Map.<Tags, Number>of(Tags.empty(), (double) now.storedBytes() / now.objectBytes()))
-                            .orElse(Map.of()));
+            tolerance(status.tolerance());
             List<AccountUsage> accounts = status.accounts();
             gauge("accounts", "Accounts that own buckets.", one(accounts.size()));
             gauge("buckets", "Buckets of all accounts.",
@@ -175,6 +170,16 @@ public final class StateMetrics {
         }
         gauge("directory.up", "1 while the metadata store is available, which needs a quorum; otherwise 0.",
                 up);
+    }
+
+    private void tolerance(Optional<FaultTolerance> known) {
+        gauge("tolerated.failures",
+                "How many more volumes, or nodes, the least protected object survives; NaN if unknown or on one volume.",
+                Map.of(Tags.of("of", "volumes"), known.<Number>map(FaultTolerance::volumes).orElse(Double.NaN),
+                        Tags.of("of", "nodes"), known.<Number>map(FaultTolerance::nodes).orElse(Double.NaN)));
+        gauge("storage.overhead", "Bytes of copies and fragments per byte of object; NaN if unknown or on one volume.",
+                Map.of(Tags.empty(),
+                        known.map(now -> (double) now.storedBytes() / now.objectBytes()).orElse(Double.NaN)));
     }
 
     private void transfers() {

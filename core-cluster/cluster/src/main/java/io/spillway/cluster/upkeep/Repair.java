@@ -221,7 +221,7 @@ public final class Repair implements AutoCloseable {
         } else {
             next = after(IDLE_PAUSE, took.multipliedBy(99));
         }
-        rested = hasMade || took.compareTo(PAUSE) < 0
+        rested = hasMade || took.multipliedBy(9).compareTo(PAUSE) < 0
                 ? Instant.MIN
                 : Collections.min(List.of(next, after(PAUSE, took.multipliedBy(9))));
         waiting = waits;
