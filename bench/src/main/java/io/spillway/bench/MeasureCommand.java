@@ -47,6 +47,8 @@ final class MeasureCommand implements Callable<Integer> {
 MINIO,
 /** How fast the copies of a lost volume are made anew; only if asked for. */
         REPAIR,
+        /** The time to find the chunks of a lost volume; only if asked for. */
+        REVERSE,
         /** Memory with very many objects that wait for their move; only if asked for. */
         WAITING,
         /** An import beside rclone; only if asked for. */
@@ -67,9 +69,10 @@ MINIO,
     private String command = "";
     @Option(names = "--label", defaultValue = "unknown", description = "what is measured, such as a commit")
     private String label = "";
-    @Option(names = "--only", split = ",", description = "some of: ${COMPLETION-CANDIDATES}; default: all but POLICY, SITES, NODES, MINIO, REPAIR, WAITING, IMPORT, IMPORT_MEMORY and EARLIER")
-    private Set<Part> parts = EnumSet.complementOf(EnumSet.of(Part.POLICY, Part.SITES, Part.NODES, Part.MINIO, Part.REPAIR,
-            Part.WAITING, Part.IMPORT, Part.IMPORT_MEMORY, Part.EARLIER));
+    @Option(names = "--only", split = ",", description = "some of: ${COMPLETION-CANDIDATES}; default: all but POLICY, SITES, NODES, MINIO, REPAIR, REVERSE, WAITING, IMPORT, IMPORT_MEMORY and EARLIER")
+    private Set<Part> parts = EnumSet
+            .complementOf(EnumSet.of(Part.POLICY, Part.SITES, Part.NODES, Part.MINIO, Part.REPAIR, Part.REVERSE,
+                    Part.WAITING, Part.IMPORT, Part.IMPORT_MEMORY, Part.EARLIER));
     @Option(names = "--earlier", description = "for the part EARLIER: ./spillway of a checkout that was built")
     private Optional<Path> earlier = Optional.empty();
     @Option(names = "--rclone", defaultValue = "rclone", description = "for the part IMPORT: the program; default: ${DEFAULT-VALUE}")
@@ -88,7 +91,7 @@ private Optional<String> storagePolicy = Optional.empty();
     private int rounds;
     @Option(names = "--seconds", defaultValue = "10", description = "of each load of sizes, and of each quiet time of users; default: ${DEFAULT-VALUE}")
     private int seconds;
-    @Option(names = "--objects", description = "in the one container; default: 100000 for MANY, CALLS, SITES and IMPORT, 20000 for REPAIR, 1000000 for VERSIONS and IMPORT_MEMORY, 10000000 for POLICY and WAITING")
+    @Option(names = "--objects", description = "in the one container; default: 100000 for MANY, CALLS, SITES and IMPORT, 20000 for REPAIR, 1000000 for VERSIONS and IMPORT_MEMORY, 10000000 for POLICY, REVERSE and WAITING")
     private Optional<Long> objects = Optional.empty();
     @Option(names = "--large", defaultValue = "5GiB", description = "the large object; default: ${DEFAULT-VALUE}")
     private Size large = new Size(0);
@@ -146,6 +149,7 @@ private Optional<String> storagePolicy = Optional.empty();
             case VERSIONS -> new Versions(bed, objects.orElse(1_000_000L));
             case SITES -> new SecondSite(bed, objects.orElse(100_000L), moved.orElse(16L));
             case NODES -> new SeveralNodes(bed, Duration.ofSeconds(seconds));
+            case REVERSE -> new ReverseLookup(bed, objects.orElse(10_000_000L));
             case MINIO -> new MinioComparison(bed, minio, nodes, storagePolicy, Duration.ofSeconds(seconds));
 case REPAIR -> new LostVolume(bed, objects.orElse(20_000L));
             case WAITING -> new WaitingObjects(bed, objects.orElse(10_000_000L));
