@@ -1,5 +1,6 @@
 package io.spillway.appliance.command;
 
+import io.spillway.appliance.node.HeapTrimmer;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -56,7 +57,8 @@ final class ServeCommand implements Callable<Integer> {
         out.println("ready s3=%s admin=%s data=%s".formatted(appliance.s3(), appliance.admin(), appliance.data()));
         out.println("pages " + pages(appliance));
         out.flush();
-        new CountDownLatch(1).await();
+        HeapTrimmer.start();
+new CountDownLatch(1).await();
         return ExitCode.DONE;
     }
 

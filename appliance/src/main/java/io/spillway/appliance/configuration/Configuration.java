@@ -1,5 +1,6 @@
 package io.spillway.appliance.configuration;
 
+import io.spillway.gateway.s3.http.GatewayLimits;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -124,4 +125,9 @@ public record Configuration(NodeConfiguration node, StoreConfiguration store, Ti
             super(message, cause);
         }
     }
+
+/** The gateway's limits in this JVM. */
+public GatewayLimits gatewayLimits() {
+return s3().limits(node().profile(), Runtime.getRuntime().maxMemory());
+}
 }

@@ -27,8 +27,10 @@ public final class Training {
     private static final Pattern PAGES = Pattern.compile("pages (\\S+).*");
     private static final String BUCKET = "training";
     private static final String NO_CACHE = "there is no AOT cache, and starts take longer: ";
-    /** Many times what it takes, and less than the build waits. */
-    private static final Duration LONGEST = Duration.ofMinutes(2);
+    /** How long a cluster is loaded. Packages and benchmarks set it; other builds skip that part. */
+private static final Duration CLUSTER_LOAD = Duration.ofSeconds(Long.getLong("spillway.training.seconds", 0));
+/** Many times what it takes, and less than the build waits. */
+    private static final Duration LONGEST = Duration.ofMinutes(2).plus(CLUSTER_LOAD);
 
     private Training() {}
 
@@ -40,7 +42,7 @@ public final class Training {
         Thread.ofPlatform().daemon().name("training-watch").start(Training::endInTime);
         try {
             run(emptied(Path.of(arguments[0]).toAbsolutePath()), Path.of(arguments[1]));
-        } catch (InterruptedException | IOException | RuntimeException e) {
+        } catch (Exception e) {
             giveUp(e.toString());
         }
         System.exit(0);
@@ -72,7 +74,7 @@ public final class Training {
         return Files.createDirectories(folder);
     }
 
-    private static void run(Path work, Path commands) throws IOException, InterruptedException {
+    private static void run(Path work, Path commands) throws Exception {
         Path data = work.resolve("data");
         BufferedReader said = serve(data);
         URI s3 = address(said, READY);
@@ -91,15 +93,19 @@ public final class Training {
             throw new IOException("the commands ended with " + code);
         }
         TrainingClient.look(login, BUCKET);
+if (CLUSTER_LOAD.isPositive()) {
+ClusterTraining.run(data, s3, BUCKET, CLUSTER_LOAD);
+}
     }
 
     /** Starts the appliance on a thread of its own, which the end of the process stops. */
     private static BufferedReader serve(Path data) throws IOException {
-        PipedReader said = new PipedReader();
+        String address = ClusterTraining.freeAddress();
+PipedReader said = new PipedReader();
         PrintWriter out = new PrintWriter(new PipedWriter(said), true);
         Thread.ofPlatform().daemon().name("training-serve").start(() -> {
             SpillwayCommand.run(out, new PrintWriter(System.err, true, StandardCharsets.UTF_8), "serve", "--data",
-                    data.toString(), "--s3", "127.0.0.1:0", "--admin", "127.0.0.1:0");
+                    data.toString(), "--s3", "127.0.0.1:0", "--admin", "127.0.0.1:0", "--set", address);
             out.close();
         });
         return new BufferedReader(said);

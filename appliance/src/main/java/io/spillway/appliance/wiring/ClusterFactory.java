@@ -96,9 +96,9 @@ final class ClusterFactory {
                 store.keptChanges(), store.longestRetention());
         return new ClusterConfiguration(configuration.node().data().resolve(NodeFolders.DIRECTORY),
                 configuration.node().volumes(), owner(), storage, configuration.node().services(),
-                switch (configuration.node().profile()) {
+                (switch (configuration.node().profile()) {
                     case SMALL -> ClusterConfiguration.Profile.SMALL;
                     case NORMAL -> ClusterConfiguration.Profile.NORMAL;
-                }, store.accountLimits(), member);
+                }).serving(configuration.gatewayLimits().requests()), store.accountLimits(), member);
     }
 }

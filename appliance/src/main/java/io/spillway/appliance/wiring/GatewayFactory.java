@@ -19,7 +19,6 @@ import io.spillway.cluster.api.account.AccessKeys;
 import io.spillway.cluster.api.object.ObjectStore;
 import io.spillway.gateway.s3.S3Gateway;
 import io.spillway.gateway.s3.S3GatewayConfiguration;
-import io.spillway.gateway.s3.http.GatewayLimits;
 import io.spillway.gateway.s3.http.RequestObserver;
 import io.spillway.gateway.s3.http.SiteDoor;
 import io.spillway.gateway.s3.storageclass.StorageClasses;
@@ -32,8 +31,6 @@ import jakarta.inject.Singleton;
 /** Opens the S3 port. */
 @Factory
 final class GatewayFactory {
-    /** A request holds up to 1.25 MiB outside the heap: on the small profile all 40 together 50 MiB. */
-    private static final GatewayLimits SMALL_LIMITS = GatewayLimits.DEFAULT.withConcurrency(256, 32);
 
     private final Configuration configuration;
     private final Clock clock;
@@ -71,10 +68,7 @@ final class GatewayFactory {
         try {
             return S3Gateway.start(new S3GatewayConfiguration(address.host(), address.port(), s3.domain(), s3.region(),
                     s3.tls(), s3.presignedV2(),
-                    switch (configuration.node().profile()) {
-                        case SMALL -> SMALL_LIMITS;
-                        case NORMAL -> GatewayLimits.DEFAULT;
-                    }), store, keys, classes, site, observer, clock);
+                    configuration.gatewayLimits()), store, keys, classes, site, observer, clock);
         } catch (CertificateException e) {
             throw new StartException("s3.tls: " + e.getMessage(), e);
         } catch (IOException e) {

@@ -1,5 +1,6 @@
 package io.spillway.appliance.configuration;
 
+import io.spillway.gateway.s3.http.GatewayLimits;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -56,7 +57,7 @@ class ConfigurationTest {
                 Optional.empty()));
         assertThat(configuration.s3()).isEqualTo(
                 new S3Configuration(new HostPort("127.0.0.1", 9320), Optional.empty(), "us-east-1", Optional.empty(),
-                        true, Map.of()));
+                        true, Map.of(), Optional.empty(), Optional.empty()));
         assertThat(configuration.admin().address()).isEqualTo(new HostPort("127.0.0.1", 9321));
     }
 
@@ -105,6 +106,8 @@ class ConfigurationTest {
                   region: eu-west-3
                   tls: {certificate: /etc/s3.crt, key: /etc/s3.key}
                   presigned-v2: no
+                  max-requests: 200
+                  max-connections: 900
                   storage-classes: {GLACIER_IR: cold}
                 admin:
                   address: "[::1]:81"
@@ -132,7 +135,7 @@ class ConfigurationTest {
                 .set("prices.contract=/etc/prices.yaml").set("prices.disks=12.50")
                 .set("cluster.address=10.0.0.1:9322").set("s3.address=0.0.0.0:80")
                 .set("s3.domain=s3.example.com").set("s3.region=eu-west-3")
-                .set("s3.tls.certificate=/etc/s3.crt").set("s3.tls.key=/etc/s3.key").set("s3.presigned-v2=no")
+                .set("s3.tls.certificate=/etc/s3.crt").set("s3.tls.key=/etc/s3.key").set("s3.presigned-v2=no").set("s3.max-requests=200").set("s3.max-connections=900")
                 .set("s3.storage-classes.GLACIER_IR=cold")
                 .set("admin.address=[::1]:81").build();
 
@@ -164,7 +167,7 @@ class ConfigurationTest {
         assertThat(configuration.s3()).isEqualTo(
                 new S3Configuration(new HostPort("0.0.0.0", 80), Optional.of("s3.example.com"), "eu-west-3",
                         Optional.of(new Tls(Path.of("/etc/s3.crt"), Path.of("/etc/s3.key"))), false,
-                        Map.of("GLACIER_IR", "cold")));
+                        Map.of("GLACIER_IR", "cold"), Optional.of(200), Optional.of(900)));
         assertThat(configuration.admin()).isEqualTo(
                 new AdminConfiguration(new HostPort("::1", 81), Optional.empty(), AdminConfiguration.Metrics.OPEN));
     }
@@ -307,4 +310,12 @@ class ConfigurationTest {
     private Path file(String text) throws IOException {
         return Files.writeString(folder.resolve("spillway.yaml"), text);
     }
+
+@ParameterizedTest
+@CsvSource({"SMALL, 128, '', 32, 256", "NORMAL, 320, '', 64, 1024", "NORMAL, 2000, '', 400, 6400", "NORMAL, 64000, '', 1024, 16384", "NORMAL, 320, 100, 100, 1600"})
+void gatewayLimitsFollowTheHeapUnlessSet(Profile profile, long heapMib, String set, int requests, int connections) throws Exception {
+S3Configuration s3 = new Configuration.Builder().set("s3.max-requests=" + set).build().s3();
+
+assertThat(s3.limits(profile, heapMib << 20)).isEqualTo(GatewayLimits.DEFAULT.withConcurrency(connections, requests));
+}
 }

@@ -1,5 +1,6 @@
 package io.spillway.cluster.link;
 
+import io.netty.handler.codec.http.HttpUtil;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -41,6 +42,7 @@ final class CallHandler extends ChannelInboundHandlerAdapter {
     private Optional<NodeId> caller = Optional.empty();
     private @Nullable Future<?> end;
     private @Nullable IncomingCall current;
+private boolean startsWhenWhole;
 
     /**
      * Open connections that have not shown a certificate yet. When there are too many, the oldest one is closed, so nobody can keep a new
@@ -103,7 +105,11 @@ final class CallHandler extends ChannelInboundHandlerAdapter {
             }
             IncomingCall call = new IncomingCall(context, request, caller);
             current = call;
-            threads.execute(() -> serve(call));
+            // Otherwise a quick answer could find the request incomplete, and close the connection.
+startsWhenWhole = !HttpUtil.isTransferEncodingChunked(request) && HttpUtil.getContentLength(request, 0L) == 0;
+if (!startsWhenWhole) {
+threads.execute(() -> serve(call));
+}
         }
         if (message instanceof HttpContent content) {
             IncomingCall call = current;
@@ -113,6 +119,10 @@ final class CallHandler extends ChannelInboundHandlerAdapter {
                 return;
             }
             call.offer(content);
+if (startsWhenWhole) {
+startsWhenWhole = false;
+threads.execute(() -> serve(call));
+}
         }
     }
 

@@ -192,7 +192,7 @@ public final class ClusterObjectStore extends ClusterContainers implements Objec
     @Override
     public ObjectStat put(RequestContext context, PutRequest request, ObjectSource source)
             throws ObjectStoreException, IOException {
-        ContainerEntry container = access.enter(context, Action.WRITE_OBJECT, request.container(), request.key());
+        ContainerEntry container = access.enterToPut(context, request.container(), request.key());
         StoragePolicies.Chosen policy = node.settings().policies().choose(request.storagePolicy(),
                 container.storagePolicy(), node.conscience().nodes());
         requireLockable(directory, container, request.lock(), source);

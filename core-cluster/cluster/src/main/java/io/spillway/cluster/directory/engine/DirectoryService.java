@@ -19,7 +19,8 @@ import io.spillway.cluster.link.RefusedCall;
 /** What the directory does for other members. All of it is the leader's to do. */
 public final class DirectoryService implements NodeCall.Service {
     public static final String PATH = "/directory/";
-    static final String PROPOSE = PATH + "propose";
+    static final String READ_INDEX = PATH + "read-index";
+static final String PROPOSE = PATH + "propose";
     static final String CONTAINER = PATH + "container";
     static final String COPY = PATH + "copy";
     static final String FILE = PATH + "file";
@@ -42,7 +43,8 @@ public final class DirectoryService implements NodeCall.Service {
             throw new RefusedCall(RefusedCall.CONFLICT, "this node is not the leader");
         }
         switch (call.path()) {
-            case PROPOSE -> {
+            case READ_INDEX -> call.answer(200, group.readIndex().encode());
+case PROPOSE -> {
                 Operation operation = operation(call);
                 call.answer(200, CommandCodec.encode(group.propose(operation.id(),
                         operation.origin().orElse(Origin.APPLIANCE),

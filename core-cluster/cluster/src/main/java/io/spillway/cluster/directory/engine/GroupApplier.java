@@ -1,5 +1,6 @@
 package io.spillway.cluster.directory.engine;
 
+import io.spillway.cluster.directory.Command;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -58,6 +59,7 @@ final class GroupApplier implements BatchApplier {
     /** The first entry that each damaged container lacks. */
     private final Map<ContainerRef, Long> held = new ConcurrentHashMap<>();
     private volatile long time;
+private volatile long settingsIndex = Long.MAX_VALUE;
     /** Written by the one thread that applies. */
     private volatile long registryChanges;
     private volatile long relocations;
@@ -173,7 +175,10 @@ final class GroupApplier implements BatchApplier {
         }
         List<Operation> operations = encoded.stream().map(CommandCodec::decodeOperation).toList();
         time = operations.stream().mapToLong(operation -> operation.time().toEpochMilli()).reduce(time, Math::max);
-        byte[][] outcomes = new byte[operations.size()][];
+        if (settingsIndex == Long.MAX_VALUE || position.index() > settingsIndex && !operations.stream().allMatch(GroupApplier::onlyWritesData)) {
+settingsIndex = position.index();
+}
+byte[][] outcomes = new byte[operations.size()][];
         Map<ContainerRef, List<Integer>> byContainer = new LinkedHashMap<>();
         List<Integer> ofNamespace = new ArrayList<>();
         for (int i = 0; i < operations.size(); i++) {
@@ -216,7 +221,17 @@ final class GroupApplier implements BatchApplier {
         return shortWrites;
     }
 
-    private static boolean lacksCopy(ContainerCommand command) {
+    /** An index after which the applied entries only wrote objects and parts; the maximum until the first entry is applied. */
+long settingsIndex() {
+return settingsIndex;
+}
+
+private static boolean onlyWritesData(Operation operation) {
+Command command = operation.command();
+return command instanceof ContainerCommand.CommitObject || command instanceof ContainerCommand.CommitPart || command instanceof ContainerCommand.BeginWrite || command instanceof ContainerCommand.StageMetachunks;
+}
+
+private static boolean lacksCopy(ContainerCommand command) {
         List<Metachunk> written = switch (command) {
             case ContainerCommand.CommitObject commit -> commit.metachunks();
             case ContainerCommand.ImportObject imported -> imported.commit().metachunks();

@@ -40,7 +40,7 @@ final class OtherMembers implements AutoCloseable {
     /** The member that leads, if it is another one. */
     private Optional<NodeClient> leader(ReplicatedLog log) {
         return log.leader().filter(name -> !name.equals(self.name()))
-                .flatMap(name -> log.peers().stream().filter(peer -> peer.name().equals(name)).findFirst())
+                .flatMap(log::peer)
                 .map(peer -> client(GroupMember.addressOf(peer)));
     }
 
@@ -69,7 +69,18 @@ final class OtherMembers implements AutoCloseable {
         }
     }
 
-    /** Asks one member after the other until one answers who leads. */
+    /** Empty if the leader is unknown or does not answer. */
+Optional<ReadBarrier.Index> readIndex(ReplicatedLog log) {
+return leader(log).flatMap(leader -> {
+try {
+return Optional.of(ReadBarrier.Index.decode(leader.call("GET", DirectoryService.READ_INDEX, new byte[0], ReadBarrier.TIMEOUT)));
+} catch (IOException _) {
+return Optional.empty();
+}
+});
+}
+
+/** Asks one member after the other until one answers who leads. */
     NodeClient.Answer askLeader(List<NodeAddress> members, String path, Duration patience) throws IOException {
         IOException last = new IOException("there is no other node");
         for (NodeAddress address : members) {

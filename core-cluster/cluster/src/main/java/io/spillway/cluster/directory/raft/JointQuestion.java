@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * One question for all who want to know the same at once. Each gets the answer to a question that was sent after they asked, never to
  * one that was already on its way.
  */
-final class JointQuestion<T> {
+public final class JointQuestion<T> {
     /** For which the next question waits for the answer to the one before. */
     private static final long LONGEST_MILLIS = 1000;
 /**
@@ -30,12 +30,13 @@ private final Duration repeatAfter;
 this(question, REPEAT_AFTER);
 }
 
-JointQuestion(Supplier<CompletableFuture<T>> question, Duration repeatAfter) {
+/** @param repeatAfter when an open question is sent again; never if it is a second or more */
+public JointQuestion(Supplier<CompletableFuture<T>> question, Duration repeatAfter) {
 this.repeatAfter = repeatAfter;
         this.question = question;
     }
 
-    CompletableFuture<T> ask() {
+    public CompletableFuture<T> ask() {
         CompletableFuture<T> answer;
         CompletableFuture<T> before;
         synchronized (this) {

@@ -45,7 +45,9 @@ public final class ReplicatedLog implements AutoCloseable {
     private static final Duration WATCH_EVERY = Duration.ofSeconds(1);
     /** For the answer of a leader that may have gone. */
     private static final Duration QUESTION = Duration.ofSeconds(1);
-    private static final Duration HANDING_OVER = Duration.ofSeconds(3);
+    /** In a group, an entry costs messages, a sync and a transaction on every node, so fuller ones are worth a wait. */
+private static final Duration LINGER = Duration.ofMillis(20);
+private static final Duration HANDING_OVER = Duration.ofSeconds(3);
     private static final Duration CHANGE_LIMIT = Duration.ofSeconds(40);
     private static final Duration PURGE_LIMIT = Duration.ofSeconds(10);
     /** Ratis is ready again in well under this after it stepped down. */
@@ -75,7 +77,7 @@ public final class ReplicatedLog implements AutoCloseable {
         this.membership = membership;
         this.fallenBehind = fallenBehind;
         this.member = start();
-        this.batcher = new Batcher(settings, this::write);
+        this.batcher = new Batcher(settings, this::write, membership instanceof Membership.Member ? LINGER : Duration.ZERO);
         if (membership instanceof Membership.Member) {
             Thread.ofVirtual().name("directory-log-watch").start(this::watch);
         }
@@ -217,7 +219,16 @@ public final class ReplicatedLog implements AutoCloseable {
         return member.machine().getLastAppliedTermIndex().getIndex();
     }
 
-    private List<byte[]> write(byte[] entry) throws ProposalOutcomeUnknown, InterruptedException {
+    /** Whether this member holds entries that it has not applied yet. */
+public boolean hasUnapplied() {
+try {
+return member.division().getRaftLog().getFlushIndex() > appliedIndex();
+} catch (IOException _) {
+return true;
+}
+}
+
+private List<byte[]> write(byte[] entry) throws ProposalOutcomeUnknown, InterruptedException {
         long deadline = System.nanoTime() + settings.retryFor().toNanos();
         @Nullable
         Throwable last = null;
@@ -370,7 +381,16 @@ public final class ReplicatedLog implements AutoCloseable {
      */
     public record Peer(String name, String address, long commit) {}
 
-    /** All members, this one among them; none while the log is this node's alone. */
+    /** One member, without its commit index. */
+public Optional<Peer> peer(String name) {
+try {
+return Optional.ofNullable(member.division().getRaftConf().getPeer(RaftPeerId.valueOf(name))).map(peer -> new Peer(name, peer.getAddress(), -1));
+} catch (IOException _) {
+return Optional.empty();
+}
+}
+
+/** All members, this one among them; none while the log is this node's alone. */
     public List<Peer> peers() {
         if (membership instanceof Membership.Alone) {
             return List.of();
