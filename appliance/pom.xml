@@ -13,6 +13,8 @@
   <properties>
     <tests.wait>true</tests.wait>
     <launcher.lib>${project.build.directory}/spillway/lib</launcher.lib>
+    <!-- Cluster traffic in the AOT training. The MinIO benchmark sets it; packages train on their own. -->
+    <spillway.training.seconds>0</spillway.training.seconds>
     <launcher.cache>${project.build.directory}/spillway/startup.aot</launcher.cache>
   </properties>
 
@@ -178,6 +180,7 @@
               <arguments>
                 <argument>-XX:+UseSerialGC</argument>
                 <argument>-Xmx512m</argument>
+                <argument>-Dspillway.training.seconds=${spillway.training.seconds}</argument>
                 <argument>-XX:AOTCacheOutput=${launcher.cache}</argument>
                 <!-- No machine code in the cache: it would crash a processor with fewer features. -->
                 <argument>-XX:+UnlockDiagnosticVMOptions</argument>

@@ -29,7 +29,7 @@ install -m 644 "$top"/{README.md,CHANGELOG.md,SECURITY.md,LICENSE} "$tree/doc"
 cp -r "$top"/docs "$tree/doc"
 chmod -R u=rwX,go=rX "$tree/doc"
 "$tree/runtime/bin/java" -XX:+UseSerialGC -Xmx512m "-XX:AOTCacheOutput=$tree/startup.aot" -Xlog:disable -Xlog:all=error:stderr \
-    -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching \
+    -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching -Dspillway.training.seconds=60 \
     --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -cp "$tree/lib/*" \
     io.spillway.appliance.training.Training "$work/training" "$tree/commands.aot" >"$target/packages.log" 2>&1
 grep 'there is no AOT cache' "$target/packages.log" >&2 || true

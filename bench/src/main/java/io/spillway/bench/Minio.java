@@ -78,6 +78,7 @@ return new Servers("MinIO", endpoints, credentials, processes.stream().map(Proce
 
 @Override
 public void close() {
-processes.forEach(process -> process.destroyForcibly().onExit().join());
+processes.forEach(Process::destroyForcibly);
+processes.forEach(process -> process.onExit().join());
 }
 }

@@ -98,6 +98,11 @@ HttpURLConnection put = (HttpURLConnection) urls.put.openConnection(Proxy.NO_PRO
 put.setRequestMethod("PUT");
 put.setDoOutput(true);
 put.getOutputStream().write(new byte[SIZES[i % SIZES.length]]);
+// A node that has just joined may not have heard from the others yet.
+if (put.getResponseCode() == HttpURLConnection.HTTP_UNAVAILABLE) {
+put.disconnect();
+continue;
+}
 put.getInputStream().close();
 try (InputStream body = urls.get.openConnection(Proxy.NO_PROXY).getInputStream()) {
 body.transferTo(OutputStream.nullOutputStream());

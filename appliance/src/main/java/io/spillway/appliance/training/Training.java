@@ -39,6 +39,9 @@ private static final Duration CLUSTER_LOAD = Duration.ofSeconds(Long.getLong("sp
      * second. A training that fails costs time at starts only.
      */
     static void main(String[] arguments) {
+// As the launcher does, or the profiles would name the leak detector's buffer classes.
+System.setProperty("io.netty.leakDetection.level", "disabled");
+System.setProperty("org.apache.ratis.thirdparty.io.netty.leakDetection.level", "disabled");
         Thread.ofPlatform().daemon().name("training-watch").start(Training::endInTime);
         try {
             run(emptied(Path.of(arguments[0]).toAbsolutePath()), Path.of(arguments[1]));

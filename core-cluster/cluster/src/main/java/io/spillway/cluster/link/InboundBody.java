@@ -133,12 +133,13 @@ private int transfer(ByteBuffer target, int least) throws IOException {
 int start = target.position();
 lock.lock();
 try {
-if (isClosed && !isConsumed()) {
-throw new IOException("the other node has hung up, or the call is over");
-}
+
 enough = start + least;
 waiting = target;
 while (!drain(target)) {
+if (isClosed) {
+throw new IOException("the other node has hung up, or the call is over");
+}
 if (failure != null) {
 throw new IOException(failure.getMessage(), failure);
 }
@@ -170,11 +171,11 @@ if (!piece.isReadable()) {
 pieces.removeFirst().release();
 }
 }
-if (isPaused && pieces.isEmpty() && failure == null) {
+if (isPaused && pieces.isEmpty() && failure == null && !isClosed) {
 isPaused = false;
 channel.read();
 }
-return target.position() >= enough || trailers != null;
+return target.position() >= enough || trailers != null && consumed == received;
 }
 
 /** Discards the rest. */
@@ -185,7 +186,7 @@ try {
 isClosed = true;
 pieces.forEach(ByteBuf::release);
 pieces.clear();
-fail(new IOException("the other node has hung up, or the call is over"));
+changed.signal();
 } finally {
 lock.unlock();
 }

@@ -27,17 +27,19 @@ import io.netty.handler.ssl.OpenSsl;
 /** What both ends of the link share: epoll and BoringSSL where their libraries load, otherwise NIO and the JDK's TLS. */
 final class Transport {
 /** The most bytes of one socket read, and of a body that wait for their reader. Less in the small memory profile. */
-static final int WINDOW = Runtime.getRuntime().maxMemory() < 256 << 20 ? 32 << 10 : 128 << 10;
+static final int WINDOW = Runtime.getRuntime().maxMemory() < 256 << 20 ? 32 << 10 : 256 << 10;
 
 /** An event loop encrypts about 10 Gbit/s. */
 private static final int LOOPS = Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 1, 16);
 private static final int PAGE = 8192;
 /** 8 KiB << 8 = 2 MiB: what the allocator takes from the system at a time. */
 private static final int CHUNK_ORDER = 8;
+/** Small buffers of each size that an event loop keeps for itself. */
+private static final int CACHED = 8;
 private static final int SMALLEST_READ = 8 << 10;
 /** A chunk's checksums and description travel in a trailer. */
 private static final int MAX_HEADERS = 16 << 10;
-private static final ByteBufAllocator BUFFERS = new PooledByteBufAllocator(true, 1, LOOPS, PAGE, CHUNK_ORDER, 0, 0, false);
+private static final ByteBufAllocator BUFFERS = new PooledByteBufAllocator(true, 1, LOOPS, PAGE, CHUNK_ORDER, CACHED, 0, false);
 
 static {
 if (!OpenSsl.isAvailable()) {
@@ -68,6 +70,8 @@ return builder.sslProvider(OpenSsl.isAvailable() ? SslProvider.OPENSSL : SslProv
 static SslHandler secure(Channel channel, SslContext tls) {
 channel.config().setAutoRead(false).setAllocator(BUFFERS).setRecvByteBufAllocator(new AdaptiveRecvByteBufAllocator(SMALLEST_READ, SMALLEST_READ, WINDOW)).setOption(ChannelOption.TCP_NODELAY, true);
 SslHandler handler = tls.newHandler(BUFFERS);
+// Encrypts a block into one buffer, instead of one for each record of 16 KiB.
+handler.setWrapDataSize(WINDOW + PAGE);
 channel.pipeline().addLast(handler);
 return handler;
 }

@@ -46,7 +46,7 @@ public final class ReplicatedLog implements AutoCloseable {
     /** For the answer of a leader that may have gone. */
     private static final Duration QUESTION = Duration.ofSeconds(1);
     /** In a group, an entry costs messages, a sync and a transaction on every node, so fuller ones are worth a wait. */
-private static final Duration LINGER = Duration.ofMillis(20);
+private static final Duration LINGER = Duration.ofMillis(100);
 private static final Duration HANDING_OVER = Duration.ofSeconds(3);
     private static final Duration CHANGE_LIMIT = Duration.ofSeconds(40);
     private static final Duration PURGE_LIMIT = Duration.ofSeconds(10);
