@@ -17,7 +17,7 @@ import io.spillway.bench.Measurement.Figure;
 record MinioComparison(Bed bed, Path program, int nodes, Optional<String> policy, Duration time) implements Scenario {
 private static final List<Workload> WORKLOADS = List.of(new Workload(Size.parse("4KiB"), 16), new Workload(Size.parse("1MiB"), 16), new Workload(Size.parse("64MiB"), 4));
 private static final int TURNS = 3;
-/** Ends a PUT load early, so that a round fits 40 GiB of disk. */
+/** Ends a PUT load early, so that a round fits 45 GiB of disk. */
 private static final long MOST_BYTES = 1L << 30;
 /** Until the other nodes have marked a stopped node as down. */
 private static final Duration DETECTION = Duration.ofSeconds(10);

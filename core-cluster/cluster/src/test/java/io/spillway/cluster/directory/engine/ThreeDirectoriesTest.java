@@ -1,5 +1,6 @@
 package io.spillway.cluster.directory.engine;
 
+import io.spillway.cluster.directory.NamespaceCommand;
 import java.io.ByteArrayInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -378,4 +379,22 @@ class ThreeDirectoriesTest {
         bucket(other, "renewed");
         assertEqual(a, b, c);
     }
+
+@Test
+void followersSeeEveryAcknowledgedChangeThroughTheReadIndex() throws Exception {
+three(MUCH);
+Node leader = nodes.leader();
+assertThat(leader.engine().propose(new NamespaceCommand.RaiseLevel(24))).isInstanceOf(Outcome.Done.class);
+List<Node> followers = Stream.of(a, b, c).filter(node -> !node.equals(leader)).toList();
+Writes writes = new Writes(new Random(1));
+for (int i = 0; i < 10; i++) {
+Node follower = followers.get(i % 2);
+ContainerRef bucket = bucket(leader, "bucket-" + i);
+follower.engine().awaitCurrentSettings();
+assertThat(follower.engine().findContainer(new ContainerName("bucket-" + i))).isPresent();
+
+assertThat(leader.engine().propose(writes.inline(bucket, "key", 100))).isInstanceOf(Outcome.Written.class);
+assertHas(follower, bucket, List.of("key"));
+}
+}
 }
