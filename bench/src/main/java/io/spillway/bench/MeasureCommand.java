@@ -44,8 +44,8 @@ final class MeasureCommand implements Callable<Integer> {
         /** Three nodes beside one, and the loss of one of them; only if asked for. */
         NODES,
         /** PUT and GET against MinIO; only if asked for. */
-MINIO,
-/** How fast the copies of a lost volume are made anew; only if asked for. */
+        MINIO,
+        /** How fast the copies of a lost volume are made anew; only if asked for. */
         REPAIR,
         /** The time to find the chunks of a lost volume; only if asked for. */
         REVERSE,
@@ -79,15 +79,15 @@ MINIO,
     private Path rclone = Path.of("");
 
     @Option(names = "--minio", defaultValue = "minio", description = "for the part MINIO: the server program; default: ${DEFAULT-VALUE}")
-private Path minio = Path.of("");
+    private Path minio = Path.of("");
 
-@Option(names = "--nodes", defaultValue = "3", description = "for the part MINIO: nodes on each side; default: ${DEFAULT-VALUE}")
-private int nodes;
+    @Option(names = "--nodes", defaultValue = "3", description = "for the part MINIO: nodes on each side; default: ${DEFAULT-VALUE}")
+    private int nodes;
 
-@Option(names = "--storage-policy", description = "for the part MINIO: such as erasure(2+1); also measures GET with one node stopped")
-private Optional<String> storagePolicy = Optional.empty();
+    @Option(names = "--storage-policy", description = "for the part MINIO: such as erasure(2+1); also measures GET with one node stopped")
+    private Optional<String> storagePolicy = Optional.empty();
 
-@Option(names = "--rounds", defaultValue = "3", description = "default: ${DEFAULT-VALUE}")
+    @Option(names = "--rounds", defaultValue = "3", description = "default: ${DEFAULT-VALUE}")
     private int rounds;
     @Option(names = "--seconds", defaultValue = "10", description = "of each load of sizes, and of each quiet time of users; default: ${DEFAULT-VALUE}")
     private int seconds;
@@ -151,7 +151,7 @@ private Optional<String> storagePolicy = Optional.empty();
             case NODES -> new SeveralNodes(bed, Duration.ofSeconds(seconds));
             case REVERSE -> new ReverseLookup(bed, objects.orElse(10_000_000L));
             case MINIO -> new MinioComparison(bed, minio, nodes, storagePolicy, Duration.ofSeconds(seconds));
-case REPAIR -> new LostVolume(bed, objects.orElse(20_000L));
+            case REPAIR -> new LostVolume(bed, objects.orElse(20_000L));
             case WAITING -> new WaitingObjects(bed, objects.orElse(10_000_000L));
             case IMPORT -> new Imports(bed, rclone, objects.orElse(100_000L), moved.orElse(4L));
             case IMPORT_MEMORY -> new ImportMemory(bed, objects.orElse(1_000_000L));

@@ -1,84 +1,89 @@
 package io.spillway.bench;
 
-import java.util.Map;
-import java.util.List;
-import java.net.URI;
-import java.util.ArrayList;
-import java.util.stream.IntStream;
-import java.time.Duration;
-import java.io.InputStream;
-import java.net.NetworkInterface;
-import java.nio.file.Path;
-import java.util.UUID;
-import java.nio.file.Files;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.stream.IntStream;
 /** MinIO servers with one drive each, at their defaults: three nodes use erasure coding 2+1, without TLS. */
 final class Minio implements AutoCloseable {
-/** MinIO refuses loopback addresses for its nodes. {@code run.sh} puts this one on {@code lo} of a new network namespace. */
-private static final String HOST = "192.0.2.1";
-private static final int FIRST_PORT = 9001;
-private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
+    /** MinIO refuses loopback addresses for its nodes. {@code run.sh} puts this one on {@code lo} of a new network namespace. */
+    private static final String HOST = "192.0.2.1";
+    private static final int FIRST_PORT = 9001;
+    private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
 
-private final Credentials credentials = new Credentials("bench", UUID.randomUUID().toString());
-private final List<Process> processes = new ArrayList<>();
-private final List<URI> endpoints;
+    private final Credentials credentials = new Credentials("bench", UUID.randomUUID().toString());
+    private final List<Process> processes = new ArrayList<>();
+    private final List<URI> endpoints;
 
-private Minio(int nodes) {
-endpoints = IntStream.range(0, nodes).mapToObj(node -> URI.create("http://" + HOST + ":" + (FIRST_PORT + node))).toList();
-}
+    private Minio(int nodes) {
+        endpoints = IntStream.range(0, nodes).mapToObj(node -> URI.create("http://" + HOST + ":" + (FIRST_PORT + node)))
+                .toList();
+    }
 
-static Minio start(Path program, Path folder, int nodes) throws IOException, InterruptedException {
-if (NetworkInterface.getByInetAddress(InetAddress.ofLiteral(HOST)) == null) {
-throw new IOException("MinIO needs a network namespace with the address " + HOST + "; use bench/run.sh --only minio");
-}
-Minio minio = new Minio(nodes);
-try {
-for (URI endpoint : minio.endpoints) {
-minio.launch(program, Files.createDirectories(folder).toAbsolutePath(), endpoint);
-}
-for (URI endpoint : minio.endpoints) {
-awaitReady(endpoint);
-}
-return minio;
-} catch (IOException | InterruptedException e) {
-minio.close();
-throw e;
-}
-}
+    static Minio start(Path program, Path folder, int nodes) throws IOException, InterruptedException {
+        if (NetworkInterface.getByInetAddress(InetAddress.ofLiteral(HOST)) == null) {
+            throw new IOException(
+                    "MinIO needs a network namespace with the address " + HOST + "; use bench/run.sh --only minio");
+        }
+        Minio minio = new Minio(nodes);
+        try {
+            for (URI endpoint : minio.endpoints) {
+                minio.launch(program, Files.createDirectories(folder).toAbsolutePath(), endpoint);
+            }
+            for (URI endpoint : minio.endpoints) {
+                awaitReady(endpoint);
+            }
+            return minio;
+        } catch (IOException | InterruptedException e) {
+            minio.close();
+            throw e;
+        }
+    }
 
-private void launch(Path program, Path folder, URI endpoint) throws IOException {
-List<String> command = new ArrayList<>(List.of(program.toString(), "server", "--quiet", "--certs-dir", folder.resolve("certs").toString(), "--address", endpoint.getAuthority()));
-endpoints.forEach(node -> command.add((endpoints.size() == 1 ? "" : node.toString()) + folder.resolve("drive-" + node.getPort())));
-ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
-// MINIO_CI_CD allows drives on the root file system.
-builder.environment().putAll(Map.of("MINIO_ROOT_USER", credentials.accessKey(), "MINIO_ROOT_PASSWORD", credentials.secretKey(), "MINIO_CI_CD", "on", "MINIO_UPDATE", "off", "MINIO_BROWSER", "off"));
-Process process = builder.start();
-Runtime.getRuntime().addShutdownHook(new Thread(process::destroyForcibly));
-processes.add(process);
-}
+    private void launch(Path program, Path folder, URI endpoint) throws IOException {
+        List<String> command = new ArrayList<>(List.of(program.toString(), "server", "--quiet", "--certs-dir",
+                folder.resolve("certs").toString(), "--address", endpoint.getAuthority()));
+        endpoints.forEach(node -> command
+                .add((endpoints.size() == 1 ? "" : node.toString()) + folder.resolve("drive-" + node.getPort())));
+        ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
+        // MINIO_CI_CD allows drives on the root file system.
+        builder.environment().putAll(Map.of("MINIO_ROOT_USER", credentials.accessKey(), "MINIO_ROOT_PASSWORD",
+                credentials.secretKey(), "MINIO_CI_CD", "on", "MINIO_UPDATE", "off", "MINIO_BROWSER", "off"));
+        Process process = builder.start();
+        Runtime.getRuntime().addShutdownHook(new Thread(process::destroyForcibly));
+        processes.add(process);
+    }
 
-private static void awaitReady(URI endpoint) throws IOException, InterruptedException {
-long end = System.nanoTime() + START_TIMEOUT.toNanos();
-while (true) {
-try (InputStream _ = endpoint.resolve("/minio/health/cluster").toURL().openStream()) {
-return;
-} catch (IOException e) {
-if (System.nanoTime() - end > 0) {
-throw new IOException("MinIO at " + endpoint + " did not become ready; its output is above", e);
-}
-Thread.sleep(200);
-}
-}
-}
+    private static void awaitReady(URI endpoint) throws IOException, InterruptedException {
+        long end = System.nanoTime() + START_TIMEOUT.toNanos();
+        while (true) {
+            try (InputStream _ = endpoint.resolve("/minio/health/cluster").toURL().openStream()) {
+                return;
+            } catch (IOException e) {
+                if (System.nanoTime() - end > 0) {
+                    throw new IOException("MinIO at " + endpoint + " did not become ready; its output is above", e);
+                }
+                Thread.sleep(200);
+            }
+        }
+    }
 
-Servers servers() {
-return new Servers("MinIO", endpoints, credentials, processes.stream().map(Process::pid).toList());
-}
+    Servers servers() {
+        return new Servers("MinIO", endpoints, credentials, processes.stream().map(Process::pid).toList());
+    }
 
-@Override
-public void close() {
-processes.forEach(Process::destroyForcibly);
-processes.forEach(process -> process.onExit().join());
-}
+    @Override
+    public void close() {
+        processes.forEach(Process::destroyForcibly);
+        processes.forEach(process -> process.onExit().join());
+    }
 }

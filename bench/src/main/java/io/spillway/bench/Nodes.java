@@ -26,11 +26,13 @@ final class Nodes implements AutoCloseable {
     }
 
     /** Starts three nodes that keep three copies. */
-static Nodes start(Launcher launcher, Path folder) throws IOException, InterruptedException {
-return start(launcher, folder, 3, List.of("storage-policies.triple=copies(3)", "storage-policies.twice=copies(2)", "storage-policy.default=triple"));
-}
+    static Nodes start(Launcher launcher, Path folder) throws IOException, InterruptedException {
+        return start(launcher, folder, 3, List.of("storage-policies.triple=copies(3)",
+                "storage-policies.twice=copies(2)", "storage-policy.default=triple"));
+    }
 
-static Nodes start(Launcher launcher, Path folder, int count, List<String> settings) throws IOException, InterruptedException {
+    static Nodes start(Launcher launcher, Path folder, int count, List<String> settings)
+            throws IOException, InterruptedException {
         Nodes started = new Nodes(launcher);
         try {
             for (int i = 0; i < count; i++) {
@@ -46,7 +48,7 @@ static Nodes start(Launcher launcher, Path folder, int count, List<String> setti
     private void add(Path data, List<String> common) throws IOException, InterruptedException {
         int port = freePorts();
         List<String> settings = new ArrayList<>(common);
-settings.add("cluster.address=127.0.0.1:" + port);
+        settings.add("cluster.address=127.0.0.1:" + port);
         Optional<String> invitation = nodes.isEmpty()
                 ? Optional.empty()
                 : Optional.of(found(TOKEN, "cluster", "invite", "--json").group(1));

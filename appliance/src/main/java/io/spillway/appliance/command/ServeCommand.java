@@ -1,6 +1,5 @@
 package io.spillway.appliance.command;
 
-import io.spillway.appliance.node.HeapTrimmer;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -14,6 +13,7 @@ import java.util.stream.Collectors;
 import io.spillway.appliance.command.SpillwayCommand.Release;
 import io.spillway.appliance.configuration.Configuration;
 import io.spillway.appliance.configuration.Configuration.ConfigurationException;
+import io.spillway.appliance.node.HeapTrimmer;
 import io.spillway.appliance.wiring.Appliance;
 import io.spillway.cluster.api.name.Shell;
 import picocli.CommandLine.Command;
@@ -58,7 +58,7 @@ final class ServeCommand implements Callable<Integer> {
         out.println("pages " + pages(appliance));
         out.flush();
         HeapTrimmer.start();
-new CountDownLatch(1).await();
+        new CountDownLatch(1).await();
         return ExitCode.DONE;
     }
 

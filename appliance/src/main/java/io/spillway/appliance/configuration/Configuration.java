@@ -1,6 +1,5 @@
 package io.spillway.appliance.configuration;
 
-import io.spillway.gateway.s3.http.GatewayLimits;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,6 +9,7 @@ import java.util.Optional;
 
 import io.spillway.admin.ConfigurationAnswer.Setting;
 import io.spillway.cluster.placement.StoragePolicies;
+import io.spillway.gateway.s3.http.GatewayLimits;
 
 /**
  * Everything that an operator can set on an appliance.
@@ -126,8 +126,8 @@ public record Configuration(NodeConfiguration node, StoreConfiguration store, Ti
         }
     }
 
-/** The gateway's limits in this JVM. */
-public GatewayLimits gatewayLimits() {
-return s3().limits(node().profile(), Runtime.getRuntime().maxMemory());
-}
+    /** The gateway's limits in this JVM. */
+    public GatewayLimits gatewayLimits() {
+        return s3().limits(node().profile(), Runtime.getRuntime().maxMemory());
+    }
 }

@@ -154,11 +154,13 @@ final class Keys {
             "PEM file with the certificate's private key. Without both files the S3 port speaks plain HTTP.");
     static final Key<Boolean> S3_PRESIGNED_V2 = new Key<>("s3.presigned-v2", SINGLE, ValueType.YES_OR_NO, "yes",
             "Accepts presigned URLs with Signature Version 2, as the AWS CLI and boto3 make them by default.");
-    static final Key<Optional<Integer>> S3_MAX_REQUESTS = new Key<>("s3.max-requests", SINGLE, ValueType.optional(ValueType.number(1, 16_384)), "",
-"Concurrent S3 requests per node; more wait, then get SlowDown. If unset, one per 5MiB of heap, from 64 to 1024; 32 in the small profile.");
-static final Key<Optional<Integer>> S3_MAX_CONNECTIONS = new Key<>("s3.max-connections", SINGLE, ValueType.optional(ValueType.number(1, 1_000_000)), "",
-"Open S3 connections per node. If unset, 16 times s3.max-requests; 8 times in the small profile.");
-static final Key<String> S3_STORAGE_CLASSES = new Key<>("s3.storage-classes.NAME", FAMILY,
+    static final Key<Optional<Integer>> S3_MAX_REQUESTS = new Key<>("s3.max-requests", SINGLE,
+            ValueType.optional(ValueType.number(1, 16_384)), "",
+            "Concurrent S3 requests per node; more wait, then get SlowDown. If unset, one per 5MiB of heap, from 64 to 1024; 32 in the small profile.");
+    static final Key<Optional<Integer>> S3_MAX_CONNECTIONS = new Key<>("s3.max-connections", SINGLE,
+            ValueType.optional(ValueType.number(1, 1_000_000)), "",
+            "Open S3 connections per node. If unset, 16 times s3.max-requests; 8 times in the small profile.");
+    static final Key<String> S3_STORAGE_CLASSES = new Key<>("s3.storage-classes.NAME", FAMILY,
             ValueType.text("target", "[a-z0-9-]+([+][a-z0-9-]+)?", "write the name of a target, or of a pair with a +"),
             "", "The target to which S3 lifecycle rules move objects of the storage class NAME, such as GLACIER."
                     + " Without it, the first target that has the class.");
@@ -209,7 +211,8 @@ static final Key<String> S3_STORAGE_CLASSES = new Key<>("s3.storage-classes.NAME
             CLUSTER_LOCATION, CLUSTER_TAGS,
             SCORES.get(Score.VOLUME_WRITE),
             SCORES.get(Score.VOLUME_READ), SCORES.get(Score.NODE_WRITE), SCORES.get(Score.NODE_READ), S3_ADDRESS,
-            S3_DOMAIN, S3_REGION, S3_TLS_CERTIFICATE, S3_TLS_KEY, S3_PRESIGNED_V2, S3_MAX_REQUESTS, S3_MAX_CONNECTIONS, S3_STORAGE_CLASSES, ADMIN_ADDRESS,
+            S3_DOMAIN, S3_REGION, S3_TLS_CERTIFICATE, S3_TLS_KEY, S3_PRESIGNED_V2, S3_MAX_REQUESTS, S3_MAX_CONNECTIONS,
+            S3_STORAGE_CLASSES, ADMIN_ADDRESS,
             ADMIN_TLS_CERTIFICATE, ADMIN_TLS_KEY, ADMIN_METRICS, LOG_LEVEL, LOG_FORM, LOG_MESSAGES, LOG_REQUESTS,
             LOG_AUDIT, LOG_FOLDER, LOG_MAX_SIZE);
 

@@ -1,6 +1,5 @@
 package io.spillway.appliance.configuration;
 
-import io.spillway.gateway.s3.http.GatewayLimits;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.Map;
@@ -8,15 +7,17 @@ import java.util.Optional;
 
 import io.spillway.appliance.configuration.Configuration.ConfigurationException;
 import io.spillway.gateway.s3.S3GatewayConfiguration.Tls;
+import io.spillway.gateway.s3.http.GatewayLimits;
 import io.spillway.policy.lifecycle.Lifecycle;
 
 /** The S3 gateway. */
 public record S3Configuration(HostPort address, Optional<String> domain, String region, Optional<Tls> tls,
-        boolean presignedV2, Map<String, String> storageClasses, Optional<Integer> maxRequests, Optional<Integer> maxConnections) {
-/** The launcher allows at least 1.6 times the heap in direct memory, where requests keep their buffers. */
-private static final long HEAP_PER_REQUEST = 5 << 20;
+        boolean presignedV2, Map<String, String> storageClasses, Optional<Integer> maxRequests,
+        Optional<Integer> maxConnections) {
+    /** The launcher allows at least 1.6 times the heap in direct memory, where requests keep their buffers. */
+    private static final long HEAP_PER_REQUEST = 5 << 20;
 
-public S3Configuration {
+    public S3Configuration {
         storageClasses = Map.copyOf(storageClasses);
         for (String name : storageClasses.keySet()) {
             if (!Lifecycle.STORAGE_CLASSES.contains(name)) {
@@ -30,17 +31,18 @@ public S3Configuration {
     static S3Configuration from(Settings settings) throws ConfigurationException {
         return new S3Configuration(settings.get(Keys.S3_ADDRESS), settings.get(Keys.S3_DOMAIN),
                 settings.get(Keys.S3_REGION), tls(settings, Keys.S3_TLS_CERTIFICATE, Keys.S3_TLS_KEY),
-                settings.get(Keys.S3_PRESIGNED_V2), settings.family(Keys.S3_STORAGE_CLASSES), settings.get(Keys.S3_MAX_REQUESTS), settings.get(Keys.S3_MAX_CONNECTIONS));
+                settings.get(Keys.S3_PRESIGNED_V2), settings.family(Keys.S3_STORAGE_CLASSES),
+                settings.get(Keys.S3_MAX_REQUESTS), settings.get(Keys.S3_MAX_CONNECTIONS));
     }
 
     /** The configured limits, or those that suit the heap. */
-public GatewayLimits limits(NodeConfiguration.Profile profile, long heapBytes) {
-boolean small = profile == NodeConfiguration.Profile.SMALL;
-int requests = maxRequests.orElse(small ? 32 : Math.clamp(heapBytes / HEAP_PER_REQUEST, 64, 1024));
-return GatewayLimits.DEFAULT.withConcurrency(maxConnections.orElse(requests * (small ? 8 : 16)), requests);
-}
+    public GatewayLimits limits(NodeConfiguration.Profile profile, long heapBytes) {
+        boolean small = profile == NodeConfiguration.Profile.SMALL;
+        int requests = maxRequests.orElse(small ? 32 : Math.clamp(heapBytes / HEAP_PER_REQUEST, 64, 1024));
+        return GatewayLimits.DEFAULT.withConcurrency(maxConnections.orElse(requests * (small ? 8 : 16)), requests);
+    }
 
-/** Where clients find the gateway, which listens at this port. */
+    /** Where clients find the gateway, which listens at this port. */
     public URI uri(int port) {
         return URI.create((tls.isPresent() ? "https://" : "http://") + address.withPort(port));
     }

@@ -12,7 +12,8 @@ import java.util.List;
  * mounted noexec, as a container's tmpfs is.
  */
 public final class NativeLibraries {
-    private static final List<String> PROPERTIES = List.of("org.sqlite.tmpdir", "ZstdTempFolder", "io.netty.native.workdir",
+    private static final List<String> PROPERTIES = List.of("org.sqlite.tmpdir", "ZstdTempFolder",
+            "io.netty.native.workdir",
             "org.apache.ratis.thirdparty.io.netty.native.workdir");
 
     private NativeLibraries() {}

@@ -28,8 +28,8 @@ public final class Training {
     private static final String BUCKET = "training";
     private static final String NO_CACHE = "there is no AOT cache, and starts take longer: ";
     /** How long a cluster is loaded. Packages and benchmarks set it; other builds skip that part. */
-private static final Duration CLUSTER_LOAD = Duration.ofSeconds(Long.getLong("spillway.training.seconds", 0));
-/** Many times what it takes, and less than the build waits. */
+    private static final Duration CLUSTER_LOAD = Duration.ofSeconds(Long.getLong("spillway.training.seconds", 0));
+    /** Many times what it takes, and less than the build waits. */
     private static final Duration LONGEST = Duration.ofMinutes(2).plus(CLUSTER_LOAD);
 
     private Training() {}
@@ -39,9 +39,9 @@ private static final Duration CLUSTER_LOAD = Duration.ofSeconds(Long.getLong("sp
      * second. A training that fails costs time at starts only.
      */
     static void main(String[] arguments) {
-// As the launcher does, or the profiles would name the leak detector's buffer classes.
-System.setProperty("io.netty.leakDetection.level", "disabled");
-System.setProperty("org.apache.ratis.thirdparty.io.netty.leakDetection.level", "disabled");
+        // As the launcher does, or the profiles would name the leak detector's buffer classes.
+        System.setProperty("io.netty.leakDetection.level", "disabled");
+        System.setProperty("org.apache.ratis.thirdparty.io.netty.leakDetection.level", "disabled");
         Thread.ofPlatform().daemon().name("training-watch").start(Training::endInTime);
         try {
             run(emptied(Path.of(arguments[0]).toAbsolutePath()), Path.of(arguments[1]));
@@ -96,15 +96,15 @@ System.setProperty("org.apache.ratis.thirdparty.io.netty.leakDetection.level", "
             throw new IOException("the commands ended with " + code);
         }
         TrainingClient.look(login, BUCKET);
-if (CLUSTER_LOAD.isPositive()) {
-ClusterTraining.run(data, s3, BUCKET, CLUSTER_LOAD);
-}
+        if (CLUSTER_LOAD.isPositive()) {
+            ClusterTraining.run(data, s3, BUCKET, CLUSTER_LOAD);
+        }
     }
 
     /** Starts the appliance on a thread of its own, which the end of the process stops. */
     private static BufferedReader serve(Path data) throws IOException {
         String address = ClusterTraining.freeAddress();
-PipedReader said = new PipedReader();
+        PipedReader said = new PipedReader();
         PrintWriter out = new PrintWriter(new PipedWriter(said), true);
         Thread.ofPlatform().daemon().name("training-serve").start(() -> {
             SpillwayCommand.run(out, new PrintWriter(System.err, true, StandardCharsets.UTF_8), "serve", "--data",

@@ -29,16 +29,17 @@ final class TrainingClient {
     private TrainingClient() {}
 
     static StaticCredentialsProvider credentials(Path file) throws IOException {
-try {
-Map<String, String> key = CredentialsFile.read(file);
-return StaticCredentialsProvider.create(AwsBasicCredentials.create(key.getOrDefault("aws_access_key_id", ""), key.getOrDefault("aws_secret_access_key", "")));
-} catch (CredentialsException e) {
-throw new IOException(e.getMessage(), e);
-}
-}
+        try {
+            Map<String, String> key = CredentialsFile.read(file);
+            return StaticCredentialsProvider.create(AwsBasicCredentials
+                    .create(key.getOrDefault("aws_access_key_id", ""), key.getOrDefault("aws_secret_access_key", "")));
+        } catch (CredentialsException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+    }
 
-static void run(URI s3, Path credentials, String bucket) throws IOException {
-try (S3Client client = S3Client.builder().endpointOverride(s3).region(Region.US_EAST_1).forcePathStyle(true)
+    static void run(URI s3, Path credentials, String bucket) throws IOException {
+        try (S3Client client = S3Client.builder().endpointOverride(s3).region(Region.US_EAST_1).forcePathStyle(true)
                 .credentialsProvider(credentials(credentials)).build()) {
             client.createBucket(request -> request.bucket(bucket));
             Random random = new Random(1);

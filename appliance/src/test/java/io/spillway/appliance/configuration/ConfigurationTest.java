@@ -1,6 +1,5 @@
 package io.spillway.appliance.configuration;
 
-import io.spillway.gateway.s3.http.GatewayLimits;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -21,6 +20,7 @@ import io.spillway.cluster.conscience.Scoring.Score;
 import io.spillway.cluster.placement.StoragePolicies;
 import io.spillway.cluster.placement.StoragePolicy;
 import io.spillway.gateway.s3.S3GatewayConfiguration.Tls;
+import io.spillway.gateway.s3.http.GatewayLimits;
 import io.spillway.tier.audit.AuditSettings;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -135,7 +135,8 @@ class ConfigurationTest {
                 .set("prices.contract=/etc/prices.yaml").set("prices.disks=12.50")
                 .set("cluster.address=10.0.0.1:9322").set("s3.address=0.0.0.0:80")
                 .set("s3.domain=s3.example.com").set("s3.region=eu-west-3")
-                .set("s3.tls.certificate=/etc/s3.crt").set("s3.tls.key=/etc/s3.key").set("s3.presigned-v2=no").set("s3.max-requests=200").set("s3.max-connections=900")
+                .set("s3.tls.certificate=/etc/s3.crt").set("s3.tls.key=/etc/s3.key").set("s3.presigned-v2=no")
+                .set("s3.max-requests=200").set("s3.max-connections=900")
                 .set("s3.storage-classes.GLACIER_IR=cold")
                 .set("admin.address=[::1]:81").build();
 
@@ -311,11 +312,14 @@ class ConfigurationTest {
         return Files.writeString(folder.resolve("spillway.yaml"), text);
     }
 
-@ParameterizedTest
-@CsvSource({"SMALL, 128, '', 32, 256", "NORMAL, 320, '', 64, 1024", "NORMAL, 2000, '', 400, 6400", "NORMAL, 64000, '', 1024, 16384", "NORMAL, 320, 100, 100, 1600"})
-void gatewayLimitsFollowTheHeapUnlessSet(Profile profile, long heapMib, String set, int requests, int connections) throws Exception {
-S3Configuration s3 = new Configuration.Builder().set("s3.max-requests=" + set).build().s3();
+    @ParameterizedTest
+    @CsvSource({"SMALL, 128, '', 32, 256", "NORMAL, 320, '', 64, 1024", "NORMAL, 2000, '', 400, 6400",
+            "NORMAL, 64000, '', 1024, 16384", "NORMAL, 320, 100, 100, 1600"})
+    void gatewayLimitsFollowTheHeapUnlessSet(Profile profile, long heapMib, String set, int requests, int connections)
+            throws Exception {
+        S3Configuration s3 = new Configuration.Builder().set("s3.max-requests=" + set).build().s3();
 
-assertThat(s3.limits(profile, heapMib << 20)).isEqualTo(GatewayLimits.DEFAULT.withConcurrency(connections, requests));
-}
+        assertThat(s3.limits(profile, heapMib << 20))
+                .isEqualTo(GatewayLimits.DEFAULT.withConcurrency(connections, requests));
+    }
 }

@@ -111,10 +111,11 @@ public record ClusterConfiguration(Path directory, List<Path> volumes, VolumeOwn
         public static final Profile SMALL = new Profile(64, 64, 64, ReplicatedLogSettings.SMALL);
         public static final Profile NORMAL = new Profile(256, 512, 256, ReplicatedLogSettings.NORMAL);
 
-/** Grows the buffer pools for this many concurrent requests. Buffers are allocated on first use. */
-public Profile serving(int requests) {
-return new Profile(openContainers, Math.max(writeBuffers, 2 * requests), Math.max(readBuffers, 2 * requests), log);
-}
+        /** Grows the buffer pools for this many concurrent requests. Buffers are allocated on first use. */
+        public Profile serving(int requests) {
+            return new Profile(openContainers, Math.max(writeBuffers, 2 * requests),
+                    Math.max(readBuffers, 2 * requests), log);
+        }
     }
 
     DirectorySettings directorySettings() {

@@ -1,7 +1,5 @@
 package io.spillway.cluster.chunk;
 
-import io.spillway.cluster.link.OutboundBody;
-import io.spillway.cluster.link.InboundBody;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -17,7 +15,9 @@ import io.spillway.cluster.api.location.Location.ChunkId;
 import io.spillway.cluster.api.name.VolumeId;
 import io.spillway.cluster.chunk.ChunkDescription.ChunkDigest;
 import io.spillway.cluster.chunk.ChunkVolume.StoredChunk;
+import io.spillway.cluster.link.InboundBody;
 import io.spillway.cluster.link.NodeCall;
+import io.spillway.cluster.link.OutboundBody;
 import io.spillway.cluster.link.RefusedCall;
 
 /**
@@ -102,10 +102,10 @@ public final class ChunkService implements NodeCall.Service {
     private static void write(NodeCall call, ChunkVolume volume, ChunkId chunk) throws ChunkException, IOException {
         try (ChunkWriter writer = call.parameter(COLD).isPresent() ? volume.createCold(chunk) : volume.create(chunk);
                 InboundBody body = call.body()) {
-ByteBuffer buffer = call.buffer(BUFFER);
-while (body.fill(buffer.clear()) > 0) {
-writer.write(buffer.flip());
-}
+            ByteBuffer buffer = call.buffer(BUFFER);
+            while (body.fill(buffer.clear()) > 0) {
+                writer.write(buffer.flip());
+            }
             writer.seal(decode(call.trailer(DESCRIPTION)
                     .orElseThrow(() -> new IllegalArgumentException("the chunk has not come whole"))));
         }
@@ -122,10 +122,10 @@ writer.write(buffer.flip());
             // The first bytes before the answer begins, since what is wrong shows there.
             int at = reader.read(from, length, buffer);
             OutboundBody out = call.answer();
-out.write(buffer.flip());
-while (at < length) {
-at += reader.read(from + at, length - at, buffer.clear());
-out.write(buffer.flip());
+            out.write(buffer.flip());
+            while (at < length) {
+                at += reader.read(from + at, length - at, buffer.clear());
+                out.write(buffer.flip());
             }
             out.close();
         }

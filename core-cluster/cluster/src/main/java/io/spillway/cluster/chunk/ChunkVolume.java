@@ -47,7 +47,7 @@ public interface ChunkVolume extends AutoCloseable {
      *
      * @throws ChunkException.NoSuchChunk if there is none; another node's volume throws it at the first read
      */
-ChunkReader open(ChunkId chunk, ChunkDigest expected) throws ChunkException;
+    ChunkReader open(ChunkId chunk, ChunkDigest expected) throws ChunkException;
 
     /** The same for bytes that are read once. They come from the disk itself, and push nothing that clients read out of the page cache. */
     default ChunkReader openOnce(ChunkId chunk, ChunkDigest expected) throws ChunkException {

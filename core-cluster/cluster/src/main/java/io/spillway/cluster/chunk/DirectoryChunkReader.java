@@ -19,8 +19,6 @@ import org.jspecify.annotations.Nullable;
 final class DirectoryChunkReader implements ChunkReader {
     private static final int BLOCK = BlockChecksums.BLOCK_BYTES;
 
-    
-
     private static final Set<OpenOption> PLAIN = Set.of(StandardOpenOption.READ);
     private static final Set<OpenOption> DIRECT = direct();
 
@@ -55,7 +53,8 @@ final class DirectoryChunkReader implements ChunkReader {
         this.chunk = chunk;
         this.expected = expected;
         try {
-            file = volume.threads().call(() -> FileChannel.open(volume.folders().sealed(chunk), cache == PageCache.USED ? PLAIN : DIRECT));
+            file = volume.threads().call(
+                    () -> FileChannel.open(volume.folders().sealed(chunk), cache == PageCache.USED ? PLAIN : DIRECT));
         } catch (NoSuchFileException _) {
             throw new ChunkException.NoSuchChunk(volume.id(), chunk);
         } catch (IOException e) {
@@ -84,15 +83,17 @@ final class DirectoryChunkReader implements ChunkReader {
                 && target.remaining() >= lengthOf(block)) {
             return readStraight(block, wanted, target);
         }
-        if (cache == PageCache.PASSED && offset % BLOCK == 0 && target.isDirect() && target.remaining() >= pagesOf(block) && target.alignmentOffset(target.position(), BlockBuffers.PAGE) == 0) {
-ByteBuffer pages = target.slice();
-fillPages(pages, block);
-check(block, pages.flip());
-int read = Math.min(wanted, lengthOf(block));
-target.position(target.position() + read);
-return read;
-}
-return readThroughBlock(block, (int) (offset % BLOCK), wanted, target);
+        if (cache == PageCache.PASSED && offset % BLOCK == 0 && target.isDirect()
+                && target.remaining() >= pagesOf(block)
+                && target.alignmentOffset(target.position(), BlockBuffers.PAGE) == 0) {
+            ByteBuffer pages = target.slice();
+            fillPages(pages, block);
+            check(block, pages.flip());
+            int read = Math.min(wanted, lengthOf(block));
+            target.position(target.position() + read);
+            return read;
+        }
+        return readThroughBlock(block, (int) (offset % BLOCK), wanted, target);
     }
 
     @Override
@@ -130,8 +131,8 @@ return readThroughBlock(block, (int) (offset % BLOCK), wanted, target);
         }
         try {
             ByteBuffer bytes = buffer.get().limit(lengthOf(block));
-fill(bytes, (long) block * BLOCK);
-check(block, bytes.flip());
+            fill(bytes, (long) block * BLOCK);
+            check(block, bytes.flip());
             return true;
         } finally {
             volume.readBuffers().give(buffer.get());
@@ -210,10 +211,10 @@ check(block, bytes.flip());
     }
 
     private int readAt(ByteBuffer bytes, long offset) throws IOException {
-return volume.threads().call(() -> file.read(bytes, offset));
-}
+        return volume.threads().call(() -> file.read(bytes, offset));
+    }
 
-private void check(int block, ByteBuffer bytes) throws ChunkException {
+    private void check(int block, ByteBuffer bytes) throws ChunkException {
         if (!expected.blocks().matches(block, bytes)) {
             throw corrupt(block);
         }
@@ -224,11 +225,11 @@ private void check(int block, ByteBuffer bytes) throws ChunkException {
     }
 
     /** The block's length, rounded up to whole pages. */
-private int pagesOf(int block) {
-return Math.ceilDiv(lengthOf(block), BlockBuffers.PAGE) * BlockBuffers.PAGE;
-}
+    private int pagesOf(int block) {
+        return Math.ceilDiv(lengthOf(block), BlockBuffers.PAGE) * BlockBuffers.PAGE;
+    }
 
-private int lengthOf(int block) {
+    private int lengthOf(int block) {
         return Math.min(BLOCK, expected.length() - block * BLOCK);
     }
 

@@ -40,7 +40,7 @@ public final class DirectoryChunkVolume implements ChunkVolume {
     private final VolumeSettings settings;
     private final UninterruptedCalls calls = new UninterruptedCalls(
             Thread.ofPlatform().name("chunk-sync-", 0).daemon().factory());
-private final DiskThreads threads = new DiskThreads();
+    private final DiskThreads threads = new DiskThreads();
     /** One party for the volume and one for each writer, so that closing waits for those who still write. */
     private final Phaser writers = new Phaser(1);
     private final boolean syncKeepsName;
@@ -168,7 +168,8 @@ private final DiskThreads threads = new DiskThreads();
     public ChunkDescription describe(ChunkId chunk) throws ChunkException {
         Path file = folders.sealed(chunk);
         try {
-            return ChunkAttributes.decode(threads.call(() -> SystemDisk.readAttribute(file, ChunkAttributes.DESCRIPTION)),
+            return ChunkAttributes.decode(
+                    threads.call(() -> SystemDisk.readAttribute(file, ChunkAttributes.DESCRIPTION)),
                     threads.call(() -> SystemDisk.readAttribute(file, ChunkAttributes.BLOCKS)));
         } catch (IllegalArgumentException e) {
             throw new ChunkException.CorruptChunk(id, chunk, String.valueOf(e.getMessage()));
@@ -231,7 +232,7 @@ private final DiskThreads threads = new DiskThreads();
     public void close() {
         writers.arriveAndAwaitAdvance();
         writers.forceTermination();
-        
+
         calls.close();
     }
 
@@ -260,10 +261,10 @@ private final DiskThreads threads = new DiskThreads();
     }
 
     DiskThreads threads() {
-return threads;
-}
+        return threads;
+    }
 
-VolumeGate gate() {
+    VolumeGate gate() {
         return gate;
     }
 

@@ -49,9 +49,9 @@ final class DirectoryChunkWriter implements ChunkWriter {
         }
         try {
             var _ = volume.threads().call(() -> {
-volume.disk().write(file, bytes);
-return bytes;
-});
+                volume.disk().write(file, bytes);
+                return bytes;
+            });
         } catch (IOException e) {
             throw volume.gate().failed("writing chunk " + chunk, e);
         }

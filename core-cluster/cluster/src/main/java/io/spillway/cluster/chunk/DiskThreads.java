@@ -1,11 +1,11 @@
 package io.spillway.cluster.chunk;
 
 import java.io.IOException;
-import java.util.concurrent.Executor;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.Executors;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
 /**
  * Keeps a volume's file I/O from occupying the carriers of virtual threads. The JDK adds no carrier for buffered I/O, so a node would have
  * only as many reads in flight as it has cores, and one hanging disk could stop it.
@@ -13,56 +13,56 @@ import java.util.concurrent.CompletableFuture;
  * <p>A thread switch costs as much as a cached read. So one call per volume stays on its carrier, while half of the carriers remain free.
  */
 final class DiskThreads {
-/** The queue depth of a SATA disk. Further callers wait without a carrier. */
-private static final int THREADS = 32;
-private static final Semaphore CARRIERS = new Semaphore(Runtime.getRuntime().availableProcessors() / 2);
-private static final Executor POOL = Executors.newCachedThreadPool(Thread.ofPlatform().name("chunk-io-", 0).daemon().factory());
+    /** The queue depth of a SATA disk. Further callers wait without a carrier. */
+    private static final int THREADS = 32;
+    private static final Semaphore CARRIERS = new Semaphore(Runtime.getRuntime().availableProcessors() / 2);
+    private static final Executor POOL = Executors
+            .newCachedThreadPool(Thread.ofPlatform().name("chunk-io-", 0).daemon().factory());
 
+    private final Semaphore inline = new Semaphore(1);
+    private final Semaphore queueDepth = new Semaphore(THREADS, true);
 
-private final Semaphore inline = new Semaphore(1);
-private final Semaphore queueDepth = new Semaphore(THREADS, true);
+    @FunctionalInterface
+    interface Call<T> {
+        T run() throws IOException;
+    }
 
-@FunctionalInterface
-interface Call<T> {
-T run() throws IOException;
-}
+    /** Returns only when the call has ended, since it may use the caller's buffer. */
+    <T> T call(Call<T> call) throws IOException {
+        if (!Thread.currentThread().isVirtual()) {
+            return call.run();
+        }
+        if (inline.tryAcquire()) {
+            boolean hasCarrier = CARRIERS.tryAcquire();
+            try {
+                if (hasCarrier) {
+                    return call.run();
+                }
+            } finally {
+                CARRIERS.release(hasCarrier ? 1 : 0);
+                inline.release();
+            }
+        }
+        return handOff(call);
+    }
 
-/** Returns only when the call has ended, since it may use the caller's buffer. */
-<T> T call(Call<T> call) throws IOException {
-if (!Thread.currentThread().isVirtual()) {
-return call.run();
-}
-if (inline.tryAcquire()) {
-boolean hasCarrier = CARRIERS.tryAcquire();
-try {
-if (hasCarrier) {
-return call.run();
-}
-} finally {
-CARRIERS.release(hasCarrier ? 1 : 0);
-inline.release();
-}
-}
-return handOff(call);
-}
-
-private <T> T handOff(Call<T> call) throws IOException {
-queueDepth.acquireUninterruptibly();
-try {
-return CompletableFuture.supplyAsync(() -> {
-try {
-return call.run();
-} catch (IOException e) {
-throw new CompletionException(e);
-}
-}, POOL).join();
-} catch (CompletionException e) {
-if (e.getCause() instanceof IOException cause) {
-throw cause;
-}
-throw e;
-} finally {
-queueDepth.release();
-}
-}
+    private <T> T handOff(Call<T> call) throws IOException {
+        queueDepth.acquireUninterruptibly();
+        try {
+            return CompletableFuture.supplyAsync(() -> {
+                try {
+                    return call.run();
+                } catch (IOException e) {
+                    throw new CompletionException(e);
+                }
+            }, POOL).join();
+        } catch (CompletionException e) {
+            if (e.getCause() instanceof IOException cause) {
+                throw cause;
+            }
+            throw e;
+        } finally {
+            queueDepth.release();
+        }
+    }
 }

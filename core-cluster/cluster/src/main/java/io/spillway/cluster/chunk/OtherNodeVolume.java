@@ -1,7 +1,7 @@
 package io.spillway.cluster.chunk;
 
-import java.io.InterruptedIOException;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -24,7 +24,6 @@ import org.jspecify.annotations.Nullable;
 /** A volume of another node, by {@link ChunkService}. What it sends is checked here as if it came from a disk. */
 public final class OtherNodeVolume implements ChunkVolume {
     private static final Duration PATIENCE = Duration.ofSeconds(10);
-    
 
     private final VolumeId id;
     private final NodeId node;
@@ -84,7 +83,7 @@ public final class OtherNodeVolume implements ChunkVolume {
 
     @Override
     public ChunkReader open(ChunkId chunk, ChunkDigest expected) {
-return new Reader(chunk, expected);
+        return new Reader(chunk, expected);
     }
 
     @Override
@@ -144,7 +143,6 @@ return new Reader(chunk, expected);
     private final class Writer implements ChunkWriter {
         private final ChunkId chunk;
         private final NodeClient.Upload upload;
-        
 
         Writer(ChunkId chunk, NodeClient.Upload upload) {
             this.chunk = chunk;
@@ -181,14 +179,13 @@ return new Reader(chunk, expected);
     /** Requests all the blocks that the caller wants as one stream, and checks each before it is returned. */
     private final class Reader implements ChunkReader {
         private static final int BLOCK = BlockChecksums.BLOCK_BYTES;
-        
 
         private final ChunkId chunk;
         private final ChunkDigest expected;
         private NodeClient.@Nullable Answer open;
         private int nextBlock;
         private int endBlock;
-        
+
         private @Nullable ByteBuffer held;
         private int heldBlock = -1;
 
@@ -202,74 +199,76 @@ return new Reader(chunk, expected);
             int block = (int) (offset / BLOCK);
             int from = (int) (offset % BLOCK);
             int length = Math.min(BLOCK, expected.length() - block * BLOCK);
-int read = Math.min(Math.min(wanted, length - from), target.remaining());
-if (from == 0 && heldBlock != block && target.remaining() >= length) {
-load(block, offset + wanted, target.slice(target.position(), length));
-target.position(target.position() + read);
-return read;
-}
-if (held == null) {
-held = buffers.take().orElseThrow(ChunkException.TooManyReads::new);
-}
-if (heldBlock != block) {
-heldBlock = -1;
-load(block, offset + wanted, held.slice(0, length));
-heldBlock = block;
-}
-target.put(held.slice(from, read));
-return read;
-}
+            int read = Math.min(Math.min(wanted, length - from), target.remaining());
+            if (from == 0 && heldBlock != block && target.remaining() >= length) {
+                load(block, offset + wanted, target.slice(target.position(), length));
+                target.position(target.position() + read);
+                return read;
+            }
+            if (held == null) {
+                held = buffers.take().orElseThrow(ChunkException.TooManyReads::new);
+            }
+            if (heldBlock != block) {
+                heldBlock = -1;
+                load(block, offset + wanted, held.slice(0, length));
+                heldBlock = block;
+            }
+            target.put(held.slice(from, read));
+            return read;
+        }
 
-private void load(int block, long end, ByteBuffer buffer) throws ChunkException {
-try {
-if (!continues(block, buffer)) {
-receive(request(block, end), buffer.clear());
-}
-} catch (IOException e) {
-hangUp();
-throw failed(chunk, e);
-}
-if (!expected.blocks().matches(block, buffer.flip())) {
-throw new ChunkException.CorruptChunk(id, chunk, "block " + block + " fails its CRC32C");
-}
-}
+        private void load(int block, long end, ByteBuffer buffer) throws ChunkException {
+            try {
+                if (!continues(block, buffer)) {
+                    receive(request(block, end), buffer.clear());
+                }
+            } catch (IOException e) {
+                hangUp();
+                throw failed(chunk, e);
+            }
+            if (!expected.blocks().matches(block, buffer.flip())) {
+                throw new ChunkException.CorruptChunk(id, chunk, "block " + block + " fails its CRC32C");
+            }
+        }
 
-/** Reads the block from the open stream, if that delivers it. */
-private boolean continues(int block, ByteBuffer buffer) throws InterruptedIOException {
-if (open == null || nextBlock != block) {
-return false;
-}
-try {
-receive(open, buffer);
-return true;
-} catch (InterruptedIOException e) {
-throw e;
-} catch (IOException _) {
-// The other node aborts a stream at a damaged block, or for a slow reader. A new request tells which.
-return false;
-}
-}
+        /** Reads the block from the open stream, if that delivers it. */
+        private boolean continues(int block, ByteBuffer buffer) throws InterruptedIOException {
+            if (open == null || nextBlock != block) {
+                return false;
+            }
+            try {
+                receive(open, buffer);
+                return true;
+            } catch (InterruptedIOException e) {
+                throw e;
+            } catch (IOException _) {
+                // The other node aborts a stream at a damaged block, or for a slow reader. A new request tells which.
+                return false;
+            }
+        }
 
-private NodeClient.Answer request(int block, long end) throws IOException {
-hangUp();
-nextBlock = block;
-endBlock = BlockChecksums.blocksOf(Math.min(end, expected.length()));
-int from = block * BLOCK;
-int length = Math.min(endBlock * BLOCK, expected.length()) - from;
-open = client.open("GET", path(chunk) + "?from=" + from + "&length=" + length + "&size=" + expected.length(), expected.blocks().toBytes(), PATIENCE);
-return open;
-}
+        private NodeClient.Answer request(int block, long end) throws IOException {
+            hangUp();
+            nextBlock = block;
+            endBlock = BlockChecksums.blocksOf(Math.min(end, expected.length()));
+            int from = block * BLOCK;
+            int length = Math.min(endBlock * BLOCK, expected.length()) - from;
+            open = client.open("GET",
+                    path(chunk) + "?from=" + from + "&length=" + length + "&size=" + expected.length(),
+                    expected.blocks().toBytes(), PATIENCE);
+            return open;
+        }
 
-private void receive(NodeClient.Answer answer, ByteBuffer buffer) throws IOException {
-if (answer.body().fill(buffer) < buffer.limit()) {
-throw new IOException("the chunk ends early");
-}
-if (++nextBlock == endBlock) {
-// The connection is reused only if the end of the response has been read.
-int _ = answer.body().read();
-hangUp();
-}
-}
+        private void receive(NodeClient.Answer answer, ByteBuffer buffer) throws IOException {
+            if (answer.body().fill(buffer) < buffer.limit()) {
+                throw new IOException("the chunk ends early");
+            }
+            if (++nextBlock == endBlock) {
+                // The connection is reused only if the end of the response has been read.
+                int _ = answer.body().read();
+                hangUp();
+            }
+        }
 
         private void hangUp() {
             if (open != null) {

@@ -14,7 +14,6 @@ import java.util.concurrent.ThreadFactory;
 final class UninterruptedCalls implements AutoCloseable {
     private final ExecutorService threads;
 
-    
     UninterruptedCalls(ThreadFactory factory) {
         this.threads = Executors.newCachedThreadPool(factory);
     }

@@ -19,10 +19,10 @@ public interface ContainerEntries {
      */
     default void awaitCurrent() throws ObjectStoreException.Unavailable {}
 
-/** Like {@link #awaitCurrent}, but does not wait for newly written objects and parts. */
-default void awaitCurrentSettings() throws ObjectStoreException.Unavailable {
-awaitCurrent();
-}
+    /** Like {@link #awaitCurrent}, but does not wait for newly written objects and parts. */
+    default void awaitCurrentSettings() throws ObjectStoreException.Unavailable {
+        awaitCurrent();
+    }
 
     /** The container that holds this name, active or closing; one that is still being created is not there yet. */
     Optional<ContainerEntry> findContainer(ContainerName name);

@@ -1,6 +1,5 @@
 package io.spillway.cluster.link;
 
-import io.netty.handler.codec.http.HttpUtil;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -18,6 +17,7 @@ import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import io.netty.handler.ssl.SslHandler;
@@ -42,7 +42,7 @@ final class CallHandler extends ChannelInboundHandlerAdapter {
     private Optional<NodeId> caller = Optional.empty();
     private @Nullable Future<?> end;
     private @Nullable IncomingCall current;
-private boolean startsWhenWhole;
+    private boolean startsWhenWhole;
 
     /**
      * Open connections that have not shown a certificate yet. When there are too many, the oldest one is closed, so nobody can keep a new
@@ -106,10 +106,11 @@ private boolean startsWhenWhole;
             IncomingCall call = new IncomingCall(context, request, caller);
             current = call;
             // Otherwise a quick answer could find the request incomplete, and close the connection.
-startsWhenWhole = !HttpUtil.isTransferEncodingChunked(request) && HttpUtil.getContentLength(request, 0L) == 0;
-if (!startsWhenWhole) {
-threads.execute(() -> serve(call));
-}
+            startsWhenWhole = !HttpUtil.isTransferEncodingChunked(request)
+                    && HttpUtil.getContentLength(request, 0L) == 0;
+            if (!startsWhenWhole) {
+                threads.execute(() -> serve(call));
+            }
         }
         if (message instanceof HttpContent content) {
             IncomingCall call = current;
@@ -119,10 +120,10 @@ threads.execute(() -> serve(call));
                 return;
             }
             call.offer(content);
-if (startsWhenWhole) {
-startsWhenWhole = false;
-threads.execute(() -> serve(call));
-}
+            if (startsWhenWhole) {
+                startsWhenWhole = false;
+                threads.execute(() -> serve(call));
+            }
         }
     }
 
@@ -147,8 +148,6 @@ threads.execute(() -> serve(call));
             context.read();
         }
     }
-
-    
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {

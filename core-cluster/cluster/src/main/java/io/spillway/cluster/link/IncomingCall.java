@@ -1,12 +1,12 @@
 package io.spillway.cluster.link;
 
-import java.util.ArrayList;
-import java.util.List;
-import java.util.OptionalLong;
-import java.time.Duration;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("FutureReturnValueIgnored") // a failed write closes the channel, which ends the call
 final class IncomingCall implements NodeCall {
     /** For a body that stops coming, or that nobody reads. */
-private static final Duration TIMEOUT = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     private final ChannelHandlerContext context;
     private final String method;
@@ -38,15 +38,15 @@ private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private final Optional<NodeId> caller;
     private final InboundBody body;
 
-// Used by the event loop only.
-private @Nullable Future<?> watch;
-private OptionalLong pausedAt = OptionalLong.empty();
+    // Used by the event loop only.
+    private @Nullable Future<?> watch;
+    private OptionalLong pausedAt = OptionalLong.empty();
 
-// Used by the serving thread only.
-private final List<ByteBuf> buffers = new ArrayList<>();
-private boolean isContinueAwaited;
-private boolean isAnswered;
-private @Nullable OutboundBody streamed;
+    // Used by the serving thread only.
+    private final List<ByteBuf> buffers = new ArrayList<>();
+    private boolean isContinueAwaited;
+    private boolean isAnswered;
+    private @Nullable OutboundBody streamed;
 
     IncomingCall(ChannelHandlerContext context, HttpRequest request, Optional<NodeId> caller) {
         this.context = context;
@@ -79,50 +79,51 @@ private @Nullable OutboundBody streamed;
 
     /** From the event loop; takes the content over. */
     void offer(HttpContent content) {
-if (content instanceof LastHttpContent) {
-stopWatching();
-}
-body.offer(content);
-}
+        if (content instanceof LastHttpContent) {
+            stopWatching();
+        }
+        body.offer(content);
+    }
 
-/** Whether the event loop may read on. */
-boolean hasRoom() {
-boolean hasRoom = body.hasRoom();
-if (!hasRoom && watch == null) {
-watch = context.executor().scheduleWithFixedDelay(this::endIfStalled, TIMEOUT.toNanos(), TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
-}
-return hasRoom;
-}
+    /** Whether the event loop may read on. */
+    boolean hasRoom() {
+        boolean hasRoom = body.hasRoom();
+        if (!hasRoom && watch == null) {
+            watch = context.executor().scheduleWithFixedDelay(this::endIfStalled, TIMEOUT.toNanos(), TIMEOUT.toNanos(),
+                    TimeUnit.NANOSECONDS);
+        }
+        return hasRoom;
+    }
 
-/** Releases the caller if a disk hangs here. */
-private void endIfStalled() {
-OptionalLong before = pausedAt;
-pausedAt = body.pausedAt();
-if (pausedAt.isPresent() && pausedAt.equals(before)) {
-context.close();
-}
-}
+    /** Releases the caller if a disk hangs here. */
+    private void endIfStalled() {
+        OptionalLong before = pausedAt;
+        pausedAt = body.pausedAt();
+        if (pausedAt.isPresent() && pausedAt.equals(before)) {
+            context.close();
+        }
+    }
 
-private void stopWatching() {
-if (watch != null) {
-boolean _ = watch.cancel(false);
-}
-}
+    private void stopWatching() {
+        if (watch != null) {
+            boolean _ = watch.cancel(false);
+        }
+    }
 
-/** Drops the unread part of the body, since its caller has given up. */
-void disconnected() {
-stopWatching();
-body.close();
-}
+    /** Drops the unread part of the body, since its caller has given up. */
+    void disconnected() {
+        stopWatching();
+        body.close();
+    }
 
-@Override
-public ByteBuffer buffer(int capacity) {
-buffers.add(context.alloc().directBuffer(capacity, capacity));
-return buffers.getLast().nioBuffer(0, capacity);
-}
+    @Override
+    public ByteBuffer buffer(int capacity) {
+        buffers.add(context.alloc().directBuffer(capacity, capacity));
+        return buffers.getLast().nioBuffer(0, capacity);
+    }
 
-@Override
-public InboundBody body() {
+    @Override
+    public InboundBody body() {
         if (isContinueAwaited) {
             isContinueAwaited = false;
             context.writeAndFlush(new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE,
@@ -133,8 +134,8 @@ public InboundBody body() {
 
     @Override
     public Optional<String> trailer(String name) {
-return body.trailer(name);
-}
+        return body.trailer(name);
+    }
 
     @Override
     public void answer(int status, byte[] bytes) {
@@ -147,31 +148,31 @@ return body.trailer(name);
 
     @Override
     public OutboundBody answer() {
-isAnswered = true;
+        isAnswered = true;
         var response = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK);
         HttpUtil.setTransferEncodingChunked(response, true);
         context.write(response);
         streamed = new OutboundBody(context.channel());
-return streamed;
-}
+        return streamed;
+    }
 
-/** Runs after the service. Closes the connection if the request or the response is incomplete. */
-void end() {
-if (!isAnswered) {
-answer(200, new byte[0]);
-}
-body.close();
-buffers.forEach(ByteBuf::release);
-buffers.clear();
-if (!body.isConsumed() || streamed != null && !streamed.isEnded()) {
-context.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(_ -> context.close());
-}
-}
+    /** Runs after the service. Closes the connection if the request or the response is incomplete. */
+    void end() {
+        if (!isAnswered) {
+            answer(200, new byte[0]);
+        }
+        body.close();
+        buffers.forEach(ByteBuf::release);
+        buffers.clear();
+        if (!body.isConsumed() || streamed != null && !streamed.isEnded()) {
+            context.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(_ -> context.close());
+        }
+    }
 
-void refuse(int status, String why) {
-if (!isAnswered) {
-answer(status, why.getBytes(StandardCharsets.UTF_8));
-}
-end();
-}
+    void refuse(int status, String why) {
+        if (!isAnswered) {
+            answer(status, why.getBytes(StandardCharsets.UTF_8));
+        }
+        end();
+    }
 }

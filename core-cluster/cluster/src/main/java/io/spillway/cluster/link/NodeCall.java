@@ -1,7 +1,7 @@
 package io.spillway.cluster.link;
 
-import java.nio.ByteBuffer;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.Optional;
 
 import io.spillway.cluster.api.name.NodeId;
@@ -22,8 +22,8 @@ public interface NodeCall {
     /** The body. Asking for it tells a caller who waits with it to send it. */
     InboundBody body();
 
-/** A direct buffer that is valid until the call ends. */
-ByteBuffer buffer(int capacity);
+    /** A direct buffer that is valid until the call ends. */
+    ByteBuffer buffer(int capacity);
 
     /** A line that stands behind the body; only there when the body has been read to its end. */
     Optional<String> trailer(String name);

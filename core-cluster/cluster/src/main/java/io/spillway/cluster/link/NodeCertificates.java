@@ -208,8 +208,8 @@ public final class NodeCertificates {
             @Override
             public X509Certificate[] getAcceptedIssuers() {
                 return new X509Certificate[0];
-}
-};
+            }
+        };
     }
 
     private static X509ExtendedTrustManager trusting(X509Certificate authority)

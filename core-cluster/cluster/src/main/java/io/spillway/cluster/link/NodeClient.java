@@ -1,13 +1,9 @@
 package io.spillway.cluster.link;
 
-import java.util.concurrent.atomic.AtomicLong;
-import javax.net.ssl.SSLException;
-import java.nio.ByteBuffer;
-import io.netty.handler.ssl.SslContextBuilder;
-import java.io.InterruptedIOException;
-import io.netty.handler.ssl.SslContext;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.net.ConnectException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -16,7 +12,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import javax.net.ssl.SSLException;
 
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.link.Connection.Response;
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /** Calls one other node. Used by many threads, each of which blocks; connections are kept for the next call. */
 public final class NodeClient implements AutoCloseable {
     /** A burst of requests keeps its connections. An idle one holds no buffers. */
-private static final int KEPT = 1024;
+    private static final int KEPT = 1024;
     /** Well below the time after which the other side, or a firewall, gives an idle connection up. */
     private static final long KEPT_FOR = TimeUnit.SECONDS.toNanos(30);
 
@@ -34,9 +34,9 @@ private static final int KEPT = 1024;
     private final SslContext tls;
     private final Deque<Connection> idle = new ArrayDeque<>();
     /** Idle or in use. */
-private final Set<Connection> open = ConcurrentHashMap.newKeySet();
+    private final Set<Connection> open = ConcurrentHashMap.newKeySet();
     private final AtomicLong handshakes = new AtomicLong();
-private boolean closed;
+    private boolean closed;
 
     /** @param expected the node that must answer */
     public NodeClient(NodeAddress address, NodeId expected, NodeCertificates certificates) {
@@ -50,7 +50,8 @@ private boolean closed;
 
     /** For a node that has no certificate yet: it knows the cluster by {@link NodeCertificates#fingerprint}. */
     public static NodeClient unknown(NodeAddress address, byte[] authority) {
-        return new NodeClient(address, Optional.empty(), SslContextBuilder.forClient().trustManager(NodeCertificates.trusting(authority)));
+        return new NodeClient(address, Optional.empty(),
+                SslContextBuilder.forClient().trustManager(NodeCertificates.trusting(authority)));
     }
 
     /** Accepts any certificate, so the caller must encrypt and authenticate the messages itself. */
@@ -60,25 +61,26 @@ private boolean closed;
     }
 
     private static SslContextBuilder mutual(NodeCertificates certificates) {
-return SslContextBuilder.forClient().keyManager(certificates.keyManager()).trustManager(certificates.trustManager());
-}
+        return SslContextBuilder.forClient().keyManager(certificates.keyManager())
+                .trustManager(certificates.trustManager());
+    }
 
-private NodeClient(NodeAddress address, Optional<NodeId> expected, SslContextBuilder tls) {
+    private NodeClient(NodeAddress address, Optional<NodeId> expected, SslContextBuilder tls) {
         this.address = address;
         this.expected = expected;
         try {
-this.tls = Transport.tls(tls);
-} catch (SSLException e) {
-throw new IllegalStateException("both TLS providers support TLS 1.3", e);
-}
+            this.tls = Transport.tls(tls);
+        } catch (SSLException e) {
+            throw new IllegalStateException("both TLS providers support TLS 1.3", e);
+        }
     }
 
     /** The number of connections opened so far. */
-public long handshakes() {
-return handshakes.get();
-}
+    public long handshakes() {
+        return handshakes.get();
+    }
 
-public NodeAddress address() {
+    public NodeAddress address() {
         return address;
     }
 
@@ -183,12 +185,14 @@ public NodeAddress address() {
         connection.ask(path, patience);
         Response head = connection.response();
         if (head.status() != Connection.CONTINUE) {
-// The request stays incomplete, so the connection cannot carry another.
+            // The request stays incomplete, so the connection cannot carry another.
             try {
-throw head.status() / 100 == 2 ? new IOException(address + " answered before it was asked to") : refusal(head);
+                throw head.status() / 100 == 2
+                        ? new IOException(address + " answered before it was asked to")
+                        : refusal(head);
             } finally {
-connection.close();
-}
+                connection.close();
+            }
         }
         return new Upload(connection);
     }
@@ -200,11 +204,11 @@ connection.close();
 
         private Upload(Connection connection) {
             this.connection = connection;
-this.body = connection.uploadBody();
+            this.body = connection.uploadBody();
         }
 
         public void write(ByteBuffer bytes) throws IOException {
-body.write(bytes);
+            body.write(bytes);
         }
 
         /** Ends the body with a line behind it, and waits for the answer. */
@@ -231,19 +235,19 @@ body.write(bytes);
     }
 
     private RefusedCall refusal(Response head) throws IOException {
-String why = new String(head.body().readNBytes(4096), StandardCharsets.UTF_8);
-return new RefusedCall(head.status(), why.isEmpty() ? address + " refuses it" : why);
-}
+        String why = new String(head.body().readNBytes(4096), StandardCharsets.UTF_8);
+        return new RefusedCall(head.status(), why.isEmpty() ? address + " refuses it" : why);
+    }
 
-private Answer answer(Connection connection, Response head) throws IOException {
+    private Answer answer(Connection connection, Response head) throws IOException {
         InboundBody body = head.body();
         if (head.status() / 100 != 2) {
             RefusedCall refusal = refusal(head);
-giveBack(connection, body);
-throw refusal;
+            giveBack(connection, body);
+            throw refusal;
         }
         return new Answer() {
-private boolean isClosed;
+            private boolean isClosed;
 
             @Override
             public InboundBody body() {
@@ -253,52 +257,53 @@ private boolean isClosed;
             @Override
             public void close() {
                 if (!isClosed) {
-isClosed = true;
-giveBack(connection, body);
-}
-}
+                    isClosed = true;
+                    giveBack(connection, body);
+                }
+            }
         };
     }
 
     private @Nullable Connection takeIdle() {
-synchronized (idle) {
-while (!idle.isEmpty() && !idle.getFirst().isReusable(KEPT_FOR)) {
-idle.removeFirst().close();
-}
-return idle.pollLast();
-}
-}
+        synchronized (idle) {
+            while (!idle.isEmpty() && !idle.getFirst().isReusable(KEPT_FOR)) {
+                idle.removeFirst().close();
+            }
+            return idle.pollLast();
+        }
+    }
 
-private void giveBack(Connection connection, InboundBody body) {
-synchronized (idle) {
-if (body.isConsumed() && !closed && idle.size() < KEPT) {
-connection.markIdle();
-idle.addLast(connection);
-return;
-}
-}
-connection.close();
-}
+    private void giveBack(Connection connection, InboundBody body) {
+        synchronized (idle) {
+            if (body.isConsumed() && !closed && idle.size() < KEPT) {
+                connection.markIdle();
+                idle.addLast(connection);
+                return;
+            }
+        }
+        connection.close();
+    }
 
-private Connection connect(Duration patience) throws IOException {
-try {
-return over(Connection.open(address, tls, patience), connection -> {
-if (expected.isPresent() && !connection.peer().equals(expected)) {
-throw new IOException(address + " is another node than " + expected.get() + "; if that one has moved, have it join again");
-}
-handshakes.incrementAndGet();
-open.add(connection);
-connection.whenClosed(() -> open.remove(connection));
-return connection;
-});
-} catch (IOException e) {
-ConnectException unreachable = new ConnectException(address + " cannot be reached: " + e.getMessage());
-unreachable.initCause(e);
-throw unreachable;
-}
-}
+    private Connection connect(Duration patience) throws IOException {
+        try {
+            return over(Connection.open(address, tls, patience), connection -> {
+                if (expected.isPresent() && !connection.peer().equals(expected)) {
+                    throw new IOException(address + " is another node than " + expected.get()
+                            + "; if that one has moved, have it join again");
+                }
+                handshakes.incrementAndGet();
+                open.add(connection);
+                connection.whenClosed(() -> open.remove(connection));
+                return connection;
+            });
+        } catch (IOException e) {
+            ConnectException unreachable = new ConnectException(address + " cannot be reached: " + e.getMessage());
+            unreachable.initCause(e);
+            throw unreachable;
+        }
+    }
 
-/** Ends all calls on their way. A machine that is gone never tells, and whoever sends to it would wait for many minutes. */
+    /** Ends all calls on their way. A machine that is gone never tells, and whoever sends to it would wait for many minutes. */
     public void hangUp() {
         open.forEach(Connection::abort);
     }

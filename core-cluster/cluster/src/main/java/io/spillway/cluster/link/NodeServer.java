@@ -1,6 +1,5 @@
 package io.spillway.cluster.link;
 
-import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.ExecutorService;
@@ -20,13 +19,13 @@ import io.netty.handler.codec.http.HttpResponseEncoder;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import io.spillway.cluster.link.NodeCall.Service;
 
 /** Listens to the other nodes. */
 public final class NodeServer implements AutoCloseable {
     private static final Duration CLOSING = Duration.ofSeconds(2);
-    
 
     private final EventLoopGroup loops;
     private final ExecutorService threads;
@@ -38,8 +37,7 @@ public final class NodeServer implements AutoCloseable {
     public NodeServer(NodeAddress address, NodeCertificates certificates, Service service) throws IOException {
         // A node that joins has no certificate yet; each service says whom it answers.
         SslContext tls = Transport.tls(SslContextBuilder.forServer(certificates.keyManager())
-                .trustManager(certificates.trustManager()).clientAuth(ClientAuth.OPTIONAL)
-                );
+                .trustManager(certificates.trustManager()).clientAuth(ClientAuth.OPTIONAL));
         this.threads = Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("node-call-", 0).factory());
         this.loops = Transport.loops("node-link");
         ChannelFuture bound = new ServerBootstrap().group(loops).channel(Transport.serverChannel())
@@ -49,7 +47,7 @@ public final class NodeServer implements AutoCloseable {
                     protected void initChannel(Channel channel) {
                         connections.add(channel);
                         SslHandler _ = Transport.secure(channel, tls);
-channel.pipeline().addLast(new HttpRequestDecoder(Transport.decoding()),
+                        channel.pipeline().addLast(new HttpRequestDecoder(Transport.decoding()),
                                 new HttpResponseEncoder(), new CallHandler(service, threads, strangers));
                     }
                 }).bind(address.socket()).awaitUninterruptibly();
@@ -66,9 +64,9 @@ channel.pipeline().addLast(new HttpRequestDecoder(Transport.decoding()),
     @Override
     public void close() {
         if (loops.isShuttingDown()) {
-return;
-}
-listening.close().awaitUninterruptibly();
+            return;
+        }
+        listening.close().awaitUninterruptibly();
         connections.close().awaitUninterruptibly(CLOSING.toMillis());
         end();
     }

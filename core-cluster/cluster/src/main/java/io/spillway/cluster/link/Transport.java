@@ -1,82 +1,90 @@
 package io.spillway.cluster.link;
 
-import io.netty.buffer.PooledByteBufAllocator;
 import javax.net.ssl.SSLException;
-import io.netty.util.concurrent.DefaultThreadFactory;
-import io.netty.channel.epoll.EpollIoHandler;
-import io.netty.handler.codec.http.HttpDecoderConfig;
-import io.netty.channel.epoll.EpollServerSocketChannel;
-import io.netty.handler.ssl.SslContextBuilder;
-import io.netty.handler.ssl.SslContext;
-import io.netty.channel.ChannelOption;
-import io.netty.handler.ssl.SslHandler;
-import io.netty.channel.epoll.Epoll;
-import io.netty.channel.nio.NioIoHandler;
-import io.netty.channel.Channel;
-import io.netty.channel.ServerChannel;
+
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
-import io.netty.handler.ssl.SslProvider;
-import org.slf4j.LoggerFactory;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.buffer.ByteBufAllocator;
+import io.netty.channel.ServerChannel;
+import io.netty.channel.epoll.Epoll;
+import io.netty.channel.epoll.EpollIoHandler;
+import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.epoll.EpollSocketChannel;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.ssl.OpenSsl;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.handler.ssl.SslProvider;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import org.slf4j.LoggerFactory;
 /** What both ends of the link share: epoll and BoringSSL where their libraries load, otherwise NIO and the JDK's TLS. */
 final class Transport {
-/** The most bytes of one socket read, and of a body that wait for their reader. Less in the small memory profile. */
-static final int WINDOW = Runtime.getRuntime().maxMemory() < 256 << 20 ? 32 << 10 : 256 << 10;
+    /** The most bytes of one socket read, and of a body that wait for their reader. Less in the small memory profile. */
+    static final int WINDOW = Runtime.getRuntime().maxMemory() < 256 << 20 ? 32 << 10 : 256 << 10;
 
-/** An event loop encrypts about 10 Gbit/s. */
-private static final int LOOPS = Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 1, 16);
-private static final int PAGE = 8192;
-/** 8 KiB << 8 = 2 MiB: what the allocator takes from the system at a time. */
-private static final int CHUNK_ORDER = 8;
-/** Small buffers of each size that an event loop keeps for itself. */
-private static final int CACHED = 8;
-private static final int SMALLEST_READ = 8 << 10;
-/** A chunk's checksums and description travel in a trailer. */
-private static final int MAX_HEADERS = 16 << 10;
-private static final ByteBufAllocator BUFFERS = new PooledByteBufAllocator(true, 1, LOOPS, PAGE, CHUNK_ORDER, CACHED, 0, false);
+    /** An event loop encrypts about 10 Gbit/s. */
+    private static final int LOOPS = Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 1, 16);
+    private static final int PAGE = 8192;
+    /** 8 KiB << 8 = 2 MiB: what the allocator takes from the system at a time. */
+    private static final int CHUNK_ORDER = 8;
+    /** Small buffers of each size that an event loop keeps for itself. */
+    private static final int CACHED = 8;
+    private static final int SMALLEST_READ = 8 << 10;
+    /** A chunk's checksums and description travel in a trailer. */
+    private static final int MAX_HEADERS = 16 << 10;
+    private static final ByteBufAllocator BUFFERS = new PooledByteBufAllocator(true, 1, LOOPS, PAGE, CHUNK_ORDER,
+            CACHED, 0, false);
 
-static {
-if (!OpenSsl.isAvailable()) {
-LoggerFactory.getLogger(Transport.class).info("BoringSSL did not load, so traffic between nodes uses the JDK's slower TLS: {}", String.valueOf(OpenSsl.unavailabilityCause()));
-}
-}
+    static {
+        if (!OpenSsl.isAvailable()) {
+            LoggerFactory.getLogger(Transport.class).info(
+                    "BoringSSL did not load, so traffic between nodes uses the JDK's slower TLS: {}",
+                    String.valueOf(OpenSsl.unavailabilityCause()));
+        }
+    }
 
-private Transport() {}
+    private Transport() {}
 
-static EventLoopGroup loops(String name) {
-return new MultiThreadIoEventLoopGroup(LOOPS, new DefaultThreadFactory(name, true), Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
-}
+    static EventLoopGroup loops(String name) {
+        return new MultiThreadIoEventLoopGroup(LOOPS, new DefaultThreadFactory(name, true),
+                Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
+    }
 
-static Class<? extends ServerChannel> serverChannel() {
-return Epoll.isAvailable() ? EpollServerSocketChannel.class : NioServerSocketChannel.class;
-}
+    static Class<? extends ServerChannel> serverChannel() {
+        return Epoll.isAvailable() ? EpollServerSocketChannel.class : NioServerSocketChannel.class;
+    }
 
-static Class<? extends Channel> clientChannel() {
-return Epoll.isAvailable() ? EpollSocketChannel.class : NioSocketChannel.class;
-}
+    static Class<? extends Channel> clientChannel() {
+        return Epoll.isAvailable() ? EpollSocketChannel.class : NioSocketChannel.class;
+    }
 
-static SslContext tls(SslContextBuilder builder) throws SSLException {
-// A node is identified by the id in its certificate, not by its host name.
-return builder.sslProvider(OpenSsl.isAvailable() ? SslProvider.OPENSSL : SslProvider.JDK).protocols("TLSv1.3").endpointIdentificationAlgorithm(null).build();
-}
+    static SslContext tls(SslContextBuilder builder) throws SSLException {
+        // A node is identified by the id in its certificate, not by its host name.
+        return builder.sslProvider(OpenSsl.isAvailable() ? SslProvider.OPENSSL : SslProvider.JDK).protocols("TLSv1.3")
+                .endpointIdentificationAlgorithm(null).build();
+    }
 
-/** Prepares a new channel, which reads only on demand. */
-static SslHandler secure(Channel channel, SslContext tls) {
-channel.config().setAutoRead(false).setAllocator(BUFFERS).setRecvByteBufAllocator(new AdaptiveRecvByteBufAllocator(SMALLEST_READ, SMALLEST_READ, WINDOW)).setOption(ChannelOption.TCP_NODELAY, true);
-SslHandler handler = tls.newHandler(BUFFERS);
-// Encrypts a block into one buffer, instead of one for each record of 16 KiB.
-handler.setWrapDataSize(WINDOW + PAGE);
-channel.pipeline().addLast(handler);
-return handler;
-}
+    /** Prepares a new channel, which reads only on demand. */
+    static SslHandler secure(Channel channel, SslContext tls) {
+        channel.config().setAutoRead(false).setAllocator(BUFFERS)
+                .setRecvByteBufAllocator(new AdaptiveRecvByteBufAllocator(SMALLEST_READ, SMALLEST_READ, WINDOW))
+                .setOption(ChannelOption.TCP_NODELAY, true);
+        SslHandler handler = tls.newHandler(BUFFERS);
+        // Encrypts a block into one buffer, instead of one for each record of 16 KiB.
+        handler.setWrapDataSize(WINDOW + PAGE);
+        channel.pipeline().addLast(handler);
+        return handler;
+    }
 
-static HttpDecoderConfig decoding() {
-return new HttpDecoderConfig().setMaxHeaderSize(MAX_HEADERS).setMaxChunkSize(2 * WINDOW);
-}
+    static HttpDecoderConfig decoding() {
+        return new HttpDecoderConfig().setMaxHeaderSize(MAX_HEADERS).setMaxChunkSize(2 * WINDOW);
+    }
 }

@@ -56,14 +56,15 @@ final class AccessCheck {
     }
 
     /** For a PUT, which reads no objects: its condition is checked when its commit is applied. */
-ContainerEntry enterToPut(RequestContext context, ContainerName name, ObjectKey key) throws ObjectStoreException {
-containers.awaitCurrentSettings();
-ContainerEntry container = containers.findContainer(name).orElseThrow(() -> new ObjectStoreException.NoSuchContainer(name));
-authoriser.authorise(context, Action.WRITE_OBJECT, new Resource.ObjectResource(container.account(), name, key));
-return container;
-}
+    ContainerEntry enterToPut(RequestContext context, ContainerName name, ObjectKey key) throws ObjectStoreException {
+        containers.awaitCurrentSettings();
+        ContainerEntry container = containers.findContainer(name)
+                .orElseThrow(() -> new ObjectStoreException.NoSuchContainer(name));
+        authoriser.authorise(context, Action.WRITE_OBJECT, new Resource.ObjectResource(container.account(), name, key));
+        return container;
+    }
 
-/** What the caller may pass over of what it asks to. One without the right is not refused before a lock binds it, as in S3. */
+    /** What the caller may pass over of what it asks to. One without the right is not refused before a lock binds it, as in S3. */
     Bypass bypass(RequestContext context, Bypass asked, ContainerEntry container, ObjectKey key) {
         if (asked == Bypass.NONE) {
             return Bypass.NONE;

@@ -1,7 +1,7 @@
 package io.spillway.cluster.chunk;
 
-import java.time.Duration;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -262,22 +262,22 @@ interface ChunkVolumeContract {
         assertThat(status.freeBytes()).isPositive().isLessThanOrEqualTo(status.totalBytes());
     }
 
-@Test
-default void manyOpenReadersOfWholeBlocksNeedNoPooledBuffers() throws Exception {
-byte[] bytes = TestChunks.bytes(BLOCK + 17, 18);
-ChunkId id = TestChunks.id(new Random(18));
-TestChunks.store(volume(), id, bytes);
-damage(id, 0);
-ByteBuffer cell = new BlockBuffers(1, Duration.ZERO).take().orElseThrow();
-List<ChunkReader> readers = new ArrayList<>();
-try {
-for (int i = 0; i < 20; i++) {
-readers.add(volume().openOnce(id, TestChunks.digest(bytes)));
-assertThat(readers.getLast().read(BLOCK, 17, cell.clear())).isEqualTo(17);
-assertThat(cell.flip()).isEqualTo(ByteBuffer.wrap(bytes, BLOCK, 17));
-}
-} finally {
-readers.forEach(ChunkReader::close);
-}
-}
+    @Test
+    default void manyOpenReadersOfWholeBlocksNeedNoPooledBuffers() throws Exception {
+        byte[] bytes = TestChunks.bytes(BLOCK + 17, 18);
+        ChunkId id = TestChunks.id(new Random(18));
+        TestChunks.store(volume(), id, bytes);
+        damage(id, 0);
+        ByteBuffer cell = new BlockBuffers(1, Duration.ZERO).take().orElseThrow();
+        List<ChunkReader> readers = new ArrayList<>();
+        try {
+            for (int i = 0; i < 20; i++) {
+                readers.add(volume().openOnce(id, TestChunks.digest(bytes)));
+                assertThat(readers.getLast().read(BLOCK, 17, cell.clear())).isEqualTo(17);
+                assertThat(cell.flip()).isEqualTo(ByteBuffer.wrap(bytes, BLOCK, 17));
+            }
+        } finally {
+            readers.forEach(ChunkReader::close);
+        }
+    }
 }

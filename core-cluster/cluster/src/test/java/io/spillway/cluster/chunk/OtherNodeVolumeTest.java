@@ -1,6 +1,5 @@
 package io.spillway.cluster.chunk;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.nio.ByteBuffer;
@@ -30,6 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** A volume behind the network keeps to the same contract. */
 class OtherNodeVolumeTest implements ChunkVolumeContract {
@@ -115,21 +115,22 @@ class OtherNodeVolumeTest implements ChunkVolumeContract {
         }
     }
 
-@Test
-void readsReuseOneConnection() throws Exception {
-byte[] bytes = TestChunks.bytes(1 << 20, 1);
-ChunkId id = TestChunks.id(new Random(1));
-TestChunks.store(volume, id, bytes);
-for (int i = 0; i < 5; i++) {
-assertThat(readOnce(id, bytes)).isEqualTo(bytes);
-}
-assertThat(client.handshakes()).isOne();
-}
+    @Test
+    void readsReuseOneConnection() throws Exception {
+        byte[] bytes = TestChunks.bytes(1 << 20, 1);
+        ChunkId id = TestChunks.id(new Random(1));
+        TestChunks.store(volume, id, bytes);
+        for (int i = 0; i < 5; i++) {
+            assertThat(readOnce(id, bytes)).isEqualTo(bytes);
+        }
+        assertThat(client.handshakes()).isOne();
+    }
 
-@Test
-void creatingAChunkFailsIfTheNodeHasStopped() throws Exception {
-TestChunks.store(volume, TestChunks.id(new Random(1)), new byte[1]);
-server.close();
-assertThatThrownBy(() -> volume.create(TestChunks.id(new Random(2)))).isInstanceOf(ChunkException.VolumeFailed.class);
-}
+    @Test
+    void creatingAChunkFailsIfTheNodeHasStopped() throws Exception {
+        TestChunks.store(volume, TestChunks.id(new Random(1)), new byte[1]);
+        server.close();
+        assertThatThrownBy(() -> volume.create(TestChunks.id(new Random(2))))
+                .isInstanceOf(ChunkException.VolumeFailed.class);
+    }
 }

@@ -1,17 +1,14 @@
 package io.spillway.cluster.link;
 
-import java.security.GeneralSecurityException;
-import javax.net.ssl.SSLContext;
-import java.nio.ByteBuffer;
 import java.io.DataInputStream;
-import javax.net.ssl.TrustManager;
-import javax.net.ssl.KeyManager;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.security.cert.Certificate;
 import java.time.Duration;
 import java.time.Instant;
@@ -21,7 +18,10 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.UUID;
 import java.util.zip.CRC32C;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
+import javax.net.ssl.TrustManager;
 
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.name.NodeId;
@@ -112,7 +112,8 @@ class NodeLinkTest {
                                 .createSocket(address.host(), address.port()));
             }
             strangers.get(1).setSoTimeout(5_000);
-assertThat(strangers.get(1).getInputStream().readAllBytes()).as("closed, after a TLS alert at most").hasSizeLessThan(32);
+            assertThat(strangers.get(1).getInputStream().readAllBytes()).as("closed, after a TLS alert at most")
+                    .hasSizeLessThan(32);
             try (NodeClient joining = NodeClient.unknown(address, first.fingerprint())) {
                 assertThat(joining.call("GET", "/who", new byte[0], PATIENCE)).asString().isEqualTo("nobody");
             }
@@ -220,7 +221,8 @@ assertThat(strangers.get(1).getInputStream().readAllBytes()).as("closed, after a
     }
 
     private static Certificate shownAt(NodeAddress node) throws IOException {
-        try (var socket = (SSLSocket) jdkTls(first.keyManager()).getSocketFactory().createSocket(node.host(), node.port())) {
+        try (var socket = (SSLSocket) jdkTls(first.keyManager()).getSocketFactory().createSocket(node.host(),
+                node.port())) {
             return socket.getSession().getPeerCertificates()[0];
         }
     }
@@ -252,69 +254,73 @@ assertThat(strangers.get(1).getInputStream().readAllBytes()).as("closed, after a
         assertThat(new ProcessBuilder(command).start().waitFor()).isZero();
     }
 
-/** Format 23 nodes call with the JDK's TLS, which resumes its session on later connections. */
-@Test
-void aJdkClientIsKnownOnEveryConnection() throws IOException {
-SSLContext tls = jdkTls(second.keyManager());
-for (int i = 0; i < 3; i++) {
-try (Socket socket = tls.getSocketFactory().createSocket(address.host(), address.port())) {
-socket.setSoTimeout(10_000);
-// The unread body makes the server close the connection.
-socket.getOutputStream().write("GET /who HTTP/1.1\r\nContent-Length: 1\r\n\r\nx".getBytes(StandardCharsets.US_ASCII));
-assertThat(socket.getInputStream().readAllBytes()).asString().endsWith(SECOND.toString());
-}
-}
-}
+    /** Format 23 nodes call with the JDK's TLS, which resumes its session on later connections. */
+    @Test
+    void aJdkClientIsKnownOnEveryConnection() throws IOException {
+        SSLContext tls = jdkTls(second.keyManager());
+        for (int i = 0; i < 3; i++) {
+            try (Socket socket = tls.getSocketFactory().createSocket(address.host(), address.port())) {
+                socket.setSoTimeout(10_000);
+                // The unread body makes the server close the connection.
+                socket.getOutputStream()
+                        .write("GET /who HTTP/1.1\r\nContent-Length: 1\r\n\r\nx".getBytes(StandardCharsets.US_ASCII));
+                assertThat(socket.getInputStream().readAllBytes()).asString().endsWith(SECOND.toString());
+            }
+        }
+    }
 
-@Test
-void aWrongFingerprintIsExplained() {
-try (NodeClient joining = NodeClient.unknown(address, new byte[16])) {
-assertThatThrownBy(() -> joining.call("GET", "/who", new byte[0], PATIENCE)).hasMessageContaining("another cluster than the invitation");
-}
-}
+    @Test
+    void aWrongFingerprintIsExplained() {
+        try (NodeClient joining = NodeClient.unknown(address, new byte[16])) {
+            assertThatThrownBy(() -> joining.call("GET", "/who", new byte[0], PATIENCE))
+                    .hasMessageContaining("another cluster than the invitation");
+        }
+    }
 
-@Test
-void aCertificateOfAnotherClusterIsRejectedByTheServer() throws IOException {
-NodeCertificates foreign = NodeCertificates.found(folder.resolve("foreign.p12"), CLUSTER, SECOND, "127.0.0.1");
-try (Socket socket = jdkTls(foreign.keyManager()).getSocketFactory().createSocket(address.host(), address.port())) {
-assertThatThrownBy(() -> {
-socket.getOutputStream().write("GET /who HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
-new DataInputStream(socket.getInputStream()).readByte();
-}).isInstanceOf(IOException.class);
-}
-}
+    @Test
+    void aCertificateOfAnotherClusterIsRejectedByTheServer() throws IOException {
+        NodeCertificates foreign = NodeCertificates.found(folder.resolve("foreign.p12"), CLUSTER, SECOND, "127.0.0.1");
+        try (Socket socket = jdkTls(foreign.keyManager()).getSocketFactory().createSocket(address.host(),
+                address.port())) {
+            assertThatThrownBy(() -> {
+                socket.getOutputStream().write("GET /who HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+                new DataInputStream(socket.getInputStream()).readByte();
+            }).isInstanceOf(IOException.class);
+        }
+    }
 
-@Test
-void aBurstOfCallsKeepsItsConnections() throws IOException {
-try (NodeClient client = new NodeClient(address, FIRST, second)) {
-for (int burst = 0; burst < 2; burst++) {
-List<NodeClient.Upload> uploads = new ArrayList<>();
-for (int i = 0; i < 24; i++) {
-uploads.add(client.upload("/sum", PATIENCE));
-}
-for (NodeClient.Upload upload : uploads) {
-upload.end("sum", "0");
-}
-}
-assertThat(client.handshakes()).isEqualTo(24);
-}
-}
+    @Test
+    void aBurstOfCallsKeepsItsConnections() throws IOException {
+        try (NodeClient client = new NodeClient(address, FIRST, second)) {
+            for (int burst = 0; burst < 2; burst++) {
+                List<NodeClient.Upload> uploads = new ArrayList<>();
+                for (int i = 0; i < 24; i++) {
+                    uploads.add(client.upload("/sum", PATIENCE));
+                }
+                for (NodeClient.Upload upload : uploads) {
+                    upload.end("sum", "0");
+                }
+            }
+            assertThat(client.handshakes()).isEqualTo(24);
+        }
+    }
 
-@Test
-void hangingUpEndsARunningCall() throws IOException {
-try (NodeClient client = new NodeClient(address, FIRST, second); NodeClient.Answer answer = client.open("GET", "/many", new byte[0], PATIENCE)) {
-client.hangUp();
-assertThatThrownBy(answer.body()::readAllBytes).hasMessageContaining("hung up");
-}
-}
+    @Test
+    void hangingUpEndsARunningCall() throws IOException {
+        try (NodeClient client = new NodeClient(address, FIRST, second);
+                NodeClient.Answer answer = client.open("GET", "/many", new byte[0], PATIENCE)) {
+            client.hangUp();
+            assertThatThrownBy(answer.body()::readAllBytes).hasMessageContaining("hung up");
+        }
+    }
 
-private static SSLContext jdkTls(KeyManager... own) throws IOException {
-try {
-SSLContext context = SSLContext.getInstance("TLSv1.3");
-context.init(own, new TrustManager[]{first.trustManager()}, null);
-return context;
-} catch (GeneralSecurityException e) {
-throw new IOException(e);
-}
-}
+    private static SSLContext jdkTls(KeyManager... own) throws IOException {
+        try {
+            SSLContext context = SSLContext.getInstance("TLSv1.3");
+            context.init(own, new TrustManager[]{first.trustManager()}, null);
+            return context;
+        } catch (GeneralSecurityException e) {
+            throw new IOException(e);
+        }
+    }
 }

@@ -254,10 +254,10 @@ public final class DirectoryEngine implements Directory, AutoCloseable {
         group.awaitCurrent();
     }
 
-@Override
-public void awaitCurrentSettings() throws ObjectStoreException.Unavailable {
-group.awaitCurrent(ReadBarrier.Scope.SETTINGS);
-}
+    @Override
+    public void awaitCurrentSettings() throws ObjectStoreException.Unavailable {
+        group.awaitCurrent(ReadBarrier.Scope.SETTINGS);
+    }
 
     /** Whether this node has what was last answered anywhere, or gets it within a moment. */
     public boolean isCurrent() {

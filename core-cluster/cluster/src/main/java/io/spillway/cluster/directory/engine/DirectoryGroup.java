@@ -85,7 +85,7 @@ final class DirectoryGroup implements AutoCloseable {
     /** Members by whom this one has joined; it may know no others yet. */
     private volatile List<NodeAddress> joined = List.of();
     private volatile @Nullable Instant standsSince;
-private final ReadBarrier barrier = new ReadBarrier(() -> others.flatMap(all -> all.readIndex(running.log)));
+    private final ReadBarrier barrier = new ReadBarrier(() -> others.flatMap(all -> all.readIndex(running.log)));
 
     /** What is open. A copy of another member's files is opened anew. */
     private record Running(GroupFiles files, GroupApplier applier, ReplicatedLog log, Flusher flusher,
@@ -329,14 +329,14 @@ private final ReadBarrier barrier = new ReadBarrier(() -> others.flatMap(all -> 
 
     /** Waits until this node has everything that was answered anywhere before this call. */
     void awaitCurrent() throws ObjectStoreException.Unavailable {
-awaitCurrent(ReadBarrier.Scope.EVERYTHING);
-}
+        awaitCurrent(ReadBarrier.Scope.EVERYTHING);
+    }
 
-void awaitCurrent(ReadBarrier.Scope scope) throws ObjectStoreException.Unavailable {
-// A format 23 leader has no route for the read index.
-if (level().isAtLeast(FormatLevel.V24) && barrier.passes(running.log, scope)) {
-return;
-}
+    void awaitCurrent(ReadBarrier.Scope scope) throws ObjectStoreException.Unavailable {
+        // A format 23 leader has no route for the read index.
+        if (level().isAtLeast(FormatLevel.V24) && barrier.passes(running.log, scope)) {
+            return;
+        }
         try {
             running.log.awaitCurrent(CATCHING_UP);
         } catch (ProposalOutcomeUnknown e) {
@@ -345,11 +345,11 @@ return;
     }
 
     ReadBarrier.Index readIndex() throws IOException {
-Running open = running;
-return ReadBarrier.Index.current(open.log, open.applier);
-}
+        Running open = running;
+        return ReadBarrier.Index.current(open.log, open.applier);
+    }
 
-boolean isCurrent() {
+    boolean isCurrent() {
         try {
             running.log.awaitCurrent(MOMENT);
             return true;

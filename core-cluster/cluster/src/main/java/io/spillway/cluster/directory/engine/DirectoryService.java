@@ -20,7 +20,7 @@ import io.spillway.cluster.link.RefusedCall;
 public final class DirectoryService implements NodeCall.Service {
     public static final String PATH = "/directory/";
     static final String READ_INDEX = PATH + "read-index";
-static final String PROPOSE = PATH + "propose";
+    static final String PROPOSE = PATH + "propose";
     static final String CONTAINER = PATH + "container";
     static final String COPY = PATH + "copy";
     static final String FILE = PATH + "file";
@@ -44,7 +44,7 @@ static final String PROPOSE = PATH + "propose";
         }
         switch (call.path()) {
             case READ_INDEX -> call.answer(200, group.readIndex().encode());
-case PROPOSE -> {
+            case PROPOSE -> {
                 Operation operation = operation(call);
                 call.answer(200, CommandCodec.encode(group.propose(operation.id(),
                         operation.origin().orElse(Origin.APPLIANCE),

@@ -1,6 +1,5 @@
 package io.spillway.cluster.directory.engine;
 
-import io.spillway.cluster.directory.Command;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,6 +18,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.location.Location;
 import io.spillway.cluster.api.location.Location.ChunkReplica;
+import io.spillway.cluster.directory.Command;
 import io.spillway.cluster.directory.ContainerCommand;
 import io.spillway.cluster.directory.ContainerCommand.CreateFile;
 import io.spillway.cluster.directory.Metachunk;
@@ -59,7 +59,7 @@ final class GroupApplier implements BatchApplier {
     /** The first entry that each damaged container lacks. */
     private final Map<ContainerRef, Long> held = new ConcurrentHashMap<>();
     private volatile long time;
-private volatile long settingsIndex = Long.MAX_VALUE;
+    private volatile long settingsIndex = Long.MAX_VALUE;
     /** Written by the one thread that applies. */
     private volatile long registryChanges;
     private volatile long relocations;
@@ -175,10 +175,11 @@ private volatile long settingsIndex = Long.MAX_VALUE;
         }
         List<Operation> operations = encoded.stream().map(CommandCodec::decodeOperation).toList();
         time = operations.stream().mapToLong(operation -> operation.time().toEpochMilli()).reduce(time, Math::max);
-        if (settingsIndex == Long.MAX_VALUE || position.index() > settingsIndex && !operations.stream().allMatch(GroupApplier::onlyWritesData)) {
-settingsIndex = position.index();
-}
-byte[][] outcomes = new byte[operations.size()][];
+        if (settingsIndex == Long.MAX_VALUE
+                || position.index() > settingsIndex && !operations.stream().allMatch(GroupApplier::onlyWritesData)) {
+            settingsIndex = position.index();
+        }
+        byte[][] outcomes = new byte[operations.size()][];
         Map<ContainerRef, List<Integer>> byContainer = new LinkedHashMap<>();
         List<Integer> ofNamespace = new ArrayList<>();
         for (int i = 0; i < operations.size(); i++) {
@@ -222,16 +223,18 @@ byte[][] outcomes = new byte[operations.size()][];
     }
 
     /** An index after which the applied entries only wrote objects and parts; the maximum until the first entry is applied. */
-long settingsIndex() {
-return settingsIndex;
-}
+    long settingsIndex() {
+        return settingsIndex;
+    }
 
-private static boolean onlyWritesData(Operation operation) {
-Command command = operation.command();
-return command instanceof ContainerCommand.CommitObject || command instanceof ContainerCommand.CommitPart || command instanceof ContainerCommand.BeginWrite || command instanceof ContainerCommand.StageMetachunks;
-}
+    private static boolean onlyWritesData(Operation operation) {
+        Command command = operation.command();
+        return command instanceof ContainerCommand.CommitObject || command instanceof ContainerCommand.CommitPart
+                || command instanceof ContainerCommand.BeginWrite
+                || command instanceof ContainerCommand.StageMetachunks;
+    }
 
-private static boolean lacksCopy(ContainerCommand command) {
+    private static boolean lacksCopy(ContainerCommand command) {
         List<Metachunk> written = switch (command) {
             case ContainerCommand.CommitObject commit -> commit.metachunks();
             case ContainerCommand.ImportObject imported -> imported.commit().metachunks();

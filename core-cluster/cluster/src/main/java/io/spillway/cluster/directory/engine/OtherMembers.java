@@ -70,17 +70,18 @@ final class OtherMembers implements AutoCloseable {
     }
 
     /** Empty if the leader is unknown or does not answer. */
-Optional<ReadBarrier.Index> readIndex(ReplicatedLog log) {
-return leader(log).flatMap(leader -> {
-try {
-return Optional.of(ReadBarrier.Index.decode(leader.call("GET", DirectoryService.READ_INDEX, new byte[0], ReadBarrier.TIMEOUT)));
-} catch (IOException _) {
-return Optional.empty();
-}
-});
-}
+    Optional<ReadBarrier.Index> readIndex(ReplicatedLog log) {
+        return leader(log).flatMap(leader -> {
+            try {
+                return Optional.of(ReadBarrier.Index
+                        .decode(leader.call("GET", DirectoryService.READ_INDEX, new byte[0], ReadBarrier.TIMEOUT)));
+            } catch (IOException _) {
+                return Optional.empty();
+            }
+        });
+    }
 
-/** Asks one member after the other until one answers who leads. */
+    /** Asks one member after the other until one answers who leads. */
     NodeClient.Answer askLeader(List<NodeAddress> members, String path, Duration patience) throws IOException {
         IOException last = new IOException("there is no other node");
         for (NodeAddress address : members) {

@@ -1,74 +1,78 @@
 package io.spillway.cluster.directory.engine;
 
-import java.util.concurrent.ExecutionException;
-import java.time.Duration;
-import java.util.concurrent.TimeoutException;
-import io.spillway.cluster.link.RefusedCall;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import java.nio.ByteBuffer;
-import io.spillway.cluster.directory.raft.ProposalOutcomeUnknown;
-import io.spillway.cluster.directory.raft.ReplicatedLog;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+
 import io.spillway.cluster.directory.raft.JointQuestion;
+import io.spillway.cluster.directory.raft.ProposalOutcomeUnknown;
+import io.spillway.cluster.directory.raft.ReplicatedLog;
+import io.spillway.cluster.link.RefusedCall;
 /**
  * The fast path of a follower's linearizable read: one call for the leader's read index, which this node has usually applied already.
  * Ratis' own ReadIndex also costs a heartbeat. The caller uses that whenever this path proves nothing.
  */
 final class ReadBarrier {
-/** For a leader that may be frozen. */
-static final Duration TIMEOUT = Duration.ofSeconds(1);
+    /** For a leader that may be frozen. */
+    static final Duration TIMEOUT = Duration.ofSeconds(1);
 
-private final JointQuestion<Optional<Index>> leaderIndex;
+    private final JointQuestion<Optional<Index>> leaderIndex;
 
-/** What the caller is going to read. */
-enum Scope {
-EVERYTHING,
-/** Everything except newly written objects and parts. */
-SETTINGS
-}
+    /** What the caller is going to read. */
+    enum Scope {
+        EVERYTHING,
+        /** Everything except newly written objects and parts. */
+        SETTINGS
+    }
 
-/** The log indexes that a node must have applied to read each scope. */
-record Index(long everything, long settings) {
-/** Confirms with the quorum first, so it is valid even if this node has just lost its leadership. */
-static Index current(ReplicatedLog log, GroupApplier applier) throws RefusedCall {
-try {
-log.awaitCurrent(TIMEOUT);
-} catch (ProposalOutcomeUnknown e) {
-throw new RefusedCall(RefusedCall.BUSY, String.valueOf(e.getMessage()));
-}
-long applied = log.appliedIndex();
-return new Index(applied, Math.min(applied, applier.settingsIndex()));
-}
+    /** The log indexes that a node must have applied to read each scope. */
+    record Index(long everything, long settings) {
+        /** Confirms with the quorum first, so it is valid even if this node has just lost its leadership. */
+        static Index current(ReplicatedLog log, GroupApplier applier) throws RefusedCall {
+            try {
+                log.awaitCurrent(TIMEOUT);
+            } catch (ProposalOutcomeUnknown e) {
+                throw new RefusedCall(RefusedCall.BUSY, String.valueOf(e.getMessage()));
+            }
+            long applied = log.appliedIndex();
+            return new Index(applied, Math.min(applied, applier.settingsIndex()));
+        }
 
-static Index decode(byte[] bytes) {
-ByteBuffer buffer = ByteBuffer.wrap(bytes);
-return new Index(buffer.getLong(), buffer.getLong());
-}
+        static Index decode(byte[] bytes) {
+            ByteBuffer buffer = ByteBuffer.wrap(bytes);
+            return new Index(buffer.getLong(), buffer.getLong());
+        }
 
-byte[] encode() {
-return ByteBuffer.allocate(2 * Long.BYTES).putLong(everything).putLong(settings).array();
-}
-}
+        byte[] encode() {
+            return ByteBuffer.allocate(2 * Long.BYTES).putLong(everything).putLong(settings).array();
+        }
+    }
 
-/** @param askLeader blocks; empty if the leader gave no index */
-ReadBarrier(Supplier<Optional<Index>> askLeader) {
-leaderIndex = new JointQuestion<>(() -> CompletableFuture.supplyAsync(askLeader, Thread::startVirtualThread), TIMEOUT);
-}
+    /** @param askLeader blocks; empty if the leader gave no index */
+    ReadBarrier(Supplier<Optional<Index>> askLeader) {
+        leaderIndex = new JointQuestion<>(() -> CompletableFuture.supplyAsync(askLeader, Thread::startVirtualThread),
+                TIMEOUT);
+    }
 
-/** Whether this follower has applied all changes in the scope that any node acknowledged before this call. */
-boolean passes(ReplicatedLog log, Scope scope) {
-if (log.leads() || scope == Scope.EVERYTHING && log.hasUnapplied()) {
-return false;
-}
-try {
-return leaderIndex.ask().get(TIMEOUT.toNanos(), TimeUnit.NANOSECONDS).filter(index -> log.appliedIndex() >= (scope == Scope.SETTINGS ? index.settings : index.everything)).isPresent();
-} catch (ExecutionException | TimeoutException _) {
-return false;
-} catch (InterruptedException _) {
-Thread.currentThread().interrupt();
-return false;
-}
-}
+    /** Whether this follower has applied all changes in the scope that any node acknowledged before this call. */
+    boolean passes(ReplicatedLog log, Scope scope) {
+        if (log.leads() || scope == Scope.EVERYTHING && log.hasUnapplied()) {
+            return false;
+        }
+        try {
+            return leaderIndex.ask().get(TIMEOUT.toNanos(), TimeUnit.NANOSECONDS).filter(
+                    index -> log.appliedIndex() >= (scope == Scope.SETTINGS ? index.settings : index.everything))
+                    .isPresent();
+        } catch (ExecutionException | TimeoutException _) {
+            return false;
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+    }
 }

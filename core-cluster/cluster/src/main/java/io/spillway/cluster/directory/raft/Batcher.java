@@ -30,17 +30,17 @@ final class Batcher implements AutoCloseable {
     private volatile List<Proposal> taken = List.of();
     private final Thread thread;
     private volatile boolean closed;
-private final Duration maxLinger;
-/**
- * The writers that were active when the last entry ended. The next entry waits for as many, but no longer than the last one took. A single
- * writer never waits.
- */
-private int expected;
-private long lingerUntil = System.nanoTime();
+    private final Duration maxLinger;
+    /**
+     * The writers that were active when the last entry ended. The next entry waits for as many, but no longer than the last one took. A single
+     * writer never waits.
+     */
+    private int expected;
+    private long lingerUntil = System.nanoTime();
 
     /** @param maxLinger the longest that an entry waits for more operations */
-Batcher(ReplicatedLogSettings settings, EntryWriter writer, Duration maxLinger) {
-this.maxLinger = maxLinger;
+    Batcher(ReplicatedLogSettings settings, EntryWriter writer, Duration maxLinger) {
+        this.maxLinger = maxLinger;
         this.settings = settings;
         this.writer = writer;
         this.waiting = new ArrayBlockingQueue<>(settings.maxWaiting());
@@ -106,10 +106,10 @@ this.maxLinger = maxLinger;
         taken = next == null ? batch : Stream.concat(batch.stream(), Stream.of(next)).toList();
         try {
             long begun = System.nanoTime();
-List<byte[]> answers = writer.write(Frame.join(batch.stream().map(Proposal::operation).toList()));
-long ended = System.nanoTime();
-expected = batch.size() + waiting.size();
-lingerUntil = ended + Math.min(ended - begun, maxLinger.toNanos());
+            List<byte[]> answers = writer.write(Frame.join(batch.stream().map(Proposal::operation).toList()));
+            long ended = System.nanoTime();
+            expected = batch.size() + waiting.size();
+            lingerUntil = ended + Math.min(ended - begun, maxLinger.toNanos());
             for (int i = 0; i < batch.size(); i++) {
                 batch.get(i).answer().complete(answers.get(i));
             }
@@ -126,15 +126,15 @@ lingerUntil = ended + Math.min(ended - begun, maxLinger.toNanos());
     }
 
     private @Nullable Proposal poll(int gathered) {
-try {
-return waiting.poll(gathered < expected ? lingerUntil - System.nanoTime() : 0, TimeUnit.NANOSECONDS);
-} catch (InterruptedException _) {
-Thread.currentThread().interrupt();
-return null;
-}
-}
+        try {
+            return waiting.poll(gathered < expected ? lingerUntil - System.nanoTime() : 0, TimeUnit.NANOSECONDS);
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            return null;
+        }
+    }
 
-/** Lets what waits be written, within the bound of one entry's retries, and stops. */
+    /** Lets what waits be written, within the bound of one entry's retries, and stops. */
     @Override
     public void close() {
         closed = true;

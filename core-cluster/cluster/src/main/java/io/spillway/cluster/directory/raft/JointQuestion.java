@@ -14,25 +14,25 @@ import org.jspecify.annotations.Nullable;
 public final class JointQuestion<T> {
     /** For which the next question waits for the answer to the one before. */
     private static final long LONGEST_MILLIS = 1000;
-/**
- * A follower's read waits for the commit index, which the leader sends in a heartbeat after each read. That heartbeat carries none while an
- * entry is unacknowledged, and the next regular one is 300 ms away. Asking again triggers another.
- */
-private static final Duration REPEAT_AFTER = Duration.ofMillis(10);
+    /**
+     * A follower's read waits for the commit index, which the leader sends in a heartbeat after each read. That heartbeat carries none while an
+     * entry is unacknowledged, and the next regular one is 300 ms away. Asking again triggers another.
+     */
+    private static final Duration REPEAT_AFTER = Duration.ofMillis(10);
 
-private final Duration repeatAfter;
+    private final Duration repeatAfter;
 
     private final Supplier<CompletableFuture<T>> question;
     private CompletableFuture<T> sent = CompletableFuture.failedFuture(new IllegalStateException("nothing was asked"));
     private @Nullable CompletableFuture<T> next;
 
     JointQuestion(Supplier<CompletableFuture<T>> question) {
-this(question, REPEAT_AFTER);
-}
+        this(question, REPEAT_AFTER);
+    }
 
-/** @param repeatAfter when an open question is sent again; never if it is a second or more */
-public JointQuestion(Supplier<CompletableFuture<T>> question, Duration repeatAfter) {
-this.repeatAfter = repeatAfter;
+    /** @param repeatAfter when an open question is sent again; never if it is a second or more */
+    public JointQuestion(Supplier<CompletableFuture<T>> question, Duration repeatAfter) {
+        this.repeatAfter = repeatAfter;
         this.question = question;
     }
 
@@ -64,23 +64,23 @@ this.repeatAfter = repeatAfter;
             next = null;
         }
         attempt(answer, repeatAfter.toMillis());
-}
+    }
 
-/** Repeats with exponential backoff. Every attempt is sent after the callers asked, so the first answer to any of them is valid. */
-private void attempt(CompletableFuture<T> answer, long repeatMillis) {
-var _ = question.get().whenComplete((found, problem) -> {
+    /** Repeats with exponential backoff. Every attempt is sent after the callers asked, so the first answer to any of them is valid. */
+    private void attempt(CompletableFuture<T> answer, long repeatMillis) {
+        var _ = question.get().whenComplete((found, problem) -> {
             if (problem == null) {
                 answer.complete(found);
             } else {
                 answer.completeExceptionally(problem);
             }
         });
-if (!answer.isDone() && repeatMillis < LONGEST_MILLIS) {
-var _ = answer.copy().orTimeout(repeatMillis, TimeUnit.MILLISECONDS).whenComplete((_, _) -> {
-if (!answer.isDone()) {
-Thread.startVirtualThread(() -> attempt(answer, 2 * repeatMillis));
-}
-});
-}
+        if (!answer.isDone() && repeatMillis < LONGEST_MILLIS) {
+            var _ = answer.copy().orTimeout(repeatMillis, TimeUnit.MILLISECONDS).whenComplete((_, _) -> {
+                if (!answer.isDone()) {
+                    Thread.startVirtualThread(() -> attempt(answer, 2 * repeatMillis));
+                }
+            });
+        }
     }
 }

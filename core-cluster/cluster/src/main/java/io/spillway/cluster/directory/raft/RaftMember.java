@@ -1,6 +1,5 @@
 package io.spillway.cluster.directory.raft;
 
-import org.apache.ratis.server.RaftServerConfigKeys;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -22,6 +21,7 @@ import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -143,10 +143,10 @@ final class RaftMember implements AutoCloseable {
                 // A new leader in 1.5 s, and none without need on a machine that is busy.
                 properties.set("raft.server.rpc.timeout.min", "600ms");
                 properties.set("raft.server.rpc.timeout.max", "1200ms");
-// A leader that lost its majority may have the longest log. By default it would not run again for 10 s.
-properties.set(RaftServerConfigKeys.LeaderElection.LEADER_STEP_DOWN_WAIT_TIME_KEY, "1200ms");
-// The batcher already groups operations; the default pause of 1 ms between sends only adds latency.
-properties.set(RaftServerConfigKeys.Log.Appender.WAIT_TIME_MIN_KEY, "0ms");
+                // A leader that lost its majority may have the longest log. By default it would not run again for 10 s.
+                properties.set(RaftServerConfigKeys.LeaderElection.LEADER_STEP_DOWN_WAIT_TIME_KEY, "1200ms");
+                // The batcher already groups operations; the default pause of 1 ms between sends only adds latency.
+                properties.set(RaftServerConfigKeys.Log.Appender.WAIT_TIME_MIN_KEY, "0ms");
                 properties.set("raft.server.staging.timeout", "30s");
                 // There are no snapshot files to send: a member that is far behind copies the directory's files.
                 properties.set("raft.server.log.appender.install.snapshot.enabled", "false");

@@ -46,8 +46,8 @@ public final class ReplicatedLog implements AutoCloseable {
     /** For the answer of a leader that may have gone. */
     private static final Duration QUESTION = Duration.ofSeconds(1);
     /** In a group, an entry costs messages, a sync and a transaction on every node, so fuller ones are worth a wait. */
-private static final Duration LINGER = Duration.ofMillis(100);
-private static final Duration HANDING_OVER = Duration.ofSeconds(3);
+    private static final Duration LINGER = Duration.ofMillis(100);
+    private static final Duration HANDING_OVER = Duration.ofSeconds(3);
     private static final Duration CHANGE_LIMIT = Duration.ofSeconds(40);
     private static final Duration PURGE_LIMIT = Duration.ofSeconds(10);
     /** Ratis is ready again in well under this after it stepped down. */
@@ -77,7 +77,8 @@ private static final Duration HANDING_OVER = Duration.ofSeconds(3);
         this.membership = membership;
         this.fallenBehind = fallenBehind;
         this.member = start();
-        this.batcher = new Batcher(settings, this::write, membership instanceof Membership.Member ? LINGER : Duration.ZERO);
+        this.batcher = new Batcher(settings, this::write,
+                membership instanceof Membership.Member ? LINGER : Duration.ZERO);
         if (membership instanceof Membership.Member) {
             Thread.ofVirtual().name("directory-log-watch").start(this::watch);
         }
@@ -220,15 +221,15 @@ private static final Duration HANDING_OVER = Duration.ofSeconds(3);
     }
 
     /** Whether this member holds entries that it has not applied yet. */
-public boolean hasUnapplied() {
-try {
-return member.division().getRaftLog().getFlushIndex() > appliedIndex();
-} catch (IOException _) {
-return true;
-}
-}
+    public boolean hasUnapplied() {
+        try {
+            return member.division().getRaftLog().getFlushIndex() > appliedIndex();
+        } catch (IOException _) {
+            return true;
+        }
+    }
 
-private List<byte[]> write(byte[] entry) throws ProposalOutcomeUnknown, InterruptedException {
+    private List<byte[]> write(byte[] entry) throws ProposalOutcomeUnknown, InterruptedException {
         long deadline = System.nanoTime() + settings.retryFor().toNanos();
         @Nullable
         Throwable last = null;
@@ -382,15 +383,16 @@ private List<byte[]> write(byte[] entry) throws ProposalOutcomeUnknown, Interrup
     public record Peer(String name, String address, long commit) {}
 
     /** One member, without its commit index. */
-public Optional<Peer> peer(String name) {
-try {
-return Optional.ofNullable(member.division().getRaftConf().getPeer(RaftPeerId.valueOf(name))).map(peer -> new Peer(name, peer.getAddress(), -1));
-} catch (IOException _) {
-return Optional.empty();
-}
-}
+    public Optional<Peer> peer(String name) {
+        try {
+            return Optional.ofNullable(member.division().getRaftConf().getPeer(RaftPeerId.valueOf(name)))
+                    .map(peer -> new Peer(name, peer.getAddress(), -1));
+        } catch (IOException _) {
+            return Optional.empty();
+        }
+    }
 
-/** All members, this one among them; none while the log is this node's alone. */
+    /** All members, this one among them; none while the log is this node's alone. */
     public List<Peer> peers() {
         if (membership instanceof Membership.Alone) {
             return List.of();

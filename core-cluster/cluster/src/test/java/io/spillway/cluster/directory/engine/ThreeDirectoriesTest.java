@@ -1,6 +1,5 @@
 package io.spillway.cluster.directory.engine;
 
-import io.spillway.cluster.directory.NamespaceCommand;
 import java.io.ByteArrayInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -23,6 +22,7 @@ import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.view.DirectoryRows;
+import io.spillway.cluster.directory.NamespaceCommand;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.engine.NodesTogether.Node;
 import io.spillway.cluster.directory.raft.ReplicatedLog.Peer;
@@ -380,21 +380,21 @@ class ThreeDirectoriesTest {
         assertEqual(a, b, c);
     }
 
-@Test
-void followersSeeEveryAcknowledgedChangeThroughTheReadIndex() throws Exception {
-three(MUCH);
-Node leader = nodes.leader();
-assertThat(leader.engine().propose(new NamespaceCommand.RaiseLevel(24))).isInstanceOf(Outcome.Done.class);
-List<Node> followers = Stream.of(a, b, c).filter(node -> !node.equals(leader)).toList();
-Writes writes = new Writes(new Random(1));
-for (int i = 0; i < 10; i++) {
-Node follower = followers.get(i % 2);
-ContainerRef bucket = bucket(leader, "bucket-" + i);
-follower.engine().awaitCurrentSettings();
-assertThat(follower.engine().findContainer(new ContainerName("bucket-" + i))).isPresent();
+    @Test
+    void followersSeeEveryAcknowledgedChangeThroughTheReadIndex() throws Exception {
+        three(MUCH);
+        Node leader = nodes.leader();
+        assertThat(leader.engine().propose(new NamespaceCommand.RaiseLevel(24))).isInstanceOf(Outcome.Done.class);
+        List<Node> followers = Stream.of(a, b, c).filter(node -> !node.equals(leader)).toList();
+        Writes writes = new Writes(new Random(1));
+        for (int i = 0; i < 10; i++) {
+            Node follower = followers.get(i % 2);
+            ContainerRef bucket = bucket(leader, "bucket-" + i);
+            follower.engine().awaitCurrentSettings();
+            assertThat(follower.engine().findContainer(new ContainerName("bucket-" + i))).isPresent();
 
-assertThat(leader.engine().propose(writes.inline(bucket, "key", 100))).isInstanceOf(Outcome.Written.class);
-assertHas(follower, bucket, List.of("key"));
-}
-}
+            assertThat(leader.engine().propose(writes.inline(bucket, "key", 100))).isInstanceOf(Outcome.Written.class);
+            assertHas(follower, bucket, List.of("key"));
+        }
+    }
 }

@@ -18,11 +18,11 @@ class JointQuestionTest {
     private final BlockingQueue<Sent> sent = new LinkedBlockingQueue<>();
     private final JointQuestion<String> question = new JointQuestion<>(this::send, Duration.ofHours(1));
 
-private CompletableFuture<String> send() {
-Sent one = new Sent(new CompletableFuture<>(), Thread.currentThread());
-sent.add(one);
-return one.answer();
-}
+    private CompletableFuture<String> send() {
+        Sent one = new Sent(new CompletableFuture<>(), Thread.currentThread());
+        sent.add(one);
+        return one.answer();
+    }
 
     private record Sent(CompletableFuture<String> answer, Thread by) {}
 
@@ -81,12 +81,12 @@ return one.answer();
         assertThat(later).isNotDone();
     }
 
-@Test
-void anOpenQuestionIsRepeatedAndTheFirstAnswerCounts() throws Exception {
-CompletableFuture<String> answer = new JointQuestion<>(this::send).ask();
-Sent _ = sent.take();
-sent.take().answer().complete("repeated");
+    @Test
+    void anOpenQuestionIsRepeatedAndTheFirstAnswerCounts() throws Exception {
+        CompletableFuture<String> answer = new JointQuestion<>(this::send).ask();
+        Sent _ = sent.take();
+        sent.take().answer().complete("repeated");
 
-assertThat(answer.get()).isEqualTo("repeated");
-}
+        assertThat(answer.get()).isEqualTo("repeated");
+    }
 }
