@@ -20,7 +20,7 @@
 <p class="alarm"><strong>Needs attention.</strong> ${Words.sentence(sites.site().problem())}.</p>
 @endif
 @if(sites.site().left() > 0)
-<p class="alarm"><strong>Needs attention.</strong> ${Words.count(sites.site().left(), "object")} of the former primary did not replicate before the failover. List these divergent writes with <code>spillway site left-behind list</code>.</p>
+<p class="alarm"><strong>Needs attention.</strong> ${Words.count(sites.site().left(), "change")} of the former primary did not replicate before the failover. List these divergent writes with <code>spillway site left-behind list</code>.</p>
 @endif
 <table class="stack">
 <thead><tr><th scope="col">Site</th><th scope="col">Role</th><th scope="col">Complete up to</th><th scope="col">Last contact</th></tr></thead>

@@ -17,10 +17,11 @@ public record LeftBehindAnswer(List<Left> objects, @Nullable String next, List<S
      * An object that waits for a person's decision.
      *
      * @param here whether this site has it, and not the other one
-     * @param since when it was set aside
+     * @param since when it was set aside, or when the metadata was changed
+     * @param change describes a change of metadata, whose key is empty if it concerns the bucket; null for an object
      */
     @Serdeable
-    public record Left(boolean here, String bucket, String key, String version, long bytes, Instant since) {}
+    public record Left(boolean here, String bucket, String key, String version, long bytes, Instant since, @Nullable String change) {}
 
     /**
      * What became of a page.

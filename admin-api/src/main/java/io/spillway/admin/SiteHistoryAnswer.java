@@ -8,7 +8,7 @@ import io.micronaut.serde.annotation.Serdeable;
 /**
  * How the two sites did until now.
  *
- * @param lag over the last day, or since the start of the appliance; oldest first
+ * @param lag over the last day; oldest first
  * @param proofs the last times that both were compared; newest first
  * @param drills the last drills that were asked for here; newest first
  */

@@ -58,7 +58,7 @@ class SitePagesTest {
                     List.of(), null, left);
             String page = HostileNamesTest.page(out -> JtesitesGenerated.render(out, null, HostileNamesTest.VISIT,
                     new Sites(site, new SiteHistoryAnswer(List.of(), List.of(), List.of()), NOW)));
-            assertThat(page.contains("3 objects of the former primary did not replicate before the failover"))
+            assertThat(page.contains("3 changes of the former primary did not replicate before the failover"))
                     .isEqualTo(left == 3);
         }
     }

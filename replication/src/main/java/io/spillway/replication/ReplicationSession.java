@@ -110,6 +110,7 @@ final class ReplicationSession implements AutoCloseable {
         this.lastComparison = new SwitchoverCheck(this::verify, threads);
         threads.execute(() -> untilClosed(link));
         threads.execute(alarms::watch);
+threads.execute(leftBehind.changes()::mergeLocks);
         if (dialled.isPresent()) {
             for (int i = 0; i < LISTENERS; i++) {
                 threads.execute(this::listen);
@@ -257,8 +258,11 @@ final class ReplicationSession implements AutoCloseable {
                         "the other site is also a primary, in epoch " + roles.site().epoch());
                 case Message.Accounts accounts -> take(accounts);
                 case Message.Where(ContainerRef container) -> receiver.where(container);
-                case Message.Take(ContainerRef container, var section, var targets) ->
-                    receiver.take(container, section, targets);
+                case Message.Take(ContainerRef container, var section, var targets) -> {
+Answered stands = receiver.take(container, section, targets);
+leftBehind.recount(container);
+yield stands;
+}
                 case Message.Places places -> receiver.take(places);
                 case Message.TargetKeys(String keys) -> {
                     members.targets().takeKeys(keys, receiver.sharedAccounts());
@@ -277,7 +281,9 @@ final class ReplicationSession implements AutoCloseable {
                 case Message.BeginDrill(long number) -> new Message.Drilled(drill.of(number, roles.complete()));
                 case Message.LookAtCopies asked -> copies.answer(asked);
                 case Message.ListLeft wanted -> leftBehind.answer(wanted);
-                case Message.ReadLeft wanted -> leftBehind.answer(wanted);
+                case Message.ListChanges(var wanted, var after) -> new Message.ChangePage(leftBehind.changes().page(wanted, after));
+case Message.SettleChanges request -> leftBehind.changes().settle(request);
+case Message.ReadLeft wanted -> leftBehind.answer(wanted);
                 case Message.DropLeft wanted -> leftBehind.answer(wanted);
             };
         } catch (IOException | ObjectStoreException | RuntimeException e) {
@@ -336,7 +342,7 @@ final class ReplicationSession implements AutoCloseable {
         long there = sites.find().filter(site -> site.role() == Role.WRITES).map(_ -> leftBehind.countedThere())
                 .orElse(0L);
         return new ReplicationLag(behind.isNegative() ? Duration.ZERO : behind, replicator.late(),
-                leftBehind.counted() + there);
+                leftBehind.counted() + there + leftBehind.changes().total().all());
     }
 
     RetainedCopies copies() {

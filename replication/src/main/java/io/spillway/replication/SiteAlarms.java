@@ -1,5 +1,6 @@
 package io.spillway.replication;
 
+import io.spillway.cluster.directory.DivergentChange;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -77,11 +78,11 @@ final class SiteAlarms {
             return;
         }
         lookAtTargets(site);
+lookAtLeft(site);
         if (begun.isBefore(late)) {
             lookAtOther(site, late);
             lookAtLate(site, late);
-            lookAtLeft(site);
-        }
+            }
     }
 
     private void lookAtOther(Site site, Instant late) {
@@ -124,7 +125,12 @@ final class SiteAlarms {
     private void lookAtLeft(Site site) {
         long here = leftBehind.counted();
         long there = site.role() == Role.WRITES ? leftBehind.countedThere() : 0;
-        if (here + there > 0) {
+        DivergentChange.Count changes = leftBehind.changes().total();
+if (changes.all() > 0) {
+alarms.raise(ofLeft(site), "the former primary had not replicated " + (here + there) + " objects and " + changes.all()
++ " metadata changes" + (changes.unmerged() == 0 ? "" : ", including " + changes.unmerged() + " locks that are not in force yet")
++ "; see them with: spillway site left-behind list, then take or drop them");
+} else if (here + there > 0) {
             alarms.raise(ofLeft(site), here + there + " objects were written "
                     + (there == 0 ? "here alone before the other site" : "at the other site alone before this one")
                     + " was promoted; see them with: spillway site left-behind list, then take or drop them");

@@ -80,7 +80,6 @@ class DivergentWritesTest extends TwoSites {
         awaitEqual(b, a, BUCKET);
         await("b tells of them too", () -> b.pair().lag().orElseThrow().left() == 6);
         await("a has said all", () -> before.unheard(ALL_LEFT).isEmpty());
-        b.skip(Duration.ofMinutes(6));
         await("an alarm at b says so", () -> b.alarms().getOrDefault("site a, left behind", "").contains("6 objects"));
         b.delete(BUCKET, "deleted-later", Optional.empty());
         b.stop();

@@ -1,8 +1,9 @@
 package io.spillway.appliance.admin;
 
+import io.spillway.cluster.api.registry.ReplicatedFile;
+import io.spillway.cluster.api.registry.KeptTexts;
+import java.io.BufferedReader;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,7 +15,10 @@ import io.spillway.cluster.datadirectory.PrivateFile;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The last certificates of one kind, newest first. They are kept in a file, a line of JSON for each. */
+/**
+ * The last site reports of one kind, newest first, a line of JSON each. They are kept in the directory, and copied to
+ * a file on the node that wrote the latest.
+ */
 final class Certificates<T> {
     private static final Logger LOG = LoggerFactory.getLogger(Certificates.class);
     private static final int MOST = 50;
@@ -24,11 +28,12 @@ final class Certificates<T> {
     private final Path file;
     private final Class<T> type;
     private final ToIntFunction<T> rows;
-    private Optional<List<T>> known = Optional.empty();
+    private final ReplicatedFile shared;
 
     /** @param rows how many a certificate has */
-    Certificates(Path file, Class<T> type, ToIntFunction<T> rows) {
+    Certificates(KeptTexts texts, Path file, Class<T> type, ToIntFunction<T> rows) {
         this.file = file;
+this.shared = new ReplicatedFile(texts, "site/" + file.getFileName());
         this.type = type;
         this.rows = rows;
     }
@@ -43,34 +48,26 @@ final class Certificates<T> {
             }
             kept.add(earlier);
         }
-        known = Optional.of(List.copyOf(kept));
         try {
             StringBuilder text = new StringBuilder();
             for (T each : kept) {
                 text.append(ObjectMapper.getDefault().writeValueAsString(each)).append('\n');
             }
-            PrivateFile.write(file, text.toString());
+            shared.write(text.toString());
+PrivateFile.write(file, text.toString());
         } catch (IOException e) {
-            LOG.warn("the site report cannot be saved in {} and will be lost at a restart: {}", file, e.toString());
+            LOG.warn("the site report cannot be saved in the history: {}", e.toString());
         }
     }
 
     synchronized List<T> all() {
-        List<T> all = known.orElseGet(this::read);
-        known = Optional.of(all);
-        return all;
-    }
-
-    private List<T> read() {
         List<T> found = new ArrayList<>();
-        try {
-            for (String line : Files.readAllLines(file)) {
+        try (BufferedReader lines = shared.readOr(file)) {
+for (String line = lines.readLine(); line != null; line = lines.readLine()) {
                 Optional.ofNullable(ObjectMapper.getDefault().readValue(line, type)).ifPresent(found::add);
             }
-        } catch (NoSuchFileException _) {
-            // There is none yet.
         } catch (IOException e) {
-            LOG.warn("the site reports in {} cannot be read: {}", file, e.toString());
+            LOG.warn("the site reports cannot be read: {}", e.toString());
         }
         return List.copyOf(found);
     }

@@ -1,5 +1,8 @@
 package io.spillway.appliance.admin;
 
+import io.spillway.replication.failover.DivergentChanges;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.replication.protocol.DivergentChangePage.Cursor;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,7 +49,14 @@ public class LeftBehindController {
     LeftBehindAnswer list(@Nullable @QueryValue String bucket, @Nullable @QueryValue String prefix,
             @Nullable @QueryValue String from) throws TierException {
         DivergenceQuery wanted = wanted(new Chosen(bucket, null, prefix, null, null, null));
-        DivergencePage page = done(left -> left.list(wanted, place(from)));
+        Optional<Cursor> cursor = DivergentChangeAnswers.cursor(from);
+LeftBehindAnswer objects = cursor.isPresent() ? new LeftBehindAnswer(List.of(), null, List.of()) : objects(wanted, from);
+return objects.next() != null ? objects
+: DivergentChangeAnswers.append(objects, done(left -> left.changes().list(wanted, cursor.orElse(Cursor.START))));
+}
+
+private LeftBehindAnswer objects(DivergenceQuery wanted, @Nullable String from) throws TierException {
+DivergencePage page = done(left -> left.list(wanted, place(from)));
         List<ContainerName> unheard = new ArrayList<>();
         if (from == null) {
             unheard.addAll(done(left -> left.unheard(wanted)));
@@ -54,7 +64,7 @@ public class LeftBehindController {
                     .filter(name -> wanted.bucket().map(name::equals).orElse(true)).toList());
         }
         return new LeftBehindAnswer(page.objects().stream().map(left -> new LeftBehindAnswer.Left(left.here(),
-                left.bucket().value(), left.key().value(), left.version().value(), left.bytes(), left.since()))
+                left.bucket().value(), left.key().value(), left.version().value(), left.bytes(), left.since(), null))
                 .toList(), next(page.next()), unheard.stream().map(ContainerName::value).toList());
     }
 
@@ -63,15 +73,27 @@ public class LeftBehindController {
     @Needs(Role.OPERATOR)
     LeftBehindAnswer.Decided take(@Body Chosen chosen) throws TierException {
         Optional<ObjectKey> as = Optional.ofNullable(chosen.as()).map(text -> Parameter.read(ObjectKey::new, text));
-        return answer(done(left -> left.take(wanted(chosen), as, place(chosen.from()))));
+        Work<Decided> objects = left -> left.take(wanted(chosen), as, place(chosen.from()));
+return as.isPresent() ? answer(done(objects)) : decide(chosen, objects, DivergentChanges::take);
     }
 
     /** Removes a page of them for good. */
     @Post("/drop")
     @Needs(Role.OPERATOR)
     LeftBehindAnswer.Decided drop(@Body Chosen chosen) throws TierException {
-        return answer(done(left -> left.drop(wanted(chosen), place(chosen.from()))));
-    }
+        return decide(chosen, left -> left.drop(wanted(chosen), place(chosen.from())), DivergentChanges::drop);
+}
+
+private interface Resolution {
+DivergentChanges.Resolved on(DivergentChanges changes, DivergenceQuery wanted, Cursor after) throws IOException, ObjectStoreException;
+}
+
+private LeftBehindAnswer.Decided decide(Chosen chosen, Work<Decided> ofObjects, Resolution ofChanges) throws TierException {
+Optional<Cursor> cursor = DivergentChangeAnswers.cursor(chosen.from());
+var objects = cursor.isPresent() ? new LeftBehindAnswer.Decided(0, 0, List.of(), null) : answer(done(ofObjects));
+return objects.next() != null ? objects
+: DivergentChangeAnswers.append(objects, done(left -> ofChanges.on(left.changes(), wanted(chosen), cursor.orElse(Cursor.START))));
+}
 
     /**
      * Which ones; all if nothing is said.
@@ -119,13 +141,13 @@ public class LeftBehindController {
     }
 
     private interface Work<T> {
-        T on(DivergentWrites left) throws IOException;
+        T on(DivergentWrites left) throws IOException, ObjectStoreException;
     }
 
     private <T> T done(Work<T> work) throws TierException {
         try {
             return work.on(pair.orElseThrow(SiteController::withoutSites).leftBehind());
-        } catch (IOException e) {
+        } catch (IOException | ObjectStoreException e) {
             throw new TierException(String.valueOf(e.getMessage()), e);
         }
     }

@@ -31,7 +31,6 @@ import io.spillway.tiering.backup.BackupSchedule;
 import io.spillway.tiering.backup.BackupScheduler;
 import io.spillway.tiering.keys.AccountKeys;
 import io.spillway.tiering.policy.PolicyRegistry;
-import io.spillway.tiering.status.LostObjectList;
 import io.spillway.tiering.status.MeteredTransitions;
 import io.spillway.tiering.status.MeteredTransitions.Moves;
 import io.spillway.tiering.status.ServiceAlarms;
@@ -116,9 +115,9 @@ public class StatusController {
 
     private static StatusAnswer.Warning lost(TierStatistics.Count count) {
         return new StatusAnswer.Warning("lost objects",
-                ("the bytes of %,d objects (%s) were lost with the former node; %s in the data directory"
+                ("the bytes of %,d objects (%s) were lost with the former node; spillway lost"
                         + " names them. Put them again, or delete them")
-                        .formatted(count.lostObjects(), new DataSize(count.lostBytes()), LostObjectList.NAME),
+                        .formatted(count.lostObjects(), new DataSize(count.lostBytes())),
                 count.at(), 1);
     }
 

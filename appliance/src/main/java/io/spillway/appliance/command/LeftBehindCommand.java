@@ -26,7 +26,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "left-behind", description = {
-        "Resolves divergent writes: objects that only the former primary had at a failover.",
+        "Resolves divergent writes: objects and metadata changes that only the former primary had at a failover.",
         "They are kept until you take or drop them."}, synopsisSubcommandLabel = "(list | take | drop)", footer = {
                 "%nExamples:", "  spillway site left-behind list", "  spillway site left-behind take photos --all",
                 "  spillway site left-behind drop photos a.jpg"})
@@ -41,8 +41,9 @@ final class LeftBehindCommand {
     }
 
     private static String text(Left left) {
-        return "%s/%s (%s, version %s), at %s since %s%n".formatted(left.bucket(), PrintableWriter.line(left.key()),
-                new DataSize(left.bytes()), left.version(), left.here() ? "this site" : "the other site",
+        String what = left.change() == null ? new DataSize(left.bytes()).toString() : PrintableWriter.line(left.change());
+return "%s/%s (%s), at %s since %s%n".formatted(left.bucket(), PrintableWriter.line(left.key()),
+                left.key().isEmpty() ? what : what + ", version " + left.version(), left.here() ? "this site" : "the other site",
                 TIME.format(left.since()));
     }
 
@@ -112,7 +113,8 @@ final class LeftBehindCommand {
 
     @Command(description = {"Restores divergent writes to their bucket as new objects. Run it on the primary.",
             "Keys that clients have overwritten or deleted since the failover are skipped and listed, with exit code 4.",
-            "Name a KEY to restore a deleted object. Use --as to restore an object beside a newer one."}, footer = {
+            "Changes of tags, metadata and bucket settings are applied too. A delete needs its KEY, a permanent one also --version-id.",
+"Name a KEY to restore a deleted object. Use --as to restore an object beside a newer one."}, footer = {
                     "%nExamples:", "  spillway site left-behind take photos --all",
                     "  spillway site left-behind take photos a.jpg --as a-from-the-old-site.jpg"})
     int take(@Mixin Chosen chosen,

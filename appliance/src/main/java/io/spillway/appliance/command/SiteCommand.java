@@ -266,15 +266,15 @@ final class SiteCommand {
     @Command(name = "verify", description = {
             "Compares the two sites, version by version, and prints a verification report. Writes continue.",
             "Compares metadata and stored checksums, and resends what differs. To read a sample of the data,"
-                    + " use \"spillway site drill\"."}, footer = {
+                    + " use \"spillway site drill\". The exit code is 4 if the sites still differ."}, footer = {
                             "%nExample:", "  spillway site verify --json > report.json"})
     int verify(@Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         try (AdminClient client = appliance.connect()) {
             String proof = client.json(SiteCalls.verify());
             String alone = alone(client.call(SiteCalls.status()));
             answer.print(out, proof, ProofAnswer.class, compared -> text(compared) + alone);
-        }
-        return ExitCode.DONE;
+return AdminClient.read(proof, ProofAnswer.class).equal() ? ExitCode.DONE : ExitCode.PARTLY;
+}
     }
 
     private static String text(ProofAnswer proof) {
@@ -368,7 +368,7 @@ final class SiteCommand {
         text.append(table).append(alone(site)).append(kept(site));
         if (site.left() > 0) {
             text.append("left behind by a lost site: ").append(site.left())
-                    .append(" objects; see them with: spillway site left-behind list\n");
+                    .append(" changes; see them with: spillway site left-behind list\n");
         }
         List<String> late = site.buckets().stream().flatMap(bucket -> bucket.lateObjects().stream()
                 .map(object -> bucket.name() + "/" + object.key() + " is late since " + second(object.since()) + ": "

@@ -1,5 +1,6 @@
 package io.spillway.appliance.node;
 
+import io.spillway.cluster.directory.rebuild.RestoreLosses;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -156,7 +157,8 @@ public final class NodeRestore {
                 case NODE -> restore.run(rebuilder, lost);
                 case REHEARSAL -> restore.rehearse(rebuilder, lost);
             };
-            List<Rebuilt.Target> missing = register(data, report, from, keys);
+            lost.flush();
+List<Rebuilt.Target> missing = register(data, report, from, keys);
             return new Restored(identity, from.target().name(), report, missing, lost.file());
         }
     }
@@ -192,6 +194,7 @@ public final class NodeRestore {
                     .orElse(report.rebuilt().dropped().targets().getOrDefault(name, Map.of())),
                     engine.levels().current()));
             AccountKeys.open(data, master, random, clock).take(keys);
+new RestoreLosses(engine.texts(), data.resolve(NodeFolders.DIRECTORY)).publish();
             return each(report.others()).filter(other -> records.find(other.name())
                     .filter(record -> record.fingerprint().equals(other.fingerprint())).isEmpty()).toList();
         } catch (IllegalStateException | IllegalArgumentException e) {

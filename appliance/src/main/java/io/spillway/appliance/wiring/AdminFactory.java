@@ -1,5 +1,6 @@
 package io.spillway.appliance.wiring;
 
+import io.spillway.cluster.ClusterNode;
 import java.io.IOException;
 import java.security.cert.CertificateException;
 import java.time.Clock;
@@ -47,8 +48,8 @@ final class AdminFactory {
     }
 
     @Singleton
-    SiteHistory siteHistory(SitePair pair, Clock clock) {
-        var history = new SiteHistory(configuration.node().data(), clock);
+    SiteHistory siteHistory(SitePair pair, ClusterNode cluster, Clock clock) {
+        var history = new SiteHistory(cluster.directory().texts(), configuration.node().data(), clock);
         shutdown.add("lag history", history.watch(pair));
         return history;
     }

@@ -24,7 +24,6 @@ import io.spillway.tiering.keys.AccountKeys;
 import io.spillway.tiering.policy.PolicyRegistry;
 import io.spillway.tiering.recall.Recalls;
 import io.spillway.tiering.status.LocalCapacity;
-import io.spillway.tiering.status.LostObjectList;
 import io.spillway.tiering.status.MeteredTransitions;
 import io.spillway.tiering.status.ObjectHistory;
 import io.spillway.tiering.status.TierStatistics;
@@ -105,7 +104,7 @@ final class TieringFactory {
     @Singleton
     TierStatistics statistics(AccountKeys keys) {
         return new TierStatistics(directory, keys, new TierStatistics.Lost(
-                configuration.node().data().resolve(LostObjectList.NAME), directory, cluster.localChunks()), clock);
+                cluster.restoreLosses(), directory, cluster.localChunks()), clock);
     }
 
     @Singleton

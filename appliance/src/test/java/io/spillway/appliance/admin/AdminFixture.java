@@ -1,5 +1,6 @@
 package io.spillway.appliance.admin;
 
+import io.spillway.cluster.api.registry.KeptTexts;
 import java.security.cert.CertificateException;
 import java.time.Clock;
 import java.time.Duration;
@@ -35,7 +36,7 @@ public final class AdminFixture {
         context.getEnvironment()
                 .addPropertySource(PropertySource.of("test", AdminServer.properties(configuration.address())));
         TierOnDisk.Tier tier = ports.tier();
-        List.of(new SiteHistory(facts.dataDirectory(), ports.clock()), ports.view(), ports.keys(), ports.generator(),
+        List.of(new SiteHistory(new KeptTexts.InMemoryTexts(), facts.dataDirectory(), ports.clock()), ports.view(), ports.keys(), ports.generator(),
                 ports.quotas(), ports.clock(), facts, configuration, keys,
                 AdminServer.ConnectionRules.of(configuration, timeout), ports.metrics(),
                 tier.targets(), tier.evacuations(), tier.policies(), tier.records(), tier.plans(), tier.runs(),

@@ -1,5 +1,7 @@
 package io.spillway.appliance.admin;
 
+import io.spillway.cluster.api.registry.KeptTexts;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -22,11 +24,12 @@ class SiteHistoryTest {
 
     @TempDir
     private Path folder;
-    private Instant now = BEGINNING;
+    private final KeptTexts texts = new KeptTexts.InMemoryTexts();
+private Instant now = BEGINNING;
 
     @Test
     void aDayFitsAPictureAndTheWorstSecondOfItIsNotLost() {
-        SiteHistory history = new SiteHistory(folder, () -> now);
+        SiteHistory history = new SiteHistory(texts, folder, () -> now);
         for (int i = 0; i < 2 * 24 * 60 * 60; i++) {
             now = BEGINNING.plusSeconds(i);
             history.note(Optional.of(new ReplicationLag(Duration.ofSeconds(i == 100_000 ? 90 : 1), 0, 0)));
@@ -43,20 +46,42 @@ class SiteHistoryTest {
 
     @Test
     void certificatesOutliveARestartAndTheOldestGoFirst() {
-        SiteHistory history = new SiteHistory(folder, () -> now);
+        SiteHistory history = new SiteHistory(texts, folder, () -> now);
         for (int i = 0; i < 60; i++) {
             history.keep(certificate(i, 1));
         }
-        assertThat(new SiteHistory(folder, () -> now).answer().proofs()).hasSize(50).first()
+        assertThat(new SiteHistory(texts, folder, () -> now).answer().proofs()).hasSize(50).first()
                 .isEqualTo(certificate(59, 1));
 
         history.keep(certificate(60, 12_000));
-        assertThat(new SiteHistory(folder, () -> now).answer().proofs()).as("one for very many buckets")
+        assertThat(new SiteHistory(texts, folder, () -> now).answer().proofs()).as("one for very many buckets")
                 .containsExactly(certificate(60, 12_000));
         assertThat(Files.exists(folder.resolve("site-certificates.jsonl"))).isTrue();
     }
 
-    private static ProofAnswer certificate(int number, int buckets) {
+    @Test
+void aNewLeaderHasTheReportsAndTheLag(@TempDir Path other) throws IOException {
+SiteHistory first = new SiteHistory(texts, folder, () -> now);
+SiteHistory second = new SiteHistory(texts, other, () -> now);
+assertThat(second.answer().proofs()).isEmpty();
+first.keep(certificate(1, 1));
+for (int seconds = 1; seconds <= 3; seconds++) {
+now = now.plusSeconds(60);
+(seconds < 3 ? first : second).sample(Optional.of(new ReplicationLag(Duration.ofSeconds(seconds), 0, 0)), true);
+}
+assertThat(second.answer().proofs()).containsExactly(certificate(1, 1));
+assertThat(second.answer().lag()).extracting(LagAnswer::behindMillis).containsExactly(1000L, 2000L, 3000L);
+}
+
+@Test
+void reportsInTheFileOfAnEarlierReleaseAreKept() {
+new SiteHistory(new KeptTexts.InMemoryTexts(), folder, () -> now).keep(certificate(1, 1));
+SiteHistory history = new SiteHistory(texts, folder, () -> now);
+history.keep(certificate(2, 1));
+assertThat(history.answer().proofs()).hasSize(2);
+}
+
+private static ProofAnswer certificate(int number, int buckets) {
         return new ProofAnswer(BEGINNING.plusSeconds(number), "lyon", true, ProofAnswer.COMPARED,
                 IntStream.range(0, buckets)
                         .mapToObj(bucket -> new ProvenAnswer("bucket-" + bucket, 1, 2, 3, 0, 0)).toList());

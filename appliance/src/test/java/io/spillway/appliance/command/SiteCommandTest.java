@@ -50,6 +50,6 @@ class SiteCommandTest {
     @Test
     void whatWaitsForADecisionIsNamed() {
         assertThat(SiteCommand.text(site(NOW, 0, 3), 10))
-                .contains("left behind by a lost site: 3 objects; see them with: spillway site left-behind list");
+                .contains("left behind by a lost site: 3 changes; see them with: spillway site left-behind list");
     }
 }

@@ -1,10 +1,11 @@
 package io.spillway.cluster;
 
+import io.spillway.cluster.upkeep.VolumeSweeper;
+import io.spillway.cluster.directory.rebuild.RestoreLosses;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -83,6 +84,9 @@ public final class ClusterNode implements AutoCloseable {
     private static final Duration BOUND_LOGS_EVERY = Duration.ofSeconds(10);
     private static final Duration IDLE_UPLOADS_EVERY = Duration.ofHours(1);
     private static final Duration SWEEP_EVERY = Duration.ofHours(12);
+/** Each run opens every bucket's file. */
+private static final Duration TRIM_EVERY = Duration.ofHours(6);
+private static final Duration RESTORE_LOSSES_EVERY = Duration.ofSeconds(10);
 
     private final Closing closing;
     private final Conscience conscience;
@@ -95,6 +99,8 @@ public final class ClusterNode implements AutoCloseable {
     private final Repair repair;
     private final Verification verification;
     private final ArrivingChunks arriving;
+private final RestoreLosses restoreLosses;
+private final VolumeSweeper sweeper;
     private final OpenReads reads = new OpenReads();
     private final BlockBuffers readBuffers;
     private volatile Optional<OtherNodes> others = Optional.empty();
@@ -189,9 +195,13 @@ public final class ClusterNode implements AutoCloseable {
         localChunks = new RecalledChunks(local);
         arriving = closing.opened(new ArrivingChunks(local));
         configuration.member().ifPresent(this::look);
-        List<PeriodicTask> tasks = maintenance(storage, restored.map(RestoredMark::at), notes);
+        restoreLosses = new RestoreLosses(directory.texts(), configuration.directory());
+readRestoreLosses();
+sweeper = new VolumeSweeper(directory.texts());
+List<PeriodicTask> tasks = maintenance(storage, notes);
         closing.opened(() -> PeriodicTask.drain(tasks, STOP_TIMEOUT));
         tasks.forEach(PeriodicTask::start);
+closing.opened(sweeper);
         closing.opened(repair);
         closing.opened(verification);
     }
@@ -239,9 +249,7 @@ public final class ClusterNode implements AutoCloseable {
     }
 
     /** The tasks may overlap: only repair, verification and the sweep walk the volumes, and they must not delay the rest. */
-    private List<PeriodicTask> maintenance(ClusterConfiguration.Storage storage, Optional<Instant> restored,
-            ReadNotes notes) {
-        OrphanSweep sweep = new OrphanSweep(directory, storage.orphanAge(), restored);
+    private List<PeriodicTask> maintenance(ClusterConfiguration.Storage storage, ReadNotes notes) {
         return List.of(PeriodicTask.diskBound("note reads", NOTES_EVERY, () -> notes.flush(directory)),
                 PeriodicTask.diskBound(Repair.NAME, REPAIR_EVERY, repair::runIfDue),
                 PeriodicTask.diskBound(Verification.NAME, VERIFY_EVERY, verification::runIfDue),
@@ -254,19 +262,22 @@ public final class ClusterNode implements AutoCloseable {
                         () -> directory.boundChangeLogs(storage.keptChanges())),
                 onLeader("abort idle uploads", IDLE_UPLOADS_EVERY,
                         () -> directory.abortIdleUploads(storage.idleUploads())),
-                PeriodicTask.diskBound("sweep orphans", SWEEP_EVERY, () -> {
-                    for (ChunkVolume volume : conscience.own()) {
-                        tell(volume, sweep.run(volume));
-                    }
-                }));
-    }
+                onLeader("trim operations", TRIM_EVERY, directory::trimOperations),
+PeriodicTask.diskBound("share restore losses", RESTORE_LOSSES_EVERY, () -> {
+restoreLosses.publishIfMissing();
+readRestoreLosses();
+}),
+PeriodicTask.diskBound("sweep orphans", SWEEP_EVERY, () -> sweeper.run(conscience.own(),
+new OrphanSweep(directory, storage.orphanAge(), restoreLosses.mark().map(RestoredMark::at)))));
+}
 
-    private static void tell(ChunkVolume volume, OrphanSweep.Findings findings) {
-        if (findings.unexplained() > 0) {
-            LOG.warn("volume {}: {} of {} chunk files belong to no known object, and are left alone",
-                    volume.id(), findings.unexplained(), findings.examined());
-        }
-    }
+private void readRestoreLosses() throws IOException {
+restoreLosses.mark().map(RestoredMark::lost).ifPresent(conscience::restoredWithout);
+}
+
+public RestoreLosses restoreLosses() {
+return restoreLosses;
+}
 
     /** The store's door. */
     public ObjectStore store() {

@@ -1,5 +1,6 @@
 package io.spillway.replication.failover;
 
+import io.spillway.cluster.directory.DivergentChange;
 import java.io.IOException;
 import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
@@ -27,7 +28,7 @@ import io.spillway.replication.protocol.DivergentVersion;
 final class ChangesSinceFailover {
     private static final int PAGE = 1_000;
     /** What a person has taken back was no client's. */
-    static final String TAKEN = "site";
+    static final String TAKEN = DivergentChange.ORIGIN;
 
     private final Map<Place, Change> last = new HashMap<>();
     private final Set<ContainerRef> known = new HashSet<>();
@@ -119,6 +120,6 @@ final class ChangesSinceFailover {
 
     /** The other site may have to be asked. */
     interface Settled {
-        boolean test(ContainerRef container) throws IOException;
+        boolean test(ContainerRef container) throws IOException, ObjectStoreException;
     }
 }

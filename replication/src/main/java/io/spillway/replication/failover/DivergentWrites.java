@@ -1,5 +1,6 @@
 package io.spillway.replication.failover;
 
+import io.spillway.replication.protocol.DivergentChangePage;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -75,6 +76,7 @@ public final class DivergentWrites {
     private final SiteContext members;
     private final DirectoryEngine directory;
     private final Link link;
+private final DivergentChanges changes;
     private final Map<ContainerRef, Long> counts = new ConcurrentHashMap<>();
     private volatile long there;
     private volatile Instant heard = Instant.EPOCH;
@@ -86,7 +88,19 @@ public final class DivergentWrites {
         this.members = members;
         this.directory = members.node().directory();
         this.link = link;
-    }
+this.changes = new DivergentChanges(members, link, this::listsPeer);
+}
+
+/** The unreplicated changes of metadata, which have no bytes to set aside. */
+public DivergentChanges changes() {
+return changes;
+}
+
+/** A peer that has not come back would only make the caller wait. */
+private boolean listsPeer(DivergenceQuery wanted) throws IOException {
+return members.sites().find().filter(site -> site.role() == Role.WRITES).isPresent()
+&& (!heard.plus(SILENCE).isBefore(members.clock().instant()) || unheard(wanted).isEmpty());
+}
 
     /**
      * What became of a page.
@@ -104,11 +118,7 @@ public final class DivergentWrites {
             return there(wanted, after);
         }
         DivergencePage here = here(wanted, after);
-        if (here.next().isPresent() || members.sites().find().filter(site -> site.role() == Role.WRITES).isEmpty()) {
-            return here;
-        }
-        if (!unheard(wanted).isEmpty() && heard.plus(SILENCE).isBefore(members.clock().instant())) {
-            // Nobody would answer, and whoever asks would wait for that.
+        if (here.next().isPresent() || !listsPeer(wanted)) {
             return here;
         }
         DivergencePage there = there(wanted, Optional.empty());
@@ -472,12 +482,20 @@ public final class DivergentWrites {
     public void count(ContainerRef container) {
         try {
             counts.put(container, directory.stream().countLeftBehind(container));
+changes.count(container);
         } catch (ObjectStoreException e) {
             LOG.warn("what was left behind in container {} could not be counted", container, e);
         }
     }
 
-    public void countAll() {
+    /** Counts again after replicated changes, which can set a locked version aside or take one back. */
+public void recount(ContainerRef container) {
+if (counts.getOrDefault(container, 0L) > 0 || changes.hasUnmerged(container)) {
+count(container);
+}
+}
+
+public void countAll() {
         directory.accounts().forEach(
                 account -> directory.containersOf(account).forEach(container -> count(container.ref())));
     }
@@ -501,10 +519,9 @@ public final class DivergentWrites {
     public void forgetChanges() throws ObjectStoreException, IOException {
         ChangesSinceFailover.forget(directory.changeLog(), container -> {
             Optional<ContainerName> bucket = directory.findContainer(container).map(ContainerEntry::name);
-            return told.test(container)
-                    && list(new DivergenceQuery(bucket, Optional.empty(), "", Optional.empty()), Optional.empty())
-                            .objects()
-                            .isEmpty();
+            var all = new DivergenceQuery(bucket, Optional.empty(), "", Optional.empty());
+return told.test(container) && list(all, Optional.empty()).objects().isEmpty()
+&& changes.list(all, DivergentChangePage.Cursor.START).entries().isEmpty();
         });
     }
 }

@@ -154,6 +154,7 @@ public final class SiteRoles {
         otherFollows = other.role() == Role.FOLLOWS;
         otherWrites = other.role() == Role.WRITES;
         leftBehind.countThere(other.left());
+leftBehind.changes().countAtPeer(other.changes());
         if (other.epoch() > site().epoch()) {
             follow(other.epoch());
         }
@@ -207,7 +208,8 @@ public final class SiteRoles {
     private Message.Heard answer() throws IOException {
         Site site = site();
         return new Message.Heard(site.role(), site.epoch(), wish, leftBehind.counted(),
-                members.targets().fingerprints(), Optional.of(members.node().directory().levels().current().number()));
+                members.targets().fingerprints(), Optional.of(members.node().directory().levels().current().number()),
+Optional.of(leftBehind.changes().local()));
     }
 
     // How the roles change.
@@ -349,7 +351,7 @@ public final class SiteRoles {
                 throw new IOException("the other site stopped answering during the failover: " + e.getMessage()
                         + ". If it is lost, make this site the primary again with: spillway site promote --lost", e);
             }
-            if (!(answer instanceof Message.Heard(Role role, long there, Optional<Wish> _, long _, var _, var _)
+            if (!(answer instanceof Message.Heard(Role role, long there, Optional<Wish> _, long _, var _, var _, var _)
                     && role == Role.FOLLOWS
                     && there == epoch)) {
                 Message.Heard _ = hear(answer);

@@ -1,5 +1,6 @@
 package io.spillway.replication.protocol;
 
+import io.spillway.cluster.directory.DivergentChange;
 import java.util.Optional;
 
 import io.spillway.cluster.api.name.ContainerName;
@@ -13,4 +14,9 @@ public record DivergenceQuery(Optional<ContainerName> bucket, Optional<ObjectKey
     public boolean includes(Expired left) {
         return key.map(left.key()::equals).orElse(true) && version.map(left.version()::equals).orElse(true);
     }
+
+public boolean includes(DivergentChange change) {
+return (key.isEmpty() || key.equals(change.key())) && version.map(change.version()::equals).orElse(true)
+&& change.key().map(ObjectKey::value).orElse("").startsWith(prefix);
+}
 }

@@ -1,5 +1,6 @@
 package io.spillway.replication.protocol;
 
+import io.spillway.cluster.directory.DivergentChange;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.List;
@@ -60,7 +61,10 @@ import io.spillway.replication.status.VerificationReport;
         @JsonSubTypes.Type(value = Message.ReadLeft.class, name = "read-left"),
         @JsonSubTypes.Type(value = Message.LeftPiece.class, name = "left-piece"),
         @JsonSubTypes.Type(value = Message.DropLeft.class, name = "drop-left"),
-        @JsonSubTypes.Type(value = Message.LookAtCopies.class, name = "look-at-copies"),
+        @JsonSubTypes.Type(value = Message.ListChanges.class, name = "list-changes"),
+@JsonSubTypes.Type(value = Message.ChangePage.class, name = "change-page"),
+@JsonSubTypes.Type(value = Message.SettleChanges.class, name = "settle-changes"),
+@JsonSubTypes.Type(value = Message.LookAtCopies.class, name = "look-at-copies"),
         @JsonSubTypes.Type(value = Message.Copies.class, name = "copies"),
         @JsonSubTypes.Type(value = Message.Failed.class, name = "failed")})
 public sealed interface Message {
@@ -85,9 +89,10 @@ public sealed interface Message {
      * @param left objects that were left behind there
      * @param readable fingerprints of the targets that are read there, by name
      * @param level the format level there; absent from a site of format 23
+     * @param changes divergent metadata changes that are kept there; absent from a site of format 23
      */
     record Heard(Role role, long epoch, Optional<Wish> wish, long left, Map<String, String> readable,
-            Optional<Integer> level) implements Answered {}
+            Optional<Integer> level, Optional<DivergentChange.Count> changes) implements Answered {}
 
     /** @param number tells it from earlier ones */
     record Wish(long number, Terms terms) {}
@@ -230,6 +235,14 @@ public sealed interface Message {
     record ListLeft(DivergenceQuery wanted, Optional<DivergenceCursor> after) implements Said {}
 
     record LeftPage(DivergencePage page) implements Answered {}
+
+/** Asks for the metadata changes that the secondary rolled back. */
+record ListChanges(DivergenceQuery wanted, DivergentChangePage.Cursor after) implements Said {}
+
+record ChangePage(DivergentChangePage page) implements Answered {}
+
+/** The primary has merged the locks of these changes, or an operator has resolved them. */
+record SettleChanges(ContainerRef container, List<Long> ids, DivergentChange.Scope scope) implements Said {}
 
     /** Asks for a piece of what was left behind, from a byte on. */
     record ReadLeft(ContainerRef container, ContainerName bucket, ObjectKey key, VersionId version, long from)

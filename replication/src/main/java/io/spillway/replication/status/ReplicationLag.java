@@ -7,6 +7,6 @@ import java.time.Duration;
  *
  * @param behind how much time the site that follows lacks
  * @param late objects whose bytes are missing there, as far as they are known
- * @param left objects that a site had alone when the other one was chosen; where clients write, of both sites
+ * @param left divergent objects and metadata changes; at the primary, those of both sites
  */
 public record ReplicationLag(Duration behind, long late, long left) {}

@@ -1,5 +1,7 @@
 package io.spillway.tiering.status;
 
+import io.spillway.cluster.api.restore.DirectoryRebuild.LostObjects.LostObject;
+import io.spillway.cluster.directory.rebuild.RestoreLosses;
 import java.io.BufferedReader;
 import java.io.BufferedWriter;
 import java.io.IOException;
@@ -22,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /** What a restore could not bring, in a file with a line of JSON for each; there is none if nothing is lost. */
 public final class LostObjectList implements LostObjects, AutoCloseable {
-    public static final String NAME = "lost-objects.jsonl";
+    public static final String NAME = RestoreLosses.LIST;
     private static final JsonFactory JSON = new JsonFactory();
 
     private final Path file;
@@ -56,24 +58,27 @@ public final class LostObjectList implements LostObjects, AutoCloseable {
         return Optional.ofNullable(writer).map(_ -> file);
     }
 
-    /** Tells of each object in such a file; of none if there is no file. */
-    static void read(Path file, LostObjects told) throws IOException {
-        long _ = read(file, 0, Long.MAX_VALUE, told);
-    }
+    public void flush() throws IOException {
+if (writer != null) {
+writer.flush();
+}
+}
+
+/** Reports each object that the last restore lost. */
+static void read(RestoreLosses losses, LostObjects told) throws IOException {
+long _ = read(losses, 0, Long.MAX_VALUE, told);
+}
 
     /** The same of the lines behind this number, at most so many. Answers how many there were. */
-    static long read(Path file, long behind, long most, LostObjects told) throws IOException {
-        if (!Files.exists(file)) {
-            return 0;
-        }
+    static long read(RestoreLosses losses, long behind, long most, LostObjects told) throws IOException {
         long count = 0;
-        try (BufferedReader lines = Files.newBufferedReader(file)) {
+        try (BufferedReader lines = losses.readList()) {
             for (long i = 0; i < behind && lines.readLine() != null; i++) {
                 // Passed over.
             }
             for (String text = lines.readLine(); text != null && count < most; text = lines.readLine()) {
                 count++;
-                told.lost(parse(text, file));
+                told.lost(parse(text));
             }
         }
         return count;
@@ -86,7 +91,7 @@ public final class LostObjectList implements LostObjects, AutoCloseable {
         }
     }
 
-    private static LostObject parse(String line, Path file) throws IOException {
+    private static LostObject parse(String line) throws IOException {
         Map<String, String> fields = new HashMap<>();
         try (JsonParser json = JSON.createParser(line)) {
             for (JsonToken token = json.nextToken(); token != null; token = json.nextToken()) {
@@ -98,7 +103,7 @@ public final class LostObjectList implements LostObjects, AutoCloseable {
                     new ObjectKey(fields.getOrDefault("key", "")),
                     new VersionId(fields.getOrDefault("version", "")), Long.parseLong(fields.getOrDefault("size", "")));
         } catch (IllegalArgumentException e) {
-            throw new IOException("a line of " + file + " is damaged: " + e.getMessage(), e);
+            throw new IOException("a line of " + NAME + " is damaged: " + e.getMessage(), e);
         }
     }
 }

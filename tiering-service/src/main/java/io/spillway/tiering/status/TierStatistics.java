@@ -1,8 +1,7 @@
 package io.spillway.tiering.status;
 
+import io.spillway.cluster.directory.rebuild.RestoreLosses;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -75,7 +74,7 @@ public final class TierStatistics {
      *
      * @param list what a restore wrote of them; there is none on a node that was never restored
      */
-    public record Lost(Path list, ContainerEntries containers, LocalChunks chunks) {}
+    public record Lost(RestoreLosses list, ContainerEntries containers, LocalChunks chunks) {}
 
     public TierStatistics(DirectoryEngine directory, AccountKeys keys,
             Lost lost, Clock clock) {
@@ -207,7 +206,7 @@ public final class TierStatistics {
                 }
             });
         } catch (IOException | RuntimeException e) {
-            LOG.warn("lost objects are not counted in full, since {} cannot be read: {}", lost.list(), e.toString());
+            LOG.warn("lost objects are not counted in full, since their list cannot be read: {}", e.toString());
         }
         return new Count(at, Duration.ofNanos(System.nanoTime() - begin), targets, buckets, gone[0], gone[1]);
     }
@@ -228,7 +227,7 @@ public final class TierStatistics {
 
     /** Whether the bytes of a version, which may have expired, went with a former node. */
     public boolean isLost(ContainerRef container, ObjectKey key, VersionId version) throws ObjectStoreException {
-        Optional<Candidate> now = Files.exists(lost.list())
+        Optional<Candidate> now = lost.list().hasList()
                 ? candidates.exact(container, key, version)
                 : Optional.empty();
         return now.isPresent() && lost.chunks().isLost(container, now.get().generation());

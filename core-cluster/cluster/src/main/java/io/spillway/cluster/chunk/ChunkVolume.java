@@ -65,7 +65,10 @@ public interface ChunkVolume extends AutoCloseable {
     /** Removes chunks for good; when it returns they stay removed over a power cut. An absent chunk is no error. */
     void delete(Collection<ChunkId> chunks) throws ChunkException;
 
-    /** Sealed chunks behind {@code after}, in the order of their ids, at most {@code limit}; empty at the end. */
+    /**
+     * Sealed chunks behind {@code after}, in the order of their ids, at most {@code limit}; empty at the end. Chunks sealed
+     * since the first page may be missing.
+     */
     List<StoredChunk> list(Optional<ChunkId> after, int limit) throws ChunkException;
 
     VolumeStatus status();

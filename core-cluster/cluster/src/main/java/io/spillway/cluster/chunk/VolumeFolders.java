@@ -1,5 +1,6 @@
 package io.spillway.cluster.chunk;
 
+import java.util.concurrent.atomic.AtomicReference;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -28,6 +29,12 @@ final class VolumeFolders {
     private final Path chunks;
     private final Path incoming;
     private final FolderSync[] syncs = new FolderSync[CHUNK_FOLDERS];
+private final AtomicReference<Remainder> remainder = new AtomicReference<>(Remainder.NONE);
+
+/** The sorted names that follow the last page in its folder, so that the next page need not read the folder again. */
+private record Remainder(int folder, String after, List<String> names) {
+static final Remainder NONE = new Remainder(-1, "", List.of());
+}
 
     VolumeFolders(Path root, Disk disk) {
         chunks = root.resolve("chunks");
@@ -80,12 +87,15 @@ final class VolumeFolders {
     List<StoredChunk> list(Optional<ChunkId> after, int limit) throws IOException {
         List<StoredChunk> page = new ArrayList<>();
         String last = after.map(ChunkId::value).orElse("");
-        for (int i = after.map(VolumeFolders::folderOf).orElse(0); i < CHUNK_FOLDERS && page.size() < limit; i++) {
-            for (String name : namesBehind(chunkFolder(i), last)) {
-                if (page.size() == limit) {
-                    break;
-                }
-                stat(chunkFolder(i).resolve(name)).ifPresent(page::add);
+        Remainder known = remainder.getAndSet(Remainder.NONE);
+for (int i = after.map(VolumeFolders::folderOf).orElse(0); i < CHUNK_FOLDERS && page.size() < limit; i++) {
+            List<String> names = known.folder() == i && known.after().equals(last) ? known.names() : namesBehind(chunkFolder(i), last);
+for (int next = 0; next < names.size(); next++) {
+if (page.size() == limit) {
+remainder.set(new Remainder(i, page.getLast().id().value(), names.subList(next, names.size())));
+break;
+}
+stat(chunkFolder(i).resolve(names.get(next))).ifPresent(page::add);
             }
         }
         return page;

@@ -50,7 +50,7 @@ public final class Conscience {
     private final List<ChunkVolume> own;
     private final NodeFacts self;
     private final Scoring scoring;
-    private final Set<VolumeId> lost;
+    private volatile Set<VolumeId> lost;
     private volatile Map<VolumeId, VolumeRecord> volumes;
     /** All of them, this one among them; none while this node is alone. */
     private volatile Map<NodeId, OtherNode> nodes = Map.of();
@@ -238,7 +238,12 @@ public final class Conscience {
         return wentBeforeRestore(id) || mark(id).orElse(null) instanceof Mark.Lost;
     }
 
-    private boolean wentBeforeRestore(VolumeId id) {
+    /** Sets the volumes that the last restore did not find. */
+public void restoredWithout(Set<VolumeId> missing) {
+lost = Set.copyOf(missing);
+}
+
+private boolean wentBeforeRestore(VolumeId id) {
         return lost.contains(id) && !volumes.containsKey(id);
     }
 

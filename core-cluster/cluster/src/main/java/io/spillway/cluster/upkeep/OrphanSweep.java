@@ -22,7 +22,6 @@ import io.spillway.cluster.directory.engine.DirectoryEngine;
  * passed makes it older: a clock that was set ahead does not.
  */
 public final class OrphanSweep {
-    private static final int PAGE = 1000;
 
     private final DirectoryEngine directory;
     private final Duration age;
@@ -41,48 +40,27 @@ public final class OrphanSweep {
         this.age = age;
     }
 
-    /**
-     * What a sweep of a volume found.
-     *
-     * @param removed files of writes that are given up for certain
-     * @param unexplained files of no write that the directory could know, or of none that it could know the end of; an
-     *        operator has to look
-     */
-    public record Findings(long examined, long removed, long unexplained) {
-        Findings plus(Findings other) {
-            return new Findings(examined + other.examined, removed + other.removed, unexplained + other.unexplained);
-        }
-    }
+    enum Verdict {
+OWNED, ORPHAN,
+/** The directory cannot know the chunk's write or its outcome; an operator has to look. */
+UNEXPLAINED,
+/** The next pass must ask again. */
+UNDECIDED
+}
 
-    private enum Verdict {
-        OWNED, ORPHAN, UNEXPLAINED
-    }
+/** Only chunks sealed before this time may be examined. */
+Instant horizon() {
+return directory.passed().minus(age);
+}
 
-    public Findings run(ChunkVolume volume) throws ChunkException, ObjectStoreException {
-        Instant before = directory.passed().minus(age);
-        Findings findings = new Findings(0, 0, 0);
-        List<StoredChunk> page = volume.list(Optional.empty(), PAGE);
-        while (!page.isEmpty()) {
-            for (StoredChunk chunk : page) {
-                if (chunk.sealed().isBefore(before)) {
-                    findings = findings.plus(examine(volume, chunk));
-                }
-            }
-            page = volume.list(Optional.of(page.getLast().id()), PAGE);
-        }
-        return findings;
-    }
-
-    private Findings examine(ChunkVolume volume, StoredChunk chunk) throws ChunkException, ObjectStoreException {
-        return switch (judge(volume, chunk)) {
-            case OWNED -> new Findings(1, 0, 0);
-            case UNEXPLAINED -> new Findings(1, 0, 1);
-            case ORPHAN -> {
-                volume.delete(List.of(chunk.id()));
-                yield new Findings(1, 1, 0);
-            }
-        };
-    }
+/** Deletes the chunk if it is an orphan. */
+Verdict examine(ChunkVolume volume, StoredChunk chunk) throws ChunkException, ObjectStoreException {
+Verdict verdict = judge(volume, chunk);
+if (verdict == Verdict.ORPHAN) {
+volume.delete(List.of(chunk.id()));
+}
+return verdict;
+}
 
     private Verdict judge(ChunkVolume volume, StoredChunk chunk) throws ChunkException, ObjectStoreException {
         ChunkOwner owner;
@@ -102,7 +80,7 @@ public final class OrphanSweep {
             state = directory.write(owner.reference(), owner.write());
         } catch (ObjectStoreException.Damaged _) {
             // The rest of the volume does not wait for that container's repair.
-            return Verdict.UNEXPLAINED;
+return Verdict.UNDECIDED;
         }
         if (state == WriteState.COMMITTED) {
             return Verdict.OWNED;
@@ -117,6 +95,6 @@ public final class OrphanSweep {
         return directory.propose(
                 new ContainerCommand.AbandonWrite(owner.reference(), owner.write())) instanceof Outcome.Applied
                         ? Verdict.ORPHAN
-                        : Verdict.OWNED;
+                        : Verdict.UNDECIDED;
     }
 }

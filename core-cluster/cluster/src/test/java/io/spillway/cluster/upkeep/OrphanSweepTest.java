@@ -1,5 +1,9 @@
 package io.spillway.cluster.upkeep;
 
+import java.io.UncheckedIOException;
+import java.io.IOException;
+import io.spillway.cluster.upkeep.VolumeSweeper.Findings;
+import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -149,14 +153,14 @@ class OrphanSweepTest {
         threeDaysPass();
         var sweep = new OrphanSweep(node.directory(), Duration.ofDays(2),
                 Optional.of(Instant.now().plus(Duration.ofDays(1))));
-        assertThat(sweep.run(volume)).isEqualTo(new OrphanSweep.Findings(1, 0, 1));
+        assertThat(sweeper().run(volume, sweep)).isEqualTo(new Findings(1, 0, 1));
         assertThat(chunks()).hasSize(1);
     }
 
     @Test
     void aChunkOfNoWriteGoesAndALateCommitOfItsWriteIsRefused() throws Exception {
         leave(container());
-        assertThat(sweepAfter(Duration.ofDays(2)).run(volume)).isEqualTo(new OrphanSweep.Findings(1, 1, 0));
+        assertThat(sweeper().run(volume, sweepAfter(Duration.ofDays(2)))).isEqualTo(new Findings(1, 1, 0));
         assertThat(chunks()).isEmpty();
 
         ObjectHead head = new ObjectHead(KEY, 0, "d41d8cd98f00b204e9800998ecf8427e", ObjectAttributes.NONE, List.of(),
@@ -170,14 +174,14 @@ class OrphanSweepTest {
     void aWriteThatWasBegunAndForgottenGoesToo() throws Exception {
         leave(container());
         node.directory().propose(new ContainerCommand.BeginWrite(container(), WriteId.of(LOST), KEY));
-        sweepAfter(Duration.ofDays(2)).run(volume);
+        sweeper().run(volume, sweepAfter(Duration.ofDays(2)));
         assertThat(chunks()).isEmpty();
     }
 
     @Test
     void aYoungChunkStaysForItsWriteMayBeRunning() throws Exception {
         leave(container());
-        assertThat(sweepAfter(Duration.ofDays(4)).run(volume)).isEqualTo(new OrphanSweep.Findings(0, 0, 0));
+        assertThat(sweeper().run(volume, sweepAfter(Duration.ofDays(4)))).isEqualTo(new Findings(0, 0, 0));
         assertThat(chunks()).containsExactly(CHUNK);
     }
 
@@ -186,17 +190,17 @@ class OrphanSweepTest {
         leave(container());
         ahead.set(Duration.ofDays(400));
         var sweep = new OrphanSweep(node.directory(), Duration.ofDays(2), Optional.empty());
-        assertThat(sweep.run(volume)).isEqualTo(new OrphanSweep.Findings(0, 0, 0));
+        assertThat(sweeper().run(volume, sweep)).isEqualTo(new Findings(0, 0, 0));
         assertThat(chunks()).containsExactly(CHUNK);
 
         passed.set(Duration.ofDays(3));
-        assertThat(sweep.run(volume)).isEqualTo(new OrphanSweep.Findings(1, 1, 0));
+        assertThat(sweeper().run(volume, sweep)).isEqualTo(new Findings(1, 1, 0));
     }
 
     @Test
     void aChunkOfAnUnknownContainerStaysAndIsCounted() throws Exception {
         leave(new ContainerRef("0123456789abcdef".repeat(4)));
-        assertThat(sweepAfter(Duration.ofDays(2)).run(volume)).isEqualTo(new OrphanSweep.Findings(1, 0, 1));
+        assertThat(sweeper().run(volume, sweepAfter(Duration.ofDays(2)))).isEqualTo(new Findings(1, 0, 1));
         assertThat(chunks()).containsExactly(CHUNK);
     }
 
@@ -206,9 +210,48 @@ class OrphanSweepTest {
                 Optional.of(NodeOnDisk.TWO), WriteCondition.ALWAYS), new Zeros(3 << 20));
         List<ChunkId> before = chunks();
         for (ChunkVolume each : node.conscience().volumes()) {
-            assertThat(sweepAfter(Duration.ofDays(2)).run(each)).isEqualTo(new OrphanSweep.Findings(3, 0, 0));
+            assertThat(sweeper().run(each, sweepAfter(Duration.ofDays(2)))).isEqualTo(new Findings(3, 0, 0));
         }
         assertThat(before).hasSize(6);
         assertThat(chunks()).isEqualTo(before);
     }
+
+@Test
+void anOldChunkIsExaminedAgainOnlyByAFullPass() throws Exception {
+leave(new ContainerRef("0123456789abcdef".repeat(4)));
+OrphanSweep sweep = sweepAfter(Duration.ofDays(2));
+assertThat(sweeper().run(volume, sweep).examined()).isOne();
+assertThat(sweeper().run(volume, sweep).examined()).isZero();
+ahead.set(Duration.ofDays(100));
+passed.set(Duration.ofDays(100));
+assertThat(sweeper().run(volume, sweep).examined()).isOne();
+}
+
+@Test
+void aFailingVolumeStopsNoOtherAndResumesAtItsCursor() throws Exception {
+node.store().put(CONTEXT, new PutRequest(CONTAINER, KEY, ObjectAttributes.NONE, Set.of(),
+Optional.of(NodeOnDisk.TWO), WriteCondition.ALWAYS), new Zeros(3 << 20));
+leave(container());
+ChunkVolume other = node.conscience().own().stream().filter(each -> !each.id().equals(volume.id())).findFirst().orElseThrow();
+OrphanSweep sweep = sweepAfter(Duration.ofDays(2));
+sweeper().run(List.of(failingAfterOneChunk(other), volume), sweep);
+assertThat(chunks()).hasSize(6).doesNotContain(CHUNK);
+assertThat(sweeper().run(other, sweep).examined()).isEqualTo(2);
+}
+
+private static ChunkVolume failingAfterOneChunk(ChunkVolume real) {
+return (ChunkVolume) Proxy.newProxyInstance(ChunkVolume.class.getClassLoader(), new Class<?>[]{ChunkVolume.class}, (_, method, arguments) -> {
+if (!method.getName().equals("list")) {
+return method.invoke(real, arguments);
+}
+if (arguments[0].equals(Optional.empty())) {
+return real.list(Optional.empty(), 1);
+}
+throw new UncheckedIOException(new IOException("the disk failed"));
+});
+}
+
+private VolumeSweeper sweeper() {
+return new VolumeSweeper(node.directory().texts());
+}
 }

@@ -9,7 +9,7 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 
 /**
  * Small texts by name, in which work keeps how far it is. All nodes of an appliance have them, so that another one can go on with
- * the work. Each has some KiB at most, and none is written many times a second.
+ * the work. Each fits one log entry, and none is written many times a second.
  */
 public interface KeptTexts {
     Optional<String> find(String name);

@@ -129,7 +129,10 @@ final class ContainerApplier {
             case ContainerCommand.TakeSection take -> StreamCommands.take(tx, take);
             case ContainerCommand.TakeLate late -> StreamCommands.takeLate(tx, late);
             case ContainerCommand.StopWriting stop -> StreamCommands.stopWriting(tx, stop);
-            case ContainerCommand.GoBack back -> StreamCommands.goBack(tx, back);
+            case ContainerCommand.ApplyDivergent apply -> DivergentReplay.apply(tx, apply);
+case ContainerCommand.SettleDivergent settle -> DivergentTable.settle(tx, settle);
+case ContainerCommand.TrimOperations _ -> OperationTable.trim(tx);
+case ContainerCommand.GoBack back -> StreamCommands.goBack(tx, back);
             case ContainerCommand.StartWriting start -> StreamCommands.startWriting(tx, start);
             case ContainerCommand.LimitContainer(_, Optional<Long> objects, Optional<Long> bytes) -> {
                 tx.header().mostObjects = objects.orElse(null);
@@ -142,7 +145,9 @@ final class ContainerApplier {
 
     private static boolean isWrite(ContainerCommand command) {
         return switch (command) {
-            case ContainerCommand.BeginWrite _,ContainerCommand.StageMetachunks _,ContainerCommand.CommitObject _,ContainerCommand.DeleteObject _,ContainerCommand.ReplaceAttributes _,ContainerCommand.TagObject _,ContainerCommand.TagContainer _,ContainerCommand.SetVersioning _,ContainerCommand.SetNotifications _,ContainerCommand.SetLifecycle _,ContainerCommand.LockObject _,ContainerCommand.LockContainer _,ContainerCommand.BeginUpload _,ContainerCommand.CommitPart _,ContainerCommand.CompleteUpload _,ContainerCommand.AbortUpload _,ContainerCommand.NoteReads _,ContainerCommand.Stay _,ContainerCommand.ChangeStoragePolicy _,ContainerCommand.NoteReview _,ContainerCommand.ExpireVersions _,ContainerCommand.BringBack _,ContainerCommand.AllowExpiry _,ContainerCommand.PlanIntents _,ContainerCommand.ExpectPack _,ContainerCommand.CommitPack _,ContainerCommand.Repack _,ContainerCommand.MoveCopy _,ContainerCommand.RecordBackup _,ContainerCommand.LimitContainer _,ContainerCommand.Follow _,ContainerCommand.TakeSection _,ContainerCommand.TakeLate _,ContainerCommand.GoBack _,ContainerCommand.StopWriting _,ContainerCommand.StartWriting _,ContainerCommand.ImportObject _,ContainerCommand.ImportMarker _,ContainerCommand.SetDocument _ ->
+            case ContainerCommand.ApplyDivergent _ -> true;
+case ContainerCommand.SettleDivergent _,ContainerCommand.TrimOperations _ -> false;
+case ContainerCommand.BeginWrite _,ContainerCommand.StageMetachunks _,ContainerCommand.CommitObject _,ContainerCommand.DeleteObject _,ContainerCommand.ReplaceAttributes _,ContainerCommand.TagObject _,ContainerCommand.TagContainer _,ContainerCommand.SetVersioning _,ContainerCommand.SetNotifications _,ContainerCommand.SetLifecycle _,ContainerCommand.LockObject _,ContainerCommand.LockContainer _,ContainerCommand.BeginUpload _,ContainerCommand.CommitPart _,ContainerCommand.CompleteUpload _,ContainerCommand.AbortUpload _,ContainerCommand.NoteReads _,ContainerCommand.Stay _,ContainerCommand.ChangeStoragePolicy _,ContainerCommand.NoteReview _,ContainerCommand.ExpireVersions _,ContainerCommand.BringBack _,ContainerCommand.AllowExpiry _,ContainerCommand.PlanIntents _,ContainerCommand.ExpectPack _,ContainerCommand.CommitPack _,ContainerCommand.Repack _,ContainerCommand.MoveCopy _,ContainerCommand.RecordBackup _,ContainerCommand.LimitContainer _,ContainerCommand.Follow _,ContainerCommand.TakeSection _,ContainerCommand.TakeLate _,ContainerCommand.GoBack _,ContainerCommand.StopWriting _,ContainerCommand.StartWriting _,ContainerCommand.ImportObject _,ContainerCommand.ImportMarker _,ContainerCommand.SetDocument _ ->
                 true;
             case ContainerCommand.CreateFile _,ContainerCommand.CloseFile _,ContainerCommand.DropFile _,ContainerCommand.AbandonWrite _,ContainerCommand.AcknowledgeChanges _,ContainerCommand.CarryOut _,ContainerCommand.StopFollowing _,ContainerCommand.KeepCopy _,ContainerCommand.EndCopy _,ContainerCommand.DropFollower _,ContainerCommand.NoteCount _,ContainerCommand.CorrectUsage _,ContainerCommand.RemoveExpired _,ContainerCommand.DropLeftBehind _,ContainerCommand.DropExpired _,ContainerCommand.SettleGarbage _,ContainerCommand.DeferGarbage _,ContainerCommand.ExpectCopies _,ContainerCommand.TakeCopies _,ContainerCommand.GiveUpShares _,ContainerCommand.NoteProofs _,ContainerCommand.ReleaseIntents _,ContainerCommand.AdvanceIntent _,ContainerCommand.IndexFileTimes _ ->
                 false;

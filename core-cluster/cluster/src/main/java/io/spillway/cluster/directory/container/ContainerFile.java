@@ -133,7 +133,7 @@ public final class ContainerFile implements AutoCloseable {
                 header.time = Math.max(header.time, operation.time().toEpochMilli());
                 outcomes.add(apply(database, header, operation));
             }
-            OperationTable.forgetOld(database, header.time, operations.size());
+            OperationTable.forgetOld(database, header.level, header.time, operations.size());
             ContainerApplier.forgetOld(new Transaction(database, header, header.time), before);
             header.applied = position;
             header.store(database);

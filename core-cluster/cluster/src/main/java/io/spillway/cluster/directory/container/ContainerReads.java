@@ -1,5 +1,6 @@
 package io.spillway.cluster.directory.container;
 
+import io.spillway.cluster.directory.DivergentChange;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -445,7 +446,19 @@ public final class ContainerReads {
         return countLeftBehind() == 0 ? List.of() : ExpiredTable.leftBehind(file, prefix, after, limit);
     }
 
-    public long countLeftBehind() {
+    public List<DivergentChange> divergentChanges(long after, int limit) {
+return DivergentTable.page(file, after, limit);
+}
+
+public DivergentChange.Count countDivergentChanges() {
+return DivergentTable.count(file);
+}
+
+public boolean needsOperationsTrimmed(Instant now) {
+return OperationTable.needsTrim(file, now.toEpochMilli());
+}
+
+public long countLeftBehind() {
         return ExpiryBrake.countLeftBehind(file);
     }
 

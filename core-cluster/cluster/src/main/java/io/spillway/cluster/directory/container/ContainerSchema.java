@@ -154,6 +154,9 @@ final class ContainerSchema {
             List.of(new FileFormat.Migration(FormatLevel.V24, List.of("""
                     CREATE TABLE setting (
                       kind TEXT PRIMARY KEY, document TEXT NOT NULL, crc INTEGER NOT NULL) STRICT""", """
+                    CREATE TABLE divergent (
+                      id INTEGER PRIMARY KEY, unmerged BLOB, value BLOB NOT NULL, crc INTEGER NOT NULL) STRICT""", """
+                    CREATE INDEX divergent_unmerged ON divergent (unmerged) WHERE unmerged IS NOT NULL""", """
                     CREATE TABLE file_time (
                       version BLOB PRIMARY KEY, key BLOB NOT NULL, time INTEGER NOT NULL) STRICT, WITHOUT ROWID""", """
                     CREATE INDEX file_time_order ON file_time (time, key)""", """

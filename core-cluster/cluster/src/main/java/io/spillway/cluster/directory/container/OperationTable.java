@@ -1,5 +1,6 @@
 package io.spillway.cluster.directory.container;
 
+import io.spillway.cluster.api.format.FormatLevel;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.Optional;
@@ -20,7 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers that were given, by operation id, for a day of the log's time: a proposal that comes twice is applied once and
+ * Answers that were given, by operation id, for an hour of the log's time: a proposal that comes twice is applied once and
  * answered alike. Ids ascend in time, so that the old ones are the first.
  */
 public final class OperationTable {
@@ -29,7 +30,12 @@ public final class OperationTable {
             CREATE TABLE operation (
               id BLOB PRIMARY KEY, time INTEGER NOT NULL, outcome BLOB NOT NULL,
               crc INTEGER NOT NULL) STRICT, WITHOUT ROWID""";
-    private static final Duration KEPT = Duration.ofHours(24);
+    /** Far longer than a proposal is retried. */
+private static final Duration KEPT = Duration.ofHours(1);
+/** All members must forget the same rows, so a file below level 24 keeps the retention of format 23. */
+private static final Duration KEPT_AT_BASE = Duration.ofHours(24);
+/** Rows of one trim: they delay other writes by a few milliseconds. */
+private static final int TRIMMED_AT_ONCE = 2_000;
     /** More than one operation adds, so that the table shrinks back after a burst. */
     private static final int FORGOTTEN_AT_ONCE = 4;
 
@@ -80,7 +86,7 @@ public final class OperationTable {
     /** The answer to an operation of an entry that the file has applied before. */
     public static byte[] remembered(Database file, Operation operation) {
         return find(file, operation.id()).orElseGet(
-                () -> CommandCodec.encode(new Outcome.Unknown("applied over a day ago; its answer is forgotten")));
+                () -> CommandCodec.encode(new Outcome.Unknown("applied long ago; its answer is forgotten")));
     }
 
     private static Optional<byte[]> find(Database file, OperationId id) {
@@ -104,14 +110,30 @@ public final class OperationTable {
         file.updateChecked("INSERT INTO operation VALUES (?,?,?,?)", raw(id), now, outcome);
     }
 
-    public static void forgetOld(Database file, long now, int added) {
-        long kept = now - KEPT.toMillis();
+    public static void forgetOld(Database file, FormatLevel level, long now, int added) {
+forget(file, now - (level.isAtLeast(FormatLevel.V24) ? KEPT : KEPT_AT_BASE).toMillis(), FORGOTTEN_AT_ONCE * added);
+}
+
+/** Whether a trim would remove at least half a page. */
+static boolean needsTrim(Database file, long now) {
+return file.one("SELECT count(*) FROM (SELECT time FROM operation ORDER BY id LIMIT ?) WHERE time < ?",
+row -> row.number(1), TRIMMED_AT_ONCE, now - KEPT.toMillis()).orElse(0L) >= TRIMMED_AT_ONCE / 2;
+}
+
+static Outcome trim(Transaction tx) {
+delete(tx.file(), tx.now() - KEPT.toMillis(), TRIMMED_AT_ONCE);
+return new Outcome.Done();
+}
+
+private static void forget(Database file, long kept, int limit) {
         if (file.one("SELECT time FROM operation ORDER BY id LIMIT 1", row -> row.number(1)).orElse(kept) < kept) {
-            file.update("""
-                    DELETE FROM operation WHERE id IN (SELECT id FROM operation ORDER BY id LIMIT ?) AND time < ?""",
-                    FORGOTTEN_AT_ONCE * added, kept);
-        }
-    }
+            delete(file, kept, limit);
+}
+}
+
+private static void delete(Database file, long before, int limit) {
+file.update("DELETE FROM operation WHERE id IN (SELECT id FROM operation ORDER BY id LIMIT ?) AND time < ?", limit, before);
+}
 
     private static byte[] raw(OperationId id) {
         return HexFormat.of().parseHex(id.value());

@@ -111,7 +111,7 @@ final class Sections {
         boolean anew = !ask.there().whole() && ask.there().seeded().isEmpty();
         if (gap || anew) {
             return Optional
-                    .of(section(header.lastChange, Optional.of(settings()), Optional.of(page(Optional.empty()))));
+                    .of(section(header.lastChange, Optional.of(settings(file, header)), Optional.of(page(Optional.empty()))));
         }
         List<Change> changes = ChangeTable.behind(file, from, ROWS);
         long to = changes.size() < ROWS ? header.lastChange : changes.getLast().position();
@@ -132,13 +132,17 @@ final class Sections {
                 : Optional.of(page(ask.there().seeded()));
         return to == from && items.isEmpty() && stretch.isEmpty()
                 ? Optional.empty()
-                : Optional.of(section(to, settings ? Optional.of(settings()) : Optional.empty(), stretch));
+                : Optional.of(section(to, settings ? Optional.of(settings(file, header)) : Optional.empty(), stretch));
     }
 
     private Section section(long to, Optional<Settings> settings, Optional<Stretch> stretch) {
         // Nothing has happened between the last change and now.
         Instant complete = Instant.ofEpochMilli(to == header.lastChange ? header.time : ChangeTable.timeOf(file, to));
-        return new Section(ChangeTable.allEpochs(file), ask.there().position(), to, complete, stretch, settings, items);
+        List<Epoch> epochs = ChangeTable.allEpochs(file);
+// A former primary may have changed its settings alone.
+boolean rejoins = !ask.there().epochs().equals(epochs) && DivergentTable.exists(file);
+return new Section(epochs, ask.there().position(), to, complete, stretch,
+rejoins ? Optional.of(settings(file, header)) : settings, items);
     }
 
     /** Lists slots behind a mark, as many as there is room for, and those that the other site is to keep as they are. */
@@ -267,7 +271,7 @@ final class Sections {
                 : Optional.empty();
     }
 
-    private Settings settings() {
+    static Settings settings(Database file, Header header) {
         return new Settings(header.versioning, Optional.ofNullable(header.locking), TagTable.load(file),
                 LifecycleTable.find(file), NotificationTable.load(file), Optional.ofNullable(header.mostObjects),
                 Optional.ofNullable(header.mostBytes),

@@ -169,7 +169,8 @@ final class StreamCommands {
         Optional<VersionRow> same = held.filter(row -> row.version().equals(version.version()));
         Optional<String> missing = Optional.empty();
         if (same.isEmpty()) {
-            if (held.filter(this::isLocked).isPresent()) {
+Optional<VersionRow> replaced = unlessRescued(held);
+if (replaced.filter(this::isLocked).isPresent()) {
                 return false;
             }
             if (ExpiredTable.find(tx.file(), version.key(), version.version()).isEmpty()) {
@@ -180,8 +181,9 @@ final class StreamCommands {
                 }
                 placeBytes(version);
             }
-            boolean _ = remove(held);
+            boolean _ = remove(replaced);
             same = ExpiredTable.takeBack(tx, version.key(), version.version());
+same.ifPresent(row -> DivergentTable.keepLock(tx, row, version.head().lock()));
         }
         if (same.isPresent() && !standsAsThere(version, same.get())) {
             missing = misfit(version);
@@ -291,8 +293,17 @@ final class StreamCommands {
         });
     }
 
-    /** Answers false if the version has to stay. */
-    private boolean remove(Optional<VersionRow> held) {
+    private Optional<VersionRow> unlessRescued(Optional<VersionRow> held) {
+if (held.isPresent() && DivergentTable.rescue(tx, held.get())) {
+changed.add(held.get().key());
+return Optional.empty();
+}
+return held;
+}
+
+/** Answers false if the version has to stay. */
+private boolean remove(Optional<VersionRow> slot) {
+Optional<VersionRow> held = unlessRescued(slot);
         if (held.filter(this::isLocked).isPresent()) {
             return false;
         }
@@ -396,7 +407,9 @@ final class StreamCommands {
                     "its changes since position " + to
                             + " are no longer known, so what they left behind cannot be told"));
         }
-        Set<Place> places = to == 0 ? all(tx) : changedBehind(tx, to);
+        List<Change> changes = ChangeTable.behind(tx.file(), to, Integer.MAX_VALUE);
+DivergentTable.keep(tx, to, changes);
+Set<Place> places = to == 0 ? all(tx) : placesOf(changes);
         List<VersionRow> behind = new ArrayList<>();
         for (Place place : places) {
             if (to > 0) {
@@ -426,9 +439,9 @@ final class StreamCommands {
         return new Outcome.Stands(StreamRow.standing(tx.file(), header));
     }
 
-    private static Set<Place> changedBehind(Transaction tx, long position) {
+    private static Set<Place> placesOf(List<Change> changes) {
         Set<Place> places = new LinkedHashSet<>();
-        ChangeTable.behind(tx.file(), position, Integer.MAX_VALUE).forEach(change -> change.slot()
+        changes.forEach(change -> change.slot()
                 .ifPresent(slot -> places.add(new Place(slot.key(), slot.publicId().orElse(VersionId.NULL)))));
         return places;
     }

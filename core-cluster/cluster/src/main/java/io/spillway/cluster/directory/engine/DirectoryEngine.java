@@ -469,7 +469,12 @@ public final class DirectoryEngine implements Directory, AutoCloseable {
         new DirectoryChangeLog(group).bound(most);
     }
 
-    public NamespaceLog namespaceLog() {
+    /** Removes expired operation outcomes from idle containers. */
+public void trimOperations() {
+OperationTrimmer.run(group, passed());
+}
+
+public NamespaceLog namespaceLog() {
         return new NamespaceLog() {
             @Override
             public long position() {

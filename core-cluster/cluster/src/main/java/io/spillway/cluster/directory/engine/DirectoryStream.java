@@ -1,5 +1,6 @@
 package io.spillway.cluster.directory.engine;
 
+import io.spillway.cluster.directory.DivergentChange;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -210,7 +211,24 @@ public final class DirectoryStream {
         return group.read(container, reads -> reads.leftBehind(prefix, after, limit));
     }
 
-    public long countLeftBehind(ContainerRef container) throws ObjectStoreException {
+    /** The metadata changes that were rolled back here, in the order of their ids. */
+public List<DivergentChange> divergentChanges(ContainerRef container, long after, int limit) throws ObjectStoreException {
+return group.read(container, reads -> reads.divergentChanges(after, limit));
+}
+
+public DivergentChange.Count countDivergentChanges(ContainerRef container) throws ObjectStoreException {
+return group.read(container, ContainerReads::countDivergentChanges);
+}
+
+public Outcome applyDivergent(ContainerRef container, DivergentChange change, DivergentChange.Scope scope) {
+return propose(new ContainerCommand.ApplyDivergent(container, change, scope, group.settings().graces()));
+}
+
+public void settleDivergent(ContainerRef container, List<Long> ids, DivergentChange.Scope scope) throws ObjectStoreException {
+Outcome.Applied _ = propose(new ContainerCommand.SettleDivergent(container, ids, scope)).applied();
+}
+
+public long countLeftBehind(ContainerRef container) throws ObjectStoreException {
         return group.read(container, ContainerReads::countLeftBehind);
     }
 

@@ -146,7 +146,7 @@ public final class NamespaceFile implements AutoCloseable {
                     }, () -> {}));
             now = time;
         }
-        OperationTable.forgetOld(database, now, operations.size());
+        OperationTable.forgetOld(database, NamespaceSchema.FORMAT.levelOf(database), now, operations.size());
         database.update("UPDATE namespace SET applied_term=?, applied_index=?, log_time=?", position.term(),
                 position.index(), now);
         return outcomes;

@@ -43,16 +43,20 @@ public record RestoredMark(Instant at, Set<VolumeId> lost) {
         if (!Files.exists(file)) {
             return Optional.empty();
         }
-        Properties fields = new Properties();
-        fields.load(new StringReader(Files.readString(file)));
+        return Optional.of(parse(Files.readString(file), file.toString()));
+}
+
+static RestoredMark parse(String text, String file) throws IOException {
+Properties fields = new Properties();
+        fields.load(new StringReader(text));
         if (!FORMAT.equals(fields.getProperty("format"))) {
             throw new IOException(file + " has format " + fields.getProperty("format") + "; this release knows "
                     + FORMAT + ", use the release that wrote it");
         }
         try {
-            return Optional.of(new RestoredMark(Instant.parse(fields.getProperty("at", "")),
+            return new RestoredMark(Instant.parse(fields.getProperty("at", "")),
                     Stream.of(fields.getProperty("lost", "").split(",", -1)).filter(id -> !id.isEmpty())
-                            .map(id -> new VolumeId(UUID.fromString(id))).collect(Collectors.toSet())));
+                            .map(id -> new VolumeId(UUID.fromString(id))).collect(Collectors.toSet()));
         } catch (RuntimeException e) {
             throw new IOException(file + " is damaged: " + e.getMessage(), e);
         }
@@ -60,9 +64,13 @@ public record RestoredMark(Instant at, Set<VolumeId> lost) {
 
     void write(Path directory) throws IOException {
         Path file = directory.resolve(NAME);
-        Files.writeString(file, "format=" + FORMAT + "\nat=" + at + "\nlost="
-                + lost.stream().map(VolumeId::toString).sorted().collect(Collectors.joining(",")) + "\n");
-        Database.sync(file);
+        Files.writeString(file, text());
+Database.sync(file);
+}
+
+String text() {
+return "format=" + FORMAT + "\nat=" + at + "\nlost="
++ lost.stream().map(VolumeId::toString).sorted().collect(Collectors.joining(",")) + "\n";
     }
 
     /** Where a directory is made until it is whole. */

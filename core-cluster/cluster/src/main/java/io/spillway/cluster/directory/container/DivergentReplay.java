@@ -1,0 +1,104 @@
+package io.spillway.cluster.directory.container;
+
+import io.spillway.cluster.api.name.VersionId;
+import java.util.Optional;
+import io.spillway.cluster.directory.Section;
+import io.spillway.cluster.directory.ContainerCommand;
+import io.spillway.cluster.directory.Refusal;
+import io.spillway.cluster.directory.ObjectHead;
+import io.spillway.cluster.directory.DivergentChange;
+import io.spillway.cluster.api.object.ObjectLock;
+import io.spillway.cluster.api.object.Containers.Versioning;
+import java.util.Map;
+import io.spillway.cluster.api.object.ObjectWriter.WriteCondition;
+import io.spillway.cluster.directory.Outcome;
+import io.spillway.cluster.api.change.Origin;
+import io.spillway.cluster.api.change.ChangeLog.Change;
+import io.spillway.cluster.directory.ContainerCommand.ApplyDivergent;
+
+/** Applies a former primary's unreplicated metadata change at the primary, as a new change that is replicated. */
+final class DivergentReplay {
+    private DivergentReplay() {}
+
+    static Outcome apply(Transaction operation, ApplyDivergent command) {
+        Transaction tx = operation.by(new Origin(DivergentChange.ORIGIN, Origin.Way.DIRECT));
+        DivergentChange change = command.change();
+        Optional<VersionId> version = Optional.of(change.version());
+        return switch (change.kind()) {
+            case SETTINGS -> configure(tx, change.settings().orElseThrow(), command.scope());
+            case LOCK -> lock(tx, change.head().orElseThrow(), change.version());
+            case TAGS -> ObjectCommands.tag(tx, new ContainerCommand.TagObject(command.container(),
+                    change.key().orElseThrow(), version, change.head().orElseThrow().tags()));
+            case ATTRIBUTES -> {
+                ObjectHead head = change.head().orElseThrow();
+                yield ObjectCommands.replaceAttributes(tx, new ContainerCommand.ReplaceAttributes(command.container(),
+                        head.key(), change.version(), head.attributes(), Optional.of(head.tags()), WriteCondition.ALWAYS));
+            }
+            case DELETE -> delete(tx, command, version);
+            case MARKER -> mark(tx, command);
+        };
+    }
+
+    private static Outcome mark(Transaction tx, ApplyDivergent command) {
+        Optional<VersionRow> current = ObjectCommands.current(tx, command.change().key().orElseThrow());
+        if (current.isEmpty()) {
+            return new Outcome.Done();
+        }
+        if (tx.header().versioning != Versioning.ENABLED) {
+            return new Outcome.Refused(new Refusal.WrongVersioning("versioning is not enabled here"));
+        }
+        return current.get().value().stamp() > command.change().position()
+                ? new Outcome.Refused(new Refusal.ConditionFailed())
+                : delete(tx, command, Optional.empty());
+    }
+
+    private static Outcome delete(Transaction tx, ApplyDivergent command, Optional<VersionId> version) {
+        return ObjectCommands.delete(tx, new ContainerCommand.DeleteObject(command.container(),
+                command.change().key().orElseThrow(), version, WriteCondition.ALWAYS, command.change().version(),
+                command.graces()));
+    }
+
+    private static Outcome lock(Transaction tx, ObjectHead head, VersionId version) {
+        Optional<VersionRow> found = VersionTable.narrow(tx.file(), head.key(), version);
+        if (found.isEmpty()) {
+            return new Outcome.Refused(new Refusal.NoSuchVersion());
+        }
+        VersionRow row = found.get();
+        VersionLock stronger = row.value().lock().strengthened(tx, head.lock());
+        if (!stronger.terms().equals(row.value().lock().terms())) {
+            enableLocking(tx, ObjectLock.Settings.PLAIN);
+            row.with(tx, row.value().locked(stronger)).update(tx);
+            tx.record(Change.Kind.LOCK, row);
+        }
+        return new Outcome.Done();
+    }
+
+    /** Object lock needs versioning; without it an overwrite would destroy a locked version. */
+    private static void enableLocking(Transaction tx, ObjectLock.Settings locking) {
+        if (tx.header().locking == null) {
+            tx.header().versioning = Versioning.ENABLED;
+            tx.header().locking = locking;
+            tx.recordSettings();
+        }
+    }
+
+    private static Outcome configure(Transaction tx, Section.Settings settings, DivergentChange.Scope scope) {
+        settings.locking().ifPresent(locking -> enableLocking(tx, locking));
+        if (scope == DivergentChange.Scope.LOCKS) {
+            return new Outcome.Done();
+        }
+        Header header = tx.header();
+        settings.locking().ifPresent(locking -> header.locking = locking);
+        if (header.locking == null && settings.versioning() != Versioning.OFF) {
+            header.versioning = settings.versioning();
+        }
+        header.mostObjects = settings.mostObjects().orElse(null);
+        header.mostBytes = settings.mostBytes().orElse(null);
+        TagTable.replace(tx, settings.tags());
+        SettingTable.replace(tx, settings.documents().orElse(Map.of()));
+        if (!settings.lifecycle().equals(LifecycleTable.find(tx.file()))) {
+            Outcome _ = LifecycleTable.store(tx, settings.lifecycle());
+        }
+        return NotificationTable.store(tx, settings.notifications());
+    }
+}

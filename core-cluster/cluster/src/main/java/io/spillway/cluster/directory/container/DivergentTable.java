@@ -1,0 +1,185 @@
+package io.spillway.cluster.directory.container;
+
+import java.util.HashSet;
+import io.spillway.cluster.directory.ContainerCommand;
+import io.spillway.cluster.directory.command.Cbor;
+import io.spillway.cluster.directory.Outcome;
+import java.util.Optional;
+import io.spillway.cluster.api.name.VersionId;
+import java.util.LinkedHashMap;
+import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.directory.DivergentChange;
+import java.util.List;
+import java.util.Set;
+import io.spillway.cluster.api.object.ObjectLock;
+import java.sql.SQLException;
+import io.spillway.cluster.api.name.ObjectKey;
+import java.util.HashMap;
+import io.spillway.cluster.api.change.Origin;
+import io.spillway.cluster.directory.Section;
+import io.spillway.cluster.directory.ObjectHead;
+import io.spillway.cluster.directory.sqlite.Database;
+import java.util.Map;
+import io.spillway.cluster.directory.DivergentChange.Kind;
+import io.spillway.cluster.api.change.ChangeLog.Change;
+import io.spillway.cluster.api.change.ChangeLog.Slot;
+import io.spillway.cluster.directory.sqlite.Row;
+
+/** The metadata changes that a former primary rolled back when it rejoined. A file below level 24 has none. */
+final class DivergentTable {
+    private static final String SELECT = "SELECT id, unmerged, value, crc FROM divergent ";
+
+    private record Subject(Kind kind, VersionId version) {}
+
+    private DivergentTable() {}
+
+    static boolean exists(Database file) {
+        return ContainerSchema.FORMAT.levelOf(file).isAtLeast(FormatLevel.V24);
+    }
+
+    /** Keeps the net effect of the changes after a position. New versions are set aside whole, so they need no row. */
+    static void keep(Transaction tx, long position, List<Change> changes) {
+        if (!exists(tx.file())) {
+            return;
+        }
+        Set<VersionId> created = new HashSet<>();
+Map<ObjectKey, VersionId> overwritten = new HashMap<>();
+        Map<Subject, Change> latest = new LinkedHashMap<>();
+        for (Change change : changes) {
+            VersionId version = change.slot().map(Slot::version).orElse(VersionId.NULL);
+            Optional<Slot> unversioned = change.slot().filter(slot -> slot.publicId().isEmpty());
+unversioned.ifPresent(slot -> slot.former().filter(former -> !created.contains(former))
+.ifPresent(former -> overwritten.put(slot.key(), former)));
+// To overwrite an object and then delete it deletes the version that the primary has.
+VersionId affected = unversioned.filter(_ -> change.kind() == Change.Kind.DELETE)
+.map(slot -> overwritten.get(slot.key())).orElse(version);
+// Policies belong to each site, so their expiries are not replayed.
+            if (!created.contains(affected) && change.origin().way() != Origin.Way.RULE) {
+                kindOf(change).ifPresent(kind -> latest.put(new Subject(kind, affected), change));
+            }
+            if (change.kind() == Change.Kind.MARKER || change.kind() == Change.Kind.PUT
+                    && rowOf(tx, change.slot().orElseThrow()).filter(row -> row.value().stamp() <= position).isEmpty()) {
+                created.add(version);
+            }
+        }
+        latest.forEach((subject, change) -> keep(tx, position, subject, change));
+    }
+
+    private static Optional<Kind> kindOf(Change change) {
+        return switch (change.kind()) {
+            case LOCK -> Optional.of(Kind.LOCK);
+            case TAGS, UNTAGGED -> Optional.of(Kind.TAGS);
+            case ATTRIBUTES -> Optional.of(Kind.ATTRIBUTES);
+            case MARKER -> Optional.of(Kind.MARKER);
+            case DELETE -> Optional.of(Kind.DELETE);
+            case SETTINGS -> Optional.of(Kind.SETTINGS);
+            case PUT, MISSED, TIERED, RELEASED, RECALLED, STORED -> Optional.empty();
+        };
+    }
+
+    private static Optional<VersionRow> rowOf(Transaction tx, Slot slot) {
+        return VersionTable.narrow(tx.file(), slot.key(), slot.version());
+    }
+
+    private static void keep(Transaction tx, long position, Subject subject, Change change) {
+Kind kind = subject.kind();
+        if (kind == Kind.SETTINGS) {
+            Section.Settings settings = Sections.settings(tx.file(), tx.header());
+            store(tx, new DivergentChange(nextId(tx), kind, position, change.time(), Optional.empty(), VersionId.NULL,
+                    Optional.empty(), Optional.of(settings), settings.locking().isPresent()));
+            return;
+        }
+        Slot slot = change.slot().orElseThrow();
+        Optional<VersionRow> row = rowOf(tx, slot);
+        boolean inEffect = switch (kind) {
+            case DELETE -> VersionTable.narrow(tx.file(), slot.key(), slot.publicId().orElse(VersionId.NULL)).isEmpty();
+            case MARKER -> row.isPresent() && VersionTable.narrow(tx.file(), slot.key(), null).isEmpty();
+            case LOCK, TAGS, ATTRIBUTES, SETTINGS -> row.isPresent();
+        };
+        if (inEffect) {
+            store(tx, new DivergentChange(nextId(tx), kind, position, change.time(), Optional.of(slot.key()),
+                    subject.version(), row.filter(found -> !found.isMarker()).map(found -> head(tx, found)),
+                    Optional.empty(), kind == Kind.LOCK));
+        }
+    }
+
+    /** Keeps the lock of a version that was set aside, if the primary turns out to have it with another lock. */
+    static void keepLock(Transaction tx, VersionRow row, ObjectLock atPrimary) {
+        VersionLock lock = row.value().lock();
+        if (lock.holds(tx) && !lock.terms().equals(atPrimary) && exists(tx.file())) {
+            store(tx, new DivergentChange(nextId(tx), Kind.LOCK, tx.header().lastChange, tx.instant(),
+                    Optional.of(row.key()), row.version(), Optional.of(head(tx, row)), Optional.empty(),
+                    /* unmerged= */ true));
+        }
+    }
+
+    private static ObjectHead head(Transaction tx, VersionRow row) {
+        return VersionTable.whole(tx.file(), row).head();
+    }
+
+    /** Sets a version aside that the primary deleted before it learnt of its lock. Returns whether it did. */
+    static boolean rescue(Transaction tx, VersionRow row) {
+        List<DivergentChange> locks = exists(tx.file())
+                ? tx.file().all(SELECT + "WHERE unmerged=? ORDER BY id", DivergentTable::read, row.raw())
+                : List.of();
+        VersionLock lock = VersionLock.NONE;
+        for (DivergentChange change : locks) {
+            lock = lock.strengthened(tx, change.head().orElseThrow().lock());
+            delete(tx, change.id());
+        }
+        if (!lock.holds(tx)) {
+            return false;
+        }
+        VersionRow locked = row.with(tx, row.value().locked(row.value().lock().strengthened(tx, lock.terms())));
+        ExpiredTable.leaveBehind(tx, List.of(locked));
+        return true;
+    }
+
+    static Outcome settle(Transaction tx, ContainerCommand.SettleDivergent command) {
+        for (long id : command.ids()) {
+            switch (command.scope()) {
+                case ALL -> delete(tx, id);
+                case LOCKS -> tx.file().one(SELECT + "WHERE id=?", DivergentTable::read, id)
+                        .ifPresent(change -> store(tx, change.merged()));
+            }
+        }
+        return new Outcome.Done();
+    }
+
+    static List<DivergentChange> page(Database file, long after, int limit) {
+        return exists(file)
+                ? file.all(SELECT + "WHERE id>? ORDER BY id LIMIT ?", DivergentTable::read, after, limit)
+                : List.of();
+    }
+
+    static DivergentChange.Count count(Database file) {
+        return exists(file)
+                ? file.one("SELECT count(*), count(unmerged) FROM divergent",
+                        row -> new DivergentChange.Count(row.number(1), row.number(2))).orElseThrow()
+                : DivergentChange.Count.NONE;
+    }
+
+    /** Ids start at the time in microseconds, so that a delayed request cannot settle a change of a later failover. */
+    private static long nextId(Transaction tx) {
+        return Math.max(tx.now() * 1000,
+                tx.file().one("SELECT coalesce(max(id), 0) + 1 FROM divergent", row -> row.number(1)).orElseThrow());
+    }
+
+    private static void store(Transaction tx, DivergentChange change) {
+        tx.file().updateChecked("REPLACE INTO divergent VALUES (?,?,?,?)", change.id(),
+                change.unmerged() ? Ids.raw(change.version()) : null, Cbor.encode(change));
+    }
+
+    private static void delete(Transaction tx, long id) {
+        tx.file().update("DELETE FROM divergent WHERE id=?", id);
+    }
+
+    private static DivergentChange read(Row row) throws SQLException {
+        row.begin();
+        row.number(1);
+        row.bytesOrNull(2);
+        byte[] value = row.bytes(3);
+        row.require("divergent", 4);
+        return Cbor.decode(value, DivergentChange.class);
+    }
+}

@@ -1,0 +1,73 @@
+package io.spillway.cluster.directory.rebuild;
+
+import io.spillway.cluster.api.object.ObjectStoreException;
+import java.util.Optional;
+import java.nio.file.Files;
+import java.util.stream.Stream;
+import io.spillway.cluster.api.registry.ReplicatedFile;
+import java.util.Comparator;
+import io.spillway.cluster.api.registry.KeptTexts;
+import java.nio.file.Path;
+import java.io.IOException;
+import java.io.BufferedReader;
+import java.io.InputStream;
+/** Keeps the volumes and objects that the last restore lost in the directory, where every node finds them. */
+public final class RestoreLosses {
+    /** The restore writes this file beside the directory's folder. */
+    public static final String LIST = "lost-objects.jsonl";
+    private static final String MARK = "restore/mark";
+
+    private final KeptTexts texts;
+    private final Path directory;
+
+    public RestoreLosses(KeptTexts texts, Path directory) {
+        this.texts = texts;
+        this.directory = directory;
+    }
+
+    /** Copies the files that a restore left on this node into the directory, in place of those of any earlier restore. */
+    public void publish() throws IOException {
+        Optional<RestoredMark> mark = RestoredMark.of(directory);
+        if (mark.isEmpty()) {
+            return;
+        }
+        Path file = directory.resolveSibling(LIST);
+        try (InputStream lines = Files.exists(file) ? Files.newInputStream(file) : InputStream.nullInputStream()) {
+            list().write(lines);
+            texts.keep(MARK, mark.get().text());
+        } catch (ObjectStoreException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+
+    /** Publishes a restore that an earlier release made. */
+    public void publishIfMissing() throws IOException {
+        if (!mark().equals(published())) {
+            publish();
+        }
+    }
+
+    /** The last restore of the cluster, on whichever node it ran. */
+    public Optional<RestoredMark> mark() throws IOException {
+        return Stream.concat(published().stream(), RestoredMark.of(directory).stream())
+                .max(Comparator.comparing(RestoredMark::at));
+    }
+
+    public boolean hasList() {
+        return list().exists() || Files.exists(directory.resolveSibling(LIST));
+    }
+
+    /** Reads the lost objects, a line of JSON each. */
+    public BufferedReader readList() throws IOException {
+        return list().readOr(directory.resolveSibling(LIST));
+    }
+
+    private ReplicatedFile list() {
+        return new ReplicatedFile(texts, "restore/lost");
+    }
+
+    private Optional<RestoredMark> published() throws IOException {
+        Optional<String> text = texts.find(MARK);
+        return text.isEmpty() ? Optional.empty() : Optional.of(RestoredMark.parse(text.get(), "the record " + MARK));
+    }
+}

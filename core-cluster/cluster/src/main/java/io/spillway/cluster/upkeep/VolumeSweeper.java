@@ -1,0 +1,138 @@
+package io.spillway.cluster.upkeep;
+
+import io.spillway.cluster.api.location.Location.ChunkId;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import java.util.List;
+import io.spillway.cluster.chunk.ChunkVolume.StoredChunk;
+import java.util.stream.Stream;
+import org.slf4j.LoggerFactory;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collection;
+import io.spillway.cluster.chunk.ChunkException;
+import java.util.Optional;
+import java.util.concurrent.ExecutorService;
+import io.spillway.cluster.chunk.ChunkVolume;
+import io.spillway.cluster.api.registry.KeptTexts;
+import org.slf4j.Logger;
+import java.util.concurrent.Executors;
+import io.spillway.cluster.upkeep.OrphanSweep.Verdict;
+/**
+ * Walks a node's volumes in parallel for the {@link OrphanSweep}. A pass examines only the chunks that have become old
+ * enough since the previous one, and resumes at its cursor after a failure or a restart.
+ */
+public final class VolumeSweeper implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(VolumeSweeper.class);
+    private static final int PAGE = 1000;
+    /** More would only queue for the directory's readers. */
+    private static final int THREADS = 16;
+    private static final Duration CHECKPOINT_EVERY = Duration.ofSeconds(30);
+    /** An examined chunk can become an orphan later, if its object is deleted while the volume is given up. */
+    private static final Duration FULL_PASS_EVERY = Duration.ofDays(90);
+
+    private final KeptTexts checkpoints;
+    private volatile boolean closed;
+
+    /** Counts of chunk files in one run over one volume. */
+    record Findings(long examined, long removed, long unexplained) {
+        Findings plus(Verdict verdict) {
+            return new Findings(examined + 1, removed + (verdict == Verdict.ORPHAN ? 1 : 0),
+                    unexplained + (verdict == Verdict.UNEXPLAINED ? 1 : 0));
+        }
+    }
+
+    /**
+     * @param full the horizon at the start of the last full pass
+     * @param from chunks sealed earlier are skipped
+     * @param next {@code from} of the next pass
+     * @param cursor the last chunk visited; empty between passes
+     */
+    private record Pass(Instant full, Instant from, Instant next, Optional<ChunkId> cursor) {
+        static final Pass NONE = new Pass(Instant.MIN, Instant.MIN, Instant.MIN, Optional.empty());
+
+        static Pass parse(String text) {
+            String[] fields = text.split(" ");
+            return new Pass(Instant.parse(fields[0]), Instant.parse(fields[1]), Instant.parse(fields[2]),
+                    Stream.of(fields).skip(3).findFirst().map(ChunkId::new));
+        }
+
+        String text() {
+            return full + " " + from + " " + next + cursor.map(chunk -> " " + chunk.value()).orElse("");
+        }
+
+        Pass resumeOrBegin(Instant horizon) {
+            if (cursor.isPresent()) {
+                return this;
+            }
+            return full.plus(FULL_PASS_EVERY).isBefore(horizon)
+                    ? new Pass(horizon, Instant.MIN, horizon, cursor)
+                    : new Pass(full, next, horizon, cursor);
+        }
+
+        Pass at(Optional<ChunkId> chunk) {
+            return new Pass(full, from, next, chunk);
+        }
+
+        Pass revisiting(StoredChunk chunk) {
+            return chunk.sealed().isBefore(next) ? new Pass(full, from, chunk.sealed(), cursor) : this;
+        }
+    }
+
+    public VolumeSweeper(KeptTexts checkpoints) {
+        this.checkpoints = checkpoints;
+    }
+
+    /** Returns when every volume is swept or has failed. */
+    public void run(Collection<? extends ChunkVolume> volumes, OrphanSweep sweep) {
+        try (ExecutorService threads = Executors.newFixedThreadPool(THREADS,
+                Thread.ofPlatform().name("sweep-", 0).daemon().factory())) {
+            volumes.forEach(volume -> threads.execute(() -> runAndLog(volume, sweep)));
+        }
+    }
+
+    private void runAndLog(ChunkVolume volume, OrphanSweep sweep) {
+        try {
+            Findings findings = run(volume, sweep);
+            if (findings.unexplained() > 0) {
+                LOG.warn("volume {}: {} of {} chunk files belong to no known object, and are left alone",
+                        volume.id(), findings.unexplained(), findings.examined());
+            }
+        } catch (ChunkException | ObjectStoreException | RuntimeException e) {
+            LOG.warn("The orphan sweep of volume {} failed; the next run resumes it", volume.id(), e);
+        }
+    }
+
+    Findings run(ChunkVolume volume, OrphanSweep sweep) throws ChunkException, ObjectStoreException {
+        String name = "sweep/" + volume.id();
+        Instant horizon = sweep.horizon();
+        Pass pass = checkpoints.find(name).map(Pass::parse).orElse(Pass.NONE).resumeOrBegin(horizon);
+        Findings findings = new Findings(0, 0, 0);
+        long due = System.nanoTime();
+        List<StoredChunk> page;
+        do {
+            page = volume.list(pass.cursor(), PAGE);
+            for (StoredChunk chunk : page) {
+                if (closed) {
+                    return findings;
+                }
+                if (chunk.sealed().isBefore(horizon) && !chunk.sealed().isBefore(pass.from())) {
+                    Verdict verdict = sweep.examine(volume, chunk);
+                    findings = findings.plus(verdict);
+                    pass = verdict == Verdict.UNDECIDED ? pass.revisiting(chunk) : pass;
+                }
+            }
+            pass = pass.at(page.isEmpty() ? Optional.empty() : Optional.of(page.getLast().id()));
+            if (page.isEmpty() || System.nanoTime() - due >= 0) {
+                checkpoints.keep(name, pass.text());
+                due = System.nanoTime() + CHECKPOINT_EVERY.toNanos();
+            }
+        } while (!page.isEmpty());
+        return findings;
+    }
+
+    /** Stops a run at its next chunk. */
+    @Override
+    public void close() {
+        closed = true;
+    }
+}

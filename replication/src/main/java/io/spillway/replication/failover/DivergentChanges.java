@@ -1,0 +1,233 @@
+package io.spillway.replication.failover;
+
+import io.spillway.replication.protocol.DivergentChangePage;
+import java.util.ArrayList;
+import io.spillway.cluster.directory.Refusal;
+import io.spillway.cluster.directory.command.Cbor;
+import io.spillway.cluster.directory.engine.DirectoryEngine;
+import io.spillway.replication.site.Intervals;
+import java.util.concurrent.ConcurrentHashMap;
+import io.spillway.cluster.directory.Outcome;
+import io.spillway.cluster.api.change.ContainerRef;
+import org.slf4j.Logger;
+import io.spillway.replication.protocol.Link;
+import java.util.Optional;
+import io.spillway.replication.protocol.DivergenceQuery;
+import io.spillway.cluster.directory.DivergentChange;
+import org.slf4j.LoggerFactory;
+import io.spillway.replication.protocol.Message;
+import io.spillway.replication.site.SiteContext;
+import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
+import java.util.Comparator;
+import java.util.List;
+import java.util.HashMap;
+import java.io.IOException;
+import java.util.Map;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.replication.protocol.DivergentChangePage.Entry;
+import io.spillway.replication.protocol.DivergentChangePage.Cursor;
+import io.spillway.cluster.directory.DivergentChange.Scope;
+import io.spillway.cluster.directory.DivergentChange.Count;
+import io.spillway.cluster.directory.SealedSite.Role;
+
+/**
+ * The metadata changes that a former primary had not replicated at failover. The primary merges their locks by itself;
+ * every change stays listed until an operator takes or drops it.
+ */
+public final class DivergentChanges {
+    private static final Logger LOG = LoggerFactory.getLogger(DivergentChanges.class);
+    private static final int PAGE = 200;
+    /** A page must fit into one message, and bucket settings can be large. */
+    private static final int PAGE_BYTES = 256 << 10;
+    private static final DivergenceQuery ALL = new DivergenceQuery(Optional.empty(), Optional.empty(), "", Optional.empty());
+
+    private final SiteContext context;
+    private final DirectoryEngine directory;
+    private final Link link;
+    private final Peer peer;
+    private final Map<ContainerRef, Count> counts = new ConcurrentHashMap<>();
+    /** Empty if the peer has format 23, and so does not know the requests of this class. */
+    private volatile Optional<Count> atPeer = Optional.of(Count.NONE);
+
+    interface Peer {
+        /** Whether a listing includes what the peer keeps. */
+        boolean isListed(DivergenceQuery wanted) throws IOException;
+    }
+
+    /** The result of taking or dropping a page. */
+    public record Resolved(long done, List<Conflict> conflicts, Optional<Cursor> next) {}
+
+    public record Conflict(Entry entry, String reason) {}
+
+    private interface Resolution {
+        /** Returns why the change stays, or nothing if it is resolved. */
+        Optional<String> apply(Entry entry) throws ObjectStoreException;
+    }
+
+    DivergentChanges(SiteContext context, Link link, Peer peer) {
+        this.context = context;
+        this.directory = context.node().directory();
+        this.link = link;
+        this.peer = peer;
+    }
+
+    /** Lists this site's changes and then, at the primary, those of the secondary. */
+    public DivergentChangePage list(DivergenceQuery wanted, Cursor after) throws IOException, ObjectStoreException {
+        List<Entry> entries = new ArrayList<>();
+        if (after.here()) {
+            DivergentChangePage local = page(wanted, after);
+            if (local.next().isPresent() || atPeer.isEmpty() || !peer.isListed(wanted)) {
+                return local;
+            }
+            entries.addAll(local.entries());
+        }
+        DivergentChangePage remote = ask(new Message.ListChanges(wanted, after.here() ? new Cursor(false, "", 0) : after),
+                Message.ChangePage.class).page();
+        entries.addAll(remote.entries());
+        return new DivergentChangePage(entries, remote.next());
+    }
+
+    /** Reads a page of the changes that this site keeps. */
+    public DivergentChangePage page(DivergenceQuery wanted, Cursor after) throws ObjectStoreException {
+        List<ContainerEntry> containers = directory.accounts().stream()
+                .flatMap(account -> directory.containersOf(account).stream())
+                .filter(container -> wanted.bucket().map(container.name()::equals).orElse(true)
+                        && container.name().value().compareTo(after.bucket()) >= 0)
+                .sorted(Comparator.comparing(container -> container.name().value())).toList();
+        List<Entry> entries = new ArrayList<>();
+        int read = 0;
+        int bytes = 0;
+        for (ContainerEntry container : containers) {
+            String name = container.name().value();
+            long from = name.equals(after.bucket()) ? after.id() : 0;
+            for (DivergentChange change : directory.stream().divergentChanges(container.ref(), from, PAGE)) {
+                if (wanted.includes(change)) {
+                    entries.add(new Entry(after.here(), container, change));
+                    bytes += Cbor.encode(change).length;
+                }
+                if (++read == PAGE || bytes > PAGE_BYTES) {
+                    return new DivergentChangePage(entries, Optional.of(new Cursor(after.here(), name, change.id())));
+                }
+            }
+        }
+        return new DivergentChangePage(entries, Optional.empty());
+    }
+
+    /** Applies a page of changes at this site, which must be the primary. */
+    public Resolved take(DivergenceQuery wanted, Cursor after) throws IOException, ObjectStoreException {
+        DivergentChangePage page = list(wanted, after);
+        var conflicts = new MetadataConflicts(directory, wanted, page.entries());
+        return resolve(page, Scope.ALL, entry -> {
+            Optional<String> reason = merge(entry);
+            if (reason.isEmpty()) {
+                reason = conflicts.of(entry);
+            }
+            return reason.or(() -> apply(entry, Scope.ALL));
+        });
+    }
+
+    /** Forgets a page of changes. Their locks are merged first, so dropping lifts none. */
+    public Resolved drop(DivergenceQuery wanted, Cursor after) throws IOException, ObjectStoreException {
+        return resolve(list(wanted, after), Scope.ALL, this::merge);
+    }
+
+    /** Merges locks whenever this site is the primary, until the thread is interrupted. */
+    public void mergeLocks() {
+        while (Intervals.sleep(Intervals.BEAT)) {
+            try {
+                Optional<Cursor> next = Optional.of(Cursor.START);
+                while (next.isPresent() && total().unmerged() > 0 && isPrimary()) {
+                    DivergentChangePage page = list(ALL, next.get());
+                    List<Entry> unmerged = page.entries().stream().filter(entry -> entry.change().unmerged()).toList();
+                    next = resolve(new DivergentChangePage(unmerged, page.next()), Scope.LOCKS, this::merge).next();
+                }
+            } catch (IOException | ObjectStoreException | RuntimeException e) {
+                // The left-behind alarm reports locks that stay unmerged.
+                LOG.debug("Merging the former primary's locks failed; retrying", e);
+            }
+        }
+    }
+
+    private Optional<String> merge(Entry entry) {
+        return entry.change().unmerged()
+                ? apply(entry, Scope.LOCKS).map(reason -> "its lock is not merged yet: " + reason)
+                : Optional.empty();
+    }
+
+    private Optional<String> apply(Entry entry, Scope scope) {
+        ContainerRef container = entry.container().ref();
+        if (!exists(container)) {
+            return Optional.of("the bucket does not exist here");
+        }
+        return switch (directory.stream().applyDivergent(container, entry.change(), scope)) {
+            case Outcome.Applied _ -> Optional.empty();
+            case Outcome.Refused(Refusal.NoSuchVersion _),Outcome.Refused(Refusal.NoSuchKey _) -> Optional.of("the version no longer exists here");
+            case Outcome.Refused(Refusal.ConditionFailed _),Outcome.Refused(Refusal.VersionStays _) -> Optional.of("the object was written again here");
+            case Outcome.Refused(Refusal refusal) -> Optional.of(refusal.reason());
+            case Outcome.Unknown(String reason) -> Optional.of(reason);
+        };
+    }
+
+    private Resolved resolve(DivergentChangePage page, Scope scope, Resolution resolution) throws IOException, ObjectStoreException {
+        record Keeper(boolean here, ContainerRef container) {}
+        Map<Keeper, List<Long>> done = new HashMap<>();
+        List<Conflict> conflicts = new ArrayList<>();
+        for (Entry entry : page.entries()) {
+            resolution.apply(entry).ifPresentOrElse(reason -> conflicts.add(new Conflict(entry, reason)),
+                    () -> done.computeIfAbsent(new Keeper(entry.here(), entry.container().ref()), _ -> new ArrayList<>())
+                            .add(entry.change().id()));
+        }
+        for (var ids : done.entrySet()) {
+            var request = new Message.SettleChanges(ids.getKey().container(), ids.getValue(), scope);
+            Message.Here _ = ids.getKey().here() ? settle(request) : ask(request, Message.Here.class);
+        }
+        return new Resolved(page.entries().size() - conflicts.size(), conflicts, page.next());
+    }
+
+    public Message.Here settle(Message.SettleChanges request) throws ObjectStoreException {
+        if (exists(request.container())) {
+            directory.stream().settleDivergent(request.container(), request.ids(), request.scope());
+            count(request.container());
+        }
+        return new Message.Here(request.ids().size());
+    }
+
+    private <T> T ask(Message.Said request, Class<T> expected) throws IOException {
+        Message.Answered answer = link.say(request);
+        if (!expected.isInstance(answer)) {
+            throw new IOException("the other site: " + (answer instanceof Message.Failed(String reason) ? reason : answer));
+        }
+        return expected.cast(answer);
+    }
+
+    private boolean exists(ContainerRef container) {
+        return directory.findContainer(container).filter(entry -> entry.state() != ContainerEntry.State.DRAINING).isPresent();
+    }
+
+    private boolean isPrimary() {
+        return context.sites().find().filter(site -> site.role() == Role.WRITES).isPresent();
+    }
+
+    synchronized void count(ContainerRef container) throws ObjectStoreException {
+        counts.put(container, directory.stream().countDivergentChanges(container));
+        counts.remove(container, Count.NONE);
+    }
+
+    boolean hasUnmerged(ContainerRef container) {
+        return counts.getOrDefault(container, Count.NONE).unmerged() > 0;
+    }
+
+    void countAtPeer(Optional<Count> count) {
+        atPeer = count;
+    }
+
+    Count local() {
+        counts.keySet().removeIf(container -> !exists(container));
+        return counts.values().stream().reduce(Count.NONE, Count::plus);
+    }
+
+    /** Counts this site's changes and, at the primary, those of the secondary. */
+    public Count total() {
+        return local().plus(atPeer.filter(_ -> isPrimary()).orElse(Count.NONE));
+    }
+}
