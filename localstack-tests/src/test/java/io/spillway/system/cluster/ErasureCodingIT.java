@@ -185,7 +185,7 @@ class ErasureCodingIT {
     private static void awaitStatus(Nodes nodes, String text) throws IOException {
         assertThat(Poll.until(TIMEOUT,
                 () -> Optional.of(nodes.spillway(0, "status")).filter(status -> status.contains(text)), () -> true))
-                .as(() -> text + " in " + nodes.spillway(0, "status")).isPresent();
+                .as("%s in %s%s%s%s", text, nodes.spillway(0, "status"), nodes.node(0).output(), nodes.node(1).output(), nodes.node(2).output()).isPresent();
     }
 
     private interface Step {
@@ -221,7 +221,7 @@ class ErasureCodingIT {
                 nodes.restartAll();
             };
             bucket.create();
-            bucket.put("key", body("key", 96 << 20));
+            bucket.put("key", body("key", 48 << 20));
             awaitStatus(nodes, "overhead: 1.50x");
             for (int round = 0; round < Rounds.of("erasure", 1); round++) {
                 crashDuring(nodes, () -> runRule(data, "store: double"), crash, "overhead: 2.00x");

@@ -183,9 +183,8 @@ public final class Repair implements AutoCloseable {
         long period = clock.millis() / FULL_SCAN_MILLIS;
         boolean fullScan = false;
         OptionalInt urgency = OptionalInt.of(0);
-        Instant begun;
-        do {
-            begun = clock.instant();
+        Duration searched = Duration.ZERO;
+do {
             try (RepairPass pass = new RepairPass(planner, repairer, job,
                     new RepairPass.Scope(state, urgency.getAsInt(),
                             TURN.plusSeconds(counted.count(READ) / ROWS_A_SECOND), fullScan))) {
@@ -194,6 +193,7 @@ public final class Repair implements AutoCloseable {
                     return;
                 }
                 urgency = pass.left();
+searched = fullScan ? searched : pass.searched();
                 pass.failure().ifPresent(this::warn);
             }
             counted = job.state();
@@ -202,7 +202,7 @@ public final class Repair implements AutoCloseable {
             urgency = fullScan ? OptionalInt.of(RepairGoal.NOT_URGENT) : urgency;
         } while (urgency.isPresent());
         boolean hasMade = counted.count(MADE) > madeBefore;
-        schedule(Duration.between(begun, clock.instant()), hasMade);
+        schedule(searched, hasMade);
         if (hasMade || counted.count(LOST) > lostBefore) {
             LOG.info("repair: this node wrote {} chunks; {} are degraded, and {} are lost", counted.count(MADE),
                     counted.count(WAITING), counted.count(LOST));

@@ -51,6 +51,7 @@ final class RepairPass implements Job.Visitor, AutoCloseable {
     /** Counted from the first success, so that what cannot be repaired now takes nobody's turn. */
     private volatile Instant turnEnds = Instant.MAX;
     private OptionalInt left = OptionalInt.empty();
+private Duration searched = Duration.ZERO;
     private volatile Optional<ChunkException> failure = Optional.empty();
 
     /**
@@ -75,7 +76,12 @@ final class RepairPass implements Job.Visitor, AutoCloseable {
         return left;
     }
 
-    Optional<ChunkException> failure() {
+    /** The time spent reading metadata. It leaves out timeouts, which must not postpone the next attempt. */
+Duration searched() {
+return searched;
+}
+
+Optional<ChunkException> failure() {
         return failure;
     }
 
@@ -86,9 +92,20 @@ final class RepairPass implements Job.Visitor, AutoCloseable {
     @Override
     public List<Copies> page(ContainerRef ref, String owner, int index)
             throws ObjectStoreException, InterruptedException {
-        DirectoryEngine directory = planner.directory();
         if (!ref.equals(container)) {
-            submit();
+submit();
+}
+long begun = System.nanoTime();
+try {
+return read(ref, owner, index);
+} finally {
+searched = searched.plusNanos(System.nanoTime() - begun);
+}
+}
+
+private List<Copies> read(ContainerRef ref, String owner, int index) throws ObjectStoreException {
+DirectoryEngine directory = planner.directory();
+if (!ref.equals(container)) {
             container = ref;
             least = planner.leastCopies(ref);
             Optional<List<Holding>> holdings = directory.reverse().holdings(ref);
