@@ -5,13 +5,13 @@ import java.lang.management.MemoryPoolMXBean;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 /**
- * Keeps the heap near twice its live data. The serial collector lets the old generation grow to its maximum before it collects it, and
+ * Keeps the heap below twice its live data. The serial collector lets the old generation grow to its maximum before it collects it, and
  * has no soft limit, so a large maximum would fill with garbage.
  */
 public final class HeapTrimmer {
     /** Less garbage is not worth a pause. */
-    private static final long LEAST_GARBAGE = 48 << 20;
-    private static final Duration INTERVAL = Duration.ofMillis(500);
+    private static final long LEAST_GARBAGE = 32 << 20;
+    private static final Duration INTERVAL = Duration.ofMillis(200);
 
     private HeapTrimmer() {}
 
@@ -25,7 +25,7 @@ public final class HeapTrimmer {
         while (true) {
             LockSupport.parkNanos(INTERVAL.toNanos());
             long live = old.getCollectionUsage().getUsed();
-            if (old.getUsage().getUsed() - live > Math.max(live, LEAST_GARBAGE)) {
+            if (old.getUsage().getUsed() - live > Math.max(live * 3 / 4, LEAST_GARBAGE)) {
                 System.gc();
             }
         }
