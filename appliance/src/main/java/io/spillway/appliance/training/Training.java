@@ -98,6 +98,8 @@ public final class Training {
         TrainingClient.look(login, BUCKET);
         if (CLUSTER_LOAD.isPositive()) {
             ClusterTraining.run(data, s3, BUCKET, CLUSTER_LOAD);
+            // The first node has no quorum now, so an orderly stop would wait for timeouts. Halting writes the cache too.
+            Runtime.getRuntime().halt(0);
         }
     }
 
