@@ -1,5 +1,6 @@
 package io.spillway.appliance.command;
 
+import io.spillway.cluster.datadirectory.DataDirectory;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -55,8 +56,9 @@ final class ApplianceOptions {
             return address;
         }
         return RunFile.read(data).map(RunFile::admin).orElseThrow(() -> new UnreachableException(
-                "no appliance runs on the data directory " + data + "; start it with: spillway serve --data "
-                        + Shell.quote(data)));
+                DataDirectory.claimant(data).map(process -> "the node on " + data + " (process " + process + ") is starting or waiting for its peers; its log tells why."
++ " If most nodes are lost for good, stop it and run: spillway cluster recover").orElseGet(() -> "no appliance runs on the data directory " + data + "; start it with: spillway serve --data "
+                        + Shell.quote(data))));
     }
 
     private Secret token() throws CredentialsException {

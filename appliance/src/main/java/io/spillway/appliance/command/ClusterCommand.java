@@ -1,5 +1,8 @@
 package io.spillway.appliance.command;
 
+import io.spillway.appliance.command.ServeCommand.ConfigurationOptions;
+import io.spillway.appliance.configuration.NodeConfiguration;
+import io.spillway.cluster.api.name.Shell;
 import java.io.PrintWriter;
 import java.util.HashMap;
 import java.util.Map;
@@ -20,7 +23,7 @@ import picocli.CommandLine.Parameters;
 @Command(name = "cluster", description = {
         "Manages the nodes of a cluster. Three nodes tolerate the failure of one; during failover, requests"
                 + " may pause or fail, and clients must retry.",
-        "Create an invitation on a running node, then join with its token on the new machine. Clients can keep writing."}, synopsisSubcommandLabel = "(invite | status | replace | remove)", footer = {
+        "Create an invitation on a running node, then join with its token on the new machine. Clients can keep writing."}, synopsisSubcommandLabel = "(invite | status | replace | remove | recover)", footer = {
                 "%nExamples:", "  spillway cluster invite", "  spillway serve --join TOKEN",
                 "  spillway cluster status"})
 final class ClusterCommand {
@@ -100,7 +103,8 @@ final class ClusterCommand {
                                         + (more == 1 ? " more node fails." : " more nodes fail.")
                                 : more == 0
                                         ? "If one more node fails, reads and writes stop until it is back."
-                                        : "Too many nodes are down for a quorum, so nothing can be read or written. Start them.",
+                                        : "Too many nodes are down for a quorum, so nothing can be read or written. Start them."
++ " If they are lost for good, see \"spillway cluster recover\".",
                 (cluster.repairPaused()
                         ? "Repair is paused: copies are neither counted nor made until \"spillway jobs resume repair\"."
                         : text(cluster.repair()))
@@ -142,4 +146,14 @@ final class ClusterCommand {
         out.println("node " + node + " is removed");
         return ExitCode.DONE;
     }
+
+@Command(name = "recover", description = {"Continues from one surviving node after most nodes are lost for good.",
+"Run it on the stopped survivor, with the configuration of \"serve\". It shows what may be lost and asks for confirmation.",
+"Volumes of lost nodes can be named here, or join later on machines of their own."}, footer = {"%nExample:", "  spillway cluster recover --config spillway.yaml"})
+int recover(@Mixin ConfigurationOptions options, @Mixin Confirmation confirmation) throws Exception {
+NodeConfiguration node = options.builder().build().node();
+new ClusterRecovery(node, confirmation, out).run();
+out.printf("%nRecovered. Start the node, take over each target, and add nodes:%n%n  spillway serve --data %s%s%n" + "  spillway target take-over NAME%n  spillway cluster invite%n", Shell.quote(node.data()), options.repeated());
+return ExitCode.DONE;
+}
 }

@@ -36,7 +36,7 @@ final class ServeCommand implements Callable<Integer> {
     private Optional<String> admin = Optional.empty();
 
     @Option(names = "--join", paramLabel = "TOKEN", description = "Joins the cluster that issued this token (see \"spillway cluster invite\"). The data directory must be"
-            + " new; the next start needs no token.")
+            + " new; if the join fails, repeat the command. Later starts need no token.")
     private Optional<String> join = Optional.empty();
 
     private final PrintWriter out;

@@ -1,5 +1,6 @@
 package io.spillway.appliance.node;
 
+import io.spillway.cluster.directory.rebuild.RestoredMark;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -78,8 +79,8 @@ public final class Bootstrap {
                 directory.discardUnfinished();
             }
             disks = directory.identity().isPresent()
-                    ? Disks.STANDALONE
-                    : folders.ownerOfVolumes().isPresent() ? Disks.VOLUMES_ONLY : Disks.EMPTY;
+                    ? RestoredMark.of(node.data().resolve(NodeFolders.DIRECTORY)).isPresent() ? Disks.RESTORED : Disks.STANDALONE
+                    : folders.usedVolumes().isEmpty() ? Disks.EMPTY : Disks.VOLUMES_ONLY;
         }
         Optional<String> invitation = discovery.discover(self, disks);
         if (invitation.isEmpty() && disks == Disks.EMPTY) {

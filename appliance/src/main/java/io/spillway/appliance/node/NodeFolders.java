@@ -5,14 +5,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
 
 import io.spillway.appliance.configuration.NodeConfiguration;
-import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.name.VolumeId;
 import io.spillway.cluster.chunk.ChunkException;
 import io.spillway.cluster.chunk.DirectoryChunkVolume;
@@ -66,8 +63,8 @@ public final class NodeFolders {
 
     /** Asks other nodes to take this one in. */
     public interface Question {
-        /** @param former the node whose volumes it has */
-        ClusterJoin ask(Optional<NodeId> former) throws IOException;
+        /** @param volumes the used ones that it brings */
+ClusterJoin ask(List<VolumeIdentity> volumes) throws IOException;
     }
 
     /** Makes the data directory of a node that joins others. They are asked last, since an invitation is good once. */
@@ -75,15 +72,13 @@ public final class NodeFolders {
         try (DataDirectory directory = DataDirectory.claim(configuration.data())) {
             if (directory.identity().isPresent()) {
                 throw new StartException("there is a node in " + configuration.data()
-                        + " already. If it has joined the others, start it without --join. Else name an empty data"
-                        + " directory by --data");
+                        + " already, and it is not a member of the inviting cluster; name an empty data directory with --data");
             }
-            ClusterJoin joining = ask(others, ownerOfVolumes());
-            NodeIdentity identity = directory.begin(joining::identity);
-            if (!identity.equals(joining.identity())) {
-                throw new StartException("an attempt to begin in " + configuration.data()
-                        + " was cut short before; empty the folder, make a new invitation, and try again");
-            }
+            directory.discardUnfinished();
+List<VolumeIdentity> volumes = usedVolumes();
+ClusterJoin joining = ask(others, volumes);
+NodeIdentity identity = directory.begin(joining::identity);
+AdoptedVolumes.add(configuration.data(), identity.node(), volumes);
             List<Path> _ = makeVolumes(identity, configuration.volumes());
             joining.keep(configuration.data());
             directory.complete();
@@ -92,27 +87,24 @@ public final class NodeFolders {
         }
     }
 
-    /** Empty if all of them are still to be made. */
-    Optional<NodeId> ownerOfVolumes() throws StartException {
-        Set<NodeId> owners = new HashSet<>();
+    /** The configured volumes that exist already. */
+public List<VolumeIdentity> usedVolumes() throws StartException {
+List<VolumeIdentity> found = new ArrayList<>();
         for (Path volume : configuration.volumes()) {
             try {
                 if (DirectoryChunkVolume.isAt(volume)) {
-                    owners.add(DirectoryChunkVolume.identityOf(volume).node());
+                    found.add(DirectoryChunkVolume.identityOf(volume));
                 }
             } catch (ChunkException.VolumeRefused e) {
                 throw new StartException(String.valueOf(e.getMessage()), e);
             }
         }
-        if (owners.size() > 1) {
-            throw new StartException("the volumes belong to several nodes; name those of one, or empty folders");
-        }
-        return owners.stream().findFirst();
+        return found;
     }
 
-    private static ClusterJoin ask(Question others, Optional<NodeId> former) throws StartException {
+    private static ClusterJoin ask(Question others, List<VolumeIdentity> volumes) throws StartException {
         try {
-            return others.ask(former);
+            return others.ask(volumes);
         } catch (IOException | IllegalArgumentException e) {
             throw new StartException("this node cannot join: " + e.getMessage(), e);
         }

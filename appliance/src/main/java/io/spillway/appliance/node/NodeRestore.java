@@ -130,7 +130,8 @@ public final class NodeRestore {
                 case NODE -> {
                     // Last, since what is written on disks elsewhere outlives a restore that is refused.
                     NodeFolders.makeVolumes(identity, node.volumes());
-                    directory.complete();
+                    AdoptedVolumes.add(data, identity.node(), volumes);
+directory.complete();
                 }
                 case REHEARSAL -> directory.leaveOnly(LostObjectList.NAME);
             }
@@ -229,9 +230,7 @@ public final class NodeRestore {
                     found.add(identity);
                 }
             }
-            if (found.stream().map(VolumeIdentity::node).distinct().count() > 1) {
-                throw new StartException("the volumes belong to several nodes; name those of the lost one");
-            }
+            
             return found;
         } catch (ChunkException.VolumeRefused e) {
             throw new StartException(String.valueOf(e.getMessage()), e);

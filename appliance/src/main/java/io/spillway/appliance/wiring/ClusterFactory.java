@@ -1,5 +1,10 @@
 package io.spillway.appliance.wiring;
 
+import java.util.stream.Collectors;
+import io.spillway.cluster.directory.sqlite.DamagedFileException;
+import java.nio.file.Path;
+import io.spillway.cluster.api.name.Shell;
+import io.spillway.appliance.node.AdoptedVolumes;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Clock;
@@ -58,17 +63,26 @@ final class ClusterFactory {
 
     @Singleton
     ClusterNode cluster(ClusterMembership membership, BackReferences above) throws StartException, IOException {
-        membership.copyDirectory(configuration.node().data().resolve(NodeFolders.DIRECTORY));
+        
         Authoriser authoriser = new SiteAuthoriser(AUTHORISER, () -> above.sitePair().siteForWrite());
         try {
-            ClusterNode cluster = shutdown.add("object store", ClusterNode.open(settings(membership.member()),
+            membership.prepare(configuration.node().data().resolve(NodeFolders.DIRECTORY));
+ClusterNode cluster = shutdown.add("object store", ClusterNode.open(settings(membership.member()),
                     new ClusterNode.Surroundings(authoriser, above.clientReads(), clock, random)));
             membership.enter(cluster);
             return cluster;
-        } catch (ChunkException.VolumeRefused | IOException e) {
-            throw new StartException(String.valueOf(e.getMessage()), e);
-        }
-    }
+        } catch (ChunkException.VolumeRefused | IOException | DamagedFileException e) {
+boolean damaged = e instanceof DamagedFileException || e.getCause() instanceof DamagedFileException;
+throw new StartException(e.getMessage() + (damaged ? remedy(membership) : ""), e);
+}
+}
+
+private String remedy(ClusterMembership membership) {
+String volumes = "--set " + Shell.quote("volumes=" + configuration.node().volumes().stream().map(Path::toString).collect(Collectors.joining(",")));
+return ". Keep this data directory. " + (membership.isTogether()
+? "On another node, run: spillway cluster replace " + identity.node() + ". Then run the command that it prints here, with a new --data and " + volumes
+: "Run \"spillway restore\" with a new --data and " + volumes);
+}
 
     @Singleton
     UsageCounter usageCounter(ClusterNode cluster) {
@@ -78,16 +92,16 @@ final class ClusterFactory {
     }
 
     @Singleton
-    ClusterView view(ClusterNode cluster) {
+    ClusterView view(ClusterNode cluster) throws IOException {
         return new NodeView(owner(), configuration.store().storagePolicies(), cluster.conscience(), cluster.directory(),
                 cluster.repair(), AUTHORISER);
     }
 
-    private VolumeOwner owner() {
-        return new VolumeOwner(identity.cluster(), identity.node());
+    private VolumeOwner owner() throws IOException {
+        return new VolumeOwner(identity.cluster(), identity.node(), AdoptedVolumes.read(configuration.node().data()));
     }
 
-    private ClusterConfiguration settings(Optional<GroupMember> member) {
+    private ClusterConfiguration settings(Optional<GroupMember> member) throws IOException {
         StoreConfiguration store = configuration.store();
         Storage defaults = Storage.DEFAULT;
         Storage storage = new Storage(store.storagePolicies(), Math.toIntExact(store.metachunkSize().bytes()),

@@ -50,14 +50,14 @@ final class NodeFactory {
     }
 
     @Singleton
-    DataDirectory dataDirectory(Bootstrap bootstrap) throws StartException, DataDirectoryException {
+    DataDirectory dataDirectory(Bootstrap bootstrap) throws StartException, IOException, DataDirectoryException {
         NodeFolders folders = new NodeFolders(configuration.node(), clock);
-        if (bootstrap.invitation().isPresent()) {
+        if (bootstrap.invitation().isPresent() && !ClusterJoin.isAdmitted(configuration.node().data(), bootstrap.invitation().get())) {
             // Two nodes need each other for every write, so a node that could not start must not join.
             Listeners.requireFree("s3.address", configuration.s3().address());
             Listeners.requireFree("admin.address", configuration.admin().address());
-            folders.join(former -> ClusterJoin.ask(bootstrap.invitation().get(),
-                    bootstrap.address().orElseGet(NodeAddress::ofThisMachine), former, clock));
+            folders.join(volumes -> ClusterJoin.ask(bootstrap.invitation().get(),
+                    bootstrap.address().orElseGet(NodeAddress::ofThisMachine), volumes, clock));
         }
         return shutdown.add("data directory", folders.claim());
     }

@@ -1,5 +1,6 @@
 package io.spillway.appliance.wiring;
 
+import io.spillway.tier.alarm.AlarmBook;
 import java.time.Clock;
 
 import io.micronaut.context.annotation.Factory;
@@ -46,9 +47,9 @@ final class TargetFactory {
     }
 
     @Singleton
-    MountMonitor mountMonitor(TargetRecords records, TargetProviders providers) {
+    MountMonitor mountMonitor(TargetRecords records, TargetProviders providers, AlarmBook alarms) {
         var monitor = shutdown.add("mount monitor",
-                new MountMonitor(records, providers, directory, cluster.conscience(), identity.node()));
+                new MountMonitor(records, providers, directory, cluster.conscience(), identity.node(), alarms));
         monitor.start();
         return monitor;
     }

@@ -1,9 +1,12 @@
 package io.spillway.membership;
 
+import io.spillway.cluster.datadirectory.DataDirectory;
+import io.spillway.cluster.chunk.VolumeOwner.VolumeIdentity;
+import java.util.List;
+import io.spillway.cluster.link.RefusedCall;
+import java.util.Arrays;
 import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -41,25 +44,36 @@ public final class ClusterJoin {
      * Asks the node that has made the invitation.
      *
      * @param address where others will reach the new node
-     * @param former the node whose volumes it has; it is that node again
+     * @param volumes the used ones that it brings; it takes the id of the first one's node, unless that was removed
      */
-    public static ClusterJoin ask(String token, NodeAddress address, Optional<NodeId> former, Clock clock)
-            throws IOException {
-        Invitation invitation = Invitation.parse(token);
-        NodeId node = former.orElseGet(() -> new NodeId(UUID.randomUUID()));
-        ByteArrayOutputStream asked = new ByteArrayOutputStream();
-        DataOutputStream out = new DataOutputStream(asked);
-        out.write(invitation.secret());
-        out.writeUTF(node.toString());
-        out.writeUTF(address.toString());
-        // A node of format 23 admits that number alone, and reads no further than the flag.
-        out.writeInt(FormatLevel.BASE.number());
-        out.writeBoolean(former.isPresent());
-        out.writeInt(FormatLevel.NEWEST.number());
+public static ClusterJoin ask(String token, NodeAddress address, List<VolumeIdentity> volumes, Clock clock) throws IOException {
+Invitation invitation = Invitation.parse(token);
+try {
+return ask(invitation, address, volumes.stream().findFirst().map(VolumeIdentity::node), volumes, clock);
+} catch (RefusedCall e) {
+if (e.status() != RefusedCall.GONE) {
+throw e;
+}
+return ask(invitation, address, Optional.empty(), volumes, clock);
+}
+}
+
+/** Whether the cluster that issued the token has admitted this data directory already, so that a start resumes the join. */
+public static boolean isAdmitted(Path data, String token) throws IOException {
+try {
+return DataDirectory.isComplete(data) && MemberFile.read(data).isPresent() && Arrays.equals(Invitation.parse(token).authority(), NodeCertificates.open(MemberFile.certificates(data)).fingerprint());
+} catch (IllegalArgumentException _) {
+return false;
+}
+}
+
+private static ClusterJoin ask(Invitation invitation, NodeAddress address, Optional<NodeId> former, List<VolumeIdentity> volumes, Clock clock) throws IOException {
+NodeId node = former.orElseGet(() -> new NodeId(UUID.randomUUID()));
+var request = new JoinRequest(invitation.secret(), node, address, FormatLevel.NEWEST.number(), !volumes.isEmpty(), volumes);
         try (NodeClient client = NodeClient.unknown(invitation.node(), invitation.authority())) {
             DataInputStream granted = new DataInputStream(
                     new ByteArrayInputStream(
-                            client.call("POST", ClusterMembership.JOIN, asked.toByteArray(), TIMEOUT)));
+                            client.call("POST", ClusterMembership.JOIN, request.encode(), TIMEOUT)));
             ClusterId cluster = new ClusterId(UUID.fromString(granted.readUTF()));
             return new ClusterJoin(new NodeIdentity(FormatLevel.BASE.number(), cluster, node,
                     clock.instant().truncatedTo(ChronoUnit.SECONDS)), former.map(GroupMember::anew).orElse(""), address,

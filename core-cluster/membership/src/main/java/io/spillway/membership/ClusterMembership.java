@@ -1,12 +1,11 @@
 package io.spillway.membership;
 
-import java.io.ByteArrayInputStream;
+import java.nio.charset.StandardCharsets;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.directory.engine.DirectoryService;
 import java.io.ByteArrayOutputStream;
-import java.io.DataInputStream;
 import java.io.DataOutputStream;
-import java.io.EOFException;
 import java.io.IOException;
-import java.io.UTFDataFormatException;
 import java.net.ConnectException;
 import java.net.ServerSocket;
 import java.nio.file.Files;
@@ -18,7 +17,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
@@ -63,7 +61,7 @@ public final class ClusterMembership implements AutoCloseable {
     private static final Duration OTHER_SITE = Duration.ofMinutes(1);
     /** What the S3 port takes of another site, and where that wanted to go. */
     private static final int LARGEST_REQUEST = (16 << 20) + 1024;
-    private static final int LONGEST_QUESTION = 1024;
+    
 
     private final Path data;
     private final NodeIdentity identity;
@@ -120,7 +118,13 @@ public final class ClusterMembership implements AutoCloseable {
     }
 
     private void listen(NodeAddress address) throws IOException {
-        server = new NodeServer(address, certificates(), call -> service.get().serve(call));
+        server = new NodeServer(address, certificates(), call -> {
+if (call.path().equals(QuorumRecovery.RETIRED)) {
+call.answer(200, QuorumRecovery.tokens(data).getBytes(StandardCharsets.US_ASCII));
+} else {
+service.get().serve(call);
+}
+});
     }
 
     private NodeCertificates certificates() {
@@ -159,8 +163,11 @@ public final class ClusterMembership implements AutoCloseable {
         return GroupMember.of(identity.node(), address, certificates());
     }
 
-    /** Copies the directory from the others if this node still has to join them; called before it is opened. */
-    public void copyDirectory(Path directory) throws IOException {
+    /** Called before the directory is opened: copies it for a join, and keeps a node out that a recovery has left behind. */
+public void prepare(Path directory) throws IOException {
+if (membership.isPresent()) {
+QuorumRecovery.requireNotRetired(directory, membership.get().address(), certificates());
+}
         if (membership.isPresent() && !membership.get().joining().isEmpty() && !Files.exists(directory)) {
             LOG.info("copying the metadata of the cluster");
             DirectoryEngine.copy(directory, member().orElseThrow(),
@@ -172,7 +179,8 @@ public final class ClusterMembership implements AutoCloseable {
     public void enter(ClusterNode opened) throws IOException {
         cluster = opened;
         if (membership.isPresent()) {
-            serve(opened);
+            Revocations.update(opened.directory(), certificates());
+serve(opened);
             MemberFile known = membership.get();
             if (known.joining().isEmpty()) {
                 opened.directory().awaitOthers();
@@ -201,7 +209,12 @@ public final class ClusterMembership implements AutoCloseable {
             if (call.caller().isEmpty() && !call.path().equals(JOIN) && !call.path().equals(PeerProtocol.PATH)) {
                 throw new RefusedCall(RefusedCall.FORBIDDEN, "only nodes of this cluster are answered");
             }
-            switch (call.path()) {
+            // A removed node may still ask whether it is a member.
+if (call.caller().filter(certificates()::isRevoked).isPresent() && !call.path().equals(DirectoryService.MEMBER)) {
+throw new RefusedCall(RefusedCall.FORBIDDEN, "this node was removed from the cluster; shut it down");
+}
+call.caller().ifPresent(invitations::confirm);
+switch (call.path()) {
                 case JOIN -> takeIn(call);
                 case PeerProtocol.PATH -> admission.serve(call);
                 case FILES -> call.answer(200, files.read());
@@ -240,7 +253,8 @@ public final class ClusterMembership implements AutoCloseable {
         if (membership.isEmpty()) {
             found(address.or(() -> configured).orElseGet(NodeAddress::ofThisMachine));
         }
-        String name = "";
+        requireQuorum();
+String name = "";
         if (replaced.isPresent()) {
             name = memberOf(replaced.get()).name();
         }
@@ -258,7 +272,15 @@ public final class ClusterMembership implements AutoCloseable {
         admission = new PeerAdmission(this, invitations, secret, clock);
     }
 
-    private Peer memberOf(NodeId node) {
+    private void requireQuorum() {
+try {
+cluster().directory().awaitCurrent();
+} catch (ObjectStoreException.Unavailable e) {
+throw new IllegalArgumentException("too few nodes answer to change the cluster's membership; start another one, and try again." + " If most nodes are lost for good, stop this one and run: spillway cluster recover", e);
+}
+}
+
+private Peer memberOf(NodeId node) {
         return cluster().directory().members().stream()
                 .filter(member -> GroupMember.nodeOf(member.name()).equals(node)).findFirst()
                 .orElseThrow(() -> new IllegalArgumentException(
@@ -284,39 +306,25 @@ public final class ClusterMembership implements AutoCloseable {
 
     /** Lets a node in that has an invitation, and gives it what all nodes have. */
     private void takeIn(NodeCall call) throws IOException {
-        byte[] secret = new byte[16];
-        NodeId node;
-        NodeAddress address;
-        int newest;
-        boolean hasVolumes;
-        try (DataInputStream asked = new DataInputStream(
-                new ByteArrayInputStream(call.body().readNBytes(LONGEST_QUESTION)))) {
-            asked.readFully(secret);
-            node = new NodeId(UUID.fromString(asked.readUTF()));
-            address = NodeAddress.parse(asked.readUTF());
-            int oldest = asked.readInt();
-            hasVolumes = asked.readBoolean();
-            newest = asked.available() > 0 ? asked.readInt() : oldest;
-        } catch (EOFException | UTFDataFormatException | IllegalArgumentException e) {
-            throw new RefusedCall(RefusedCall.BAD, "this is not a valid join request");
-        }
+        JoinRequest request = JoinRequest.read(call.body());
         int level = cluster().directory().levels().current().number();
-        if (newest < level) {
-            throw new RefusedCall(RefusedCall.CONFLICT, "its release of Spillway reads up to format " + newest
+        if (request.newest() < level) {
+            throw new RefusedCall(RefusedCall.CONFLICT, "its release of Spillway reads up to format " + request.newest()
                     + ", and the cluster has format level " + level + "; install the cluster's release on it");
         }
-        String replaced = invitations.use(secret);
-        if (hasVolumes && (replaced.isEmpty() || !GroupMember.nodeOf(replaced).equals(node))) {
-            throw new RefusedCall(RefusedCall.CONFLICT, "its volumes are those of node " + node
-                    + ". If that is one of these nodes, make the invitation with: spillway cluster replace " + node
-                    + ". Else name empty folders as volumes, and make another invitation");
-        }
+        String replaced = invitations.replaced(request.secret(), request.address());
+Revocations.update(cluster().directory(), certificates());
+if (certificates().isRevoked(request.node())) {
+throw new RefusedCall(RefusedCall.GONE, "node " + request.node() + " was removed, and its id cannot be used again");
+}
+request.requireFreeVolumes(identity.cluster(), cluster(), replaced);
+invitations.claim(request.secret(), request.node(), request.address());
         ByteArrayOutputStream answer = new ByteArrayOutputStream();
         DataOutputStream out = new DataOutputStream(answer);
         out.writeUTF(identity.cluster().toString());
         out.writeUTF(MemberFile.text(cluster().directory().members().stream().map(GroupMember::addressOf).toList()));
         out.writeUTF(replaced);
-        for (byte[] part : List.of(certificates().forNode(node, address.host()), files.read())) {
+        for (byte[] part : List.of(certificates().forNode(request.node(), request.address().host()), files.read())) {
             out.writeInt(part.length);
             out.write(part);
         }
@@ -368,13 +376,13 @@ public final class ClusterMembership implements AutoCloseable {
             throw new IllegalArgumentException(
                     "this node is the leader; stop it, and ask another node to remove it");
         }
-        List<Peer> members = new ArrayList<>(cluster().directory().members());
-        members.remove(leaving);
-        if (!isCurrent()) {
-            throw new IllegalArgumentException(
-                    "too few nodes answer to change the cluster's membership; start another one, and try again");
-        }
-        cluster().directory().change(members);
+        requireQuorum();
+DirectoryEngine directory = cluster().directory();
+// It may have joined since the last update.
+Revocations.update(directory, certificates());
+List<Peer> members = directory.members();
+directory.change(members, members.stream().filter(member -> !member.name().equals(leaving.name())).toList());
+Revocations.update(directory, certificates());
     }
 
     /** Of files that another node has changed. */
@@ -503,7 +511,8 @@ public final class ClusterMembership implements AutoCloseable {
         if (known.isPresent()) {
             recordLevel();
             look();
-            departures.look(cluster(), identity.node());
+            Revocations.update(cluster().directory(), certificates());
+departures.look(cluster(), identity.node());
             if (round++ % ROUNDS_A_RENEWAL == 0) {
                 renewCertificate(known.get());
             }

@@ -44,7 +44,7 @@ final class Decommissioner {
 
     private static void leave(ClusterNode own, List<Peer> members, Peer member, NodeId node) {
         try {
-            own.directory().change(members.stream().filter(other -> !other.equals(member)).toList());
+            own.directory().change(members, members.stream().filter(other -> !other.equals(member)).toList());
             own.mark(node.toString(), Optional.empty());
             LOG.info("node {} is empty, and has left", node);
         } catch (IOException | ObjectStoreException e) {

@@ -1,5 +1,7 @@
 package io.spillway.membership;
 
+import io.spillway.cluster.api.name.NodeId;
+import io.spillway.cluster.link.NodeAddress;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -10,7 +12,7 @@ import java.util.stream.Stream;
 
 import io.spillway.cluster.link.RefusedCall;
 
-/** The invitations of this node that nobody has used. They are forgotten when it ends. */
+/** The invitations of this node that no node has used up. They are forgotten when it ends. */
 final class Invitations {
     private static final Duration GOOD_FOR = Duration.ofHours(1);
 
@@ -18,7 +20,9 @@ final class Invitations {
     private final Map<Invitation, Invited> open = new ConcurrentHashMap<>();
 
     /** @param replaced the member whose place the node takes; empty for none */
-    private record Invited(Instant until, String replaced) {}
+    private record Invited(Instant until, String replaced, Optional<Claim> claim) {}
+
+private record Claim(NodeId node, NodeAddress address) {}
 
     Invitations(InstantSource clock) {
         this.clock = clock;
@@ -26,7 +30,7 @@ final class Invitations {
 
     void add(Invitation invitation, String replaced) {
         open.values().removeIf(invited -> invited.until.isBefore(clock.instant()));
-        open.put(invitation, new Invited(clock.instant().plus(GOOD_FOR), replaced));
+        open.put(invitation, new Invited(clock.instant().plus(GOOD_FOR), replaced, Optional.empty()));
     }
 
     boolean isOpen(Invitation invitation) {
@@ -42,20 +46,25 @@ final class Invitations {
         return open.entrySet().stream().filter(entry -> entry.getValue().until.isAfter(clock.instant()));
     }
 
-    /**
-     * Uses one up.
-     *
-     * @return the member whose place the new node takes; empty for none
-     */
-    @SuppressWarnings("ModifyCollectionInEnhancedForLoop") // the map is concurrent
-    String use(byte[] secret) throws RefusedCall {
-        for (Map.Entry<Invitation, Invited> each : open.entrySet()) {
-            if (each.getKey().matches(secret) && each.getValue().until.isAfter(clock.instant())
-                    && open.remove(each.getKey()) != null) {
-                return each.getValue().replaced;
-            }
-        }
-        throw new RefusedCall(RefusedCall.FORBIDDEN,
-                "the invitation is wrong, used, or older than an hour; make a new one with: spillway cluster invite");
-    }
+/** Returns the member whose place the new node takes; empty for none. */
+String replaced(byte[] secret, NodeAddress from) throws RefusedCall {
+return find(secret, from).getValue().replaced;
+}
+
+/** Reserves an invitation for an address, which may ask again if the answer is lost. */
+synchronized void claim(byte[] secret, NodeId node, NodeAddress from) throws RefusedCall {
+open.computeIfPresent(find(secret, from).getKey(), (_, invited) -> new Invited(invited.until, invited.replaced, Optional.of(new Claim(node, from))));
+}
+
+/** Uses up the invitation of a node that has shown its certificate. */
+void confirm(NodeId node) {
+if (!open.isEmpty()) {
+open.values().removeIf(invited -> invited.claim.filter(claim -> claim.node.equals(node)).isPresent());
+}
+}
+
+private Map.Entry<Invitation, Invited> find(byte[] secret, NodeAddress from) throws RefusedCall {
+return unexpired().filter(entry -> entry.getKey().matches(secret) && entry.getValue().claim.map(claim -> claim.address.equals(from)).orElse(true)).findAny()
+.orElseThrow(() -> new RefusedCall(RefusedCall.FORBIDDEN, "the invitation is wrong, used, or older than an hour; make a new one with: spillway cluster invite"));
+}
 }

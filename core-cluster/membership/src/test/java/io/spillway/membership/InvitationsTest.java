@@ -1,5 +1,7 @@
 package io.spillway.membership;
 
+import io.spillway.cluster.api.name.NodeId;
+import java.util.UUID;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
@@ -12,7 +14,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 class InvitationsTest {
-    private Instant now = Instant.EPOCH;
+    private static final NodeAddress FROM = new NodeAddress("127.0.0.1", 9322);
+
+private Instant now = Instant.EPOCH;
     private final Invitations invitations = new Invitations(() -> now);
 
     private static Invitation fresh() {
@@ -20,7 +24,7 @@ class InvitationsTest {
     }
 
     private void assertRefused(byte[] secret) {
-        assertThatThrownBy(() -> invitations.use(secret)).isInstanceOf(RefusedCall.class)
+        assertThatThrownBy(() -> invitations.replaced(secret, FROM)).isInstanceOf(RefusedCall.class)
                 .hasMessageContaining("spillway cluster invite");
     }
 
@@ -31,7 +35,11 @@ class InvitationsTest {
 
         assertRefused(fresh().secret());
         assertRefused(new byte[0]);
-        assertThat(invitations.use(Invitation.parse(invitation.toString()).secret())).isEqualTo("the lost one");
+        NodeId node = new NodeId(UUID.randomUUID());
+invitations.claim(Invitation.parse(invitation.toString()).secret(), node, FROM);
+assertThat(invitations.replaced(invitation.secret(), FROM)).as("the answer was lost").isEqualTo("the lost one");
+assertThatThrownBy(() -> invitations.claim(invitation.secret(), node, FROM.log())).isInstanceOf(RefusedCall.class);
+invitations.confirm(node);
         assertRefused(invitation.secret());
     }
 

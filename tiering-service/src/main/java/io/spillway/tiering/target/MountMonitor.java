@@ -1,5 +1,7 @@
 package io.spillway.tiering.target;
 
+import io.spillway.tier.alarm.AlarmBook;
+import java.util.stream.Collectors;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
@@ -22,10 +24,12 @@ import org.slf4j.LoggerFactory;
 /**
  * Keeps leadership on a node that has mounted all folder targets, because tiering runs on the leader. Each node
  * records its number of missing mounts in the directory; the leader steps down for a node that misses fewer.
+ * An alarm stands while any node misses one.
  */
 public final class MountMonitor implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MountMonitor.class);
-    private static final String LACKS = "lacks-folders/";
+    private static final String ALARM = "folder targets";
+private static final String LACKS = "lacks-folders/";
     private static final Duration LOOK_EVERY = Duration.ofSeconds(5);
     /** Looks in a row before it gives way. If a share is gone for all nodes, they have told so by then. */
     private static final int SURE_AFTER = 3;
@@ -37,13 +41,15 @@ public final class MountMonitor implements AutoCloseable {
     private final DirectoryEngine directory;
     private final Conscience conscience;
     private final NodeId self;
+private final AlarmBook alarms;
     private final PeriodicTask monitor = PeriodicTask.of("mount-monitor", LOOK_EVERY, this::check);
     private @Nullable FutureTask<Long> reading;
     private int lacking;
     private int resting;
 
     public MountMonitor(TargetRecords records, TargetProviders providers, DirectoryEngine directory,
-            Conscience conscience, NodeId self) {
+            Conscience conscience, NodeId self, AlarmBook alarms) {
+this.alarms = alarms;
         this.records = records;
         this.providers = providers;
         this.directory = directory;
@@ -59,18 +65,22 @@ public final class MountMonitor implements AutoCloseable {
         try {
             if (conscience.nodes() > 1) {
                 look();
-            }
+} else {
+alarms.clear(ALARM);
+}
         } catch (ExecutionException | ObjectStoreException | RuntimeException e) {
             LOG.debug("the folders of targets are looked at again soon", e);
         }
     }
 
     private void look() throws ExecutionException, InterruptedException, ObjectStoreException {
-        long lacks = count(records.list().stream().filter(TargetProviders::isFolder).toList());
+        List<TargetRecord> folders = records.list().stream().filter(TargetProviders::isFolder).toList();
+long lacks = count(folders);
         if (lacks != toldBy(self)) {
             directory.texts().keep(LACKS + self, String.valueOf(lacks));
         }
-        lacking = lacks > 0 ? lacking + 1 : 0;
+        updateAlarm(folders);
+lacking = lacks > 0 ? lacking + 1 : 0;
         resting = Math.max(0, resting - 1);
         if (lacking < SURE_AFTER || resting > 0 || !directory.leads()) {
             return;
@@ -86,7 +96,20 @@ public final class MountMonitor implements AutoCloseable {
         }
     }
 
-    private long toldBy(NodeId node) {
+    private void updateAlarm(List<TargetRecord> folders) {
+List<String> nodes = directory.members().stream().filter(member -> {
+NodeId node = GroupMember.nodeOf(member.name());
+return conscience.reaches(node) && toldBy(node) > 0;
+}).map(member -> GroupMember.addressOf(member).toString()).sorted().toList();
+if (nodes.isEmpty() || folders.isEmpty()) {
+alarms.clear(ALARM);
+} else {
+alarms.raise(ALARM, "the folder of target %s is not mounted on %d of %d nodes (%s), which cannot read or move its objects. Mount it there".formatted(
+folders.stream().map(TargetRecord::name).collect(Collectors.joining(" or ")), nodes.size(), conscience.nodes(), String.join(", ", nodes)));
+}
+}
+
+private long toldBy(NodeId node) {
         return directory.texts().find(LACKS + node).map(Long::parseLong).orElse(0L);
     }
 

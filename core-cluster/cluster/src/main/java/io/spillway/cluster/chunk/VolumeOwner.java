@@ -1,19 +1,24 @@
 package io.spillway.cluster.chunk;
 
+import java.util.Set;
 import java.nio.file.Path;
 
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.name.VolumeId;
 
-/** Whose volumes a node opens: its own, of its own cluster. */
-public record VolumeOwner(ClusterId cluster, NodeId node) {
+/** Whose volumes a node opens: its own and those that it has adopted from lost nodes, of its own cluster. */
+public record VolumeOwner(ClusterId cluster, NodeId node, Set<VolumeId> adopted) {
+public VolumeOwner(ClusterId cluster, NodeId node) {
+this(cluster, node, Set.of());
+}
+
     void require(Path root, VolumeIdentity identity) throws ChunkException.VolumeRefused {
         if (!identity.cluster().equals(cluster)) {
             throw new ChunkException.VolumeRefused("the volume at " + root + " belongs to cluster " + identity.cluster()
                     + ", not to this one, " + cluster + "; configure this cluster's volumes");
         }
-        if (!identity.node().equals(node)) {
+        if (!identity.node().equals(node) && !adopted.contains(identity.volume())) {
             throw new ChunkException.VolumeRefused("the volume at " + root + " belongs to node " + identity.node()
                     + ", not to this one, " + node + "; configure this node's volumes");
         }

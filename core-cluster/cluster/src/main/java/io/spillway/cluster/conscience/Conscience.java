@@ -168,8 +168,19 @@ public final class Conscience {
         return !nodes.isEmpty() && !nodes.containsKey(node);
     }
 
-    /** Whether a copy can be counted on: its node and volume are there, or were a moment ago. */
-    public boolean isGood(ChunkReplica replica) {
+    /** A file with the node that has its volume now. Rows keep naming a lost node after another one has adopted its volume. */
+public ChunkReplica located(ChunkReplica file) {
+VolumeRecord record = volumes.get(file.volume());
+return record == null || record.volume.node().equals(file.node()) ? file : new ChunkReplica(file.chunk(), record.volume.node(), file.volume(), file.fragment());
+}
+
+public List<ChunkReplica> located(List<ChunkReplica> files) {
+return files.stream().map(this::located).toList();
+}
+
+/** Whether a copy can be counted on: its node and volume are there, or were a moment ago. */
+    public boolean isGood(ChunkReplica stored) {
+ChunkReplica replica = located(stored);
         OtherNode node = nodes.get(replica.node());
         return replica.isMade() && !isGone(replica.node()) && (node == null || !node.isAway)
                 && !(mark(replica.volume()).orElse(null) instanceof Mark.Lost) && !failed.contains(replica.volume())
@@ -177,7 +188,8 @@ public final class Conscience {
     }
 
     /** Whether a copy that is not good may be so again: its node is only away, or its disk has failed or is absent. */
-    public boolean mayReturn(ChunkReplica replica) {
+    public boolean mayReturn(ChunkReplica stored) {
+ChunkReplica replica = located(stored);
         OtherNode node = nodes.get(replica.node());
         NodeFacts facts = node == null ? self : node.facts.orElse(NodeFacts.NOTHING);
         return replica.isMade() && !isGone(replica.node()) && !isLost(replica.volume())
@@ -197,7 +209,7 @@ public final class Conscience {
 
     /** Whether a copy is to go elsewhere, though it is good. */
     public boolean isLeaving(ChunkReplica replica) {
-        return Stream.of(mark(replica.volume()), mark(replica.node())).flatMap(Optional::stream)
+        return Stream.of(mark(replica.volume()), mark(located(replica).node())).flatMap(Optional::stream)
                 .anyMatch(Mark.Draining.class::isInstance);
     }
 

@@ -84,8 +84,11 @@ public final class DataDirectory implements AutoCloseable {
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
         DirectoryLock lock = DirectoryLock.take(path.resolve(LOCK));
         try {
-            return new DataDirectory(path, lock, identityOf(path));
-        } catch (DataDirectoryException e) {
+            Optional<NodeIdentity> identity = identityOf(path);
+// A killed process has left its addresses.
+RunFile.remove(path);
+return new DataDirectory(path, lock, identity);
+} catch (DataDirectoryException | IOException e) {
             lock.close();
             throw e;
         }
@@ -101,7 +104,12 @@ public final class DataDirectory implements AutoCloseable {
         return Files.exists(path.resolve(IDENTITY));
     }
 
-    public Path path() {
+    /** The other process that last claimed the folder, if it is still running. */
+public static Optional<Long> claimant(Path path) {
+return DirectoryLock.lastHolder(path.resolve(LOCK));
+}
+
+public Path path() {
         return path;
     }
 

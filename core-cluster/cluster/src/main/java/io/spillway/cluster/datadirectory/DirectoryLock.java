@@ -1,5 +1,7 @@
 package io.spillway.cluster.datadirectory;
 
+import java.util.Optional;
+import java.time.Instant;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -39,7 +41,18 @@ final class DirectoryLock implements AutoCloseable {
         }
     }
 
-    private static boolean lock(FileChannel channel) throws IOException {
+    /** It does not try the lock, which could fail a start. A process that began after the file was written only has the same id. */
+static Optional<Long> lastHolder(Path file) {
+try {
+Instant written = Files.getLastModifiedTime(file).toInstant();
+return ProcessHandle.of(Long.parseLong(Files.readString(file).strip())).filter(process -> !process.equals(ProcessHandle.current()))
+.filter(process -> process.info().startInstant().filter(written::isAfter).isPresent()).map(ProcessHandle::pid);
+} catch (IOException | NumberFormatException _) {
+return Optional.empty();
+}
+}
+
+private static boolean lock(FileChannel channel) throws IOException {
         try {
             FileLock lock = channel.tryLock();
             return lock != null;

@@ -1,5 +1,13 @@
 package io.spillway.cluster.link;
 
+import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
+import java.util.Set;
+import javax.crypto.spec.SecretKeySpec;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
+import java.security.interfaces.ECPrivateKey;
+import javax.crypto.Mac;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -56,6 +64,7 @@ public final class NodeCertificates {
 
     private final Path file;
     private volatile Keys keys;
+private volatile Set<NodeId> revoked = Set.of();
 
     private record Keys(X509ExtendedKeyManager own, X509ExtendedTrustManager trusted, X509Certificate authority,
             X509Certificate node) {}
@@ -126,7 +135,35 @@ public final class NodeCertificates {
         return true;
     }
 
-    /** Until when this node's certificate is good. */
+    /** Sets the nodes whose certificates no longer count. */
+public void revoke(Set<NodeId> nodes) {
+revoked = Set.copyOf(nodes);
+}
+
+public boolean isRevoked(NodeId node) {
+return revoked.contains(node);
+}
+
+public boolean isRevoked(SSLSession session) {
+try {
+return !revoked.isEmpty() && nodeOf(session.getPeerCertificates()).filter(revoked::contains).isPresent();
+} catch (SSLPeerUnverifiedException _) {
+return true;
+}
+}
+
+/** A value that only holders of the authority's key can compute. Publishing it declares the authority retired. */
+public String retirementToken() throws IOException {
+try {
+Mac mac = Mac.getInstance("HmacSHA256");
+mac.init(new SecretKeySpec(((ECPrivateKey) load(file).getKey(AUTHORITY, PASSWORD.toCharArray())).getS().toByteArray(), mac.getAlgorithm()));
+return HexFormat.of().formatHex(mac.doFinal("retired".getBytes(StandardCharsets.US_ASCII)));
+} catch (GeneralSecurityException e) {
+throw unusable(file, e);
+}
+}
+
+/** Until when this node's certificate is good. */
     public Instant expires() {
         return keys.node.getNotAfter().toInstant();
     }

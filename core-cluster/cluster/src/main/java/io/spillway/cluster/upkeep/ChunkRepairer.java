@@ -120,7 +120,7 @@ final class ChunkRepairer {
                         RepairGoal.digest(goal.copies()), old.provenance()));
                 // Balancing is the only caller that avoids volumes, and it must not cost redundancy.
                 plan = planner.plan(goal, Optional.of(name)).filter(next -> goal.avoided().isEmpty()
-                        || Redundancy.of(next.files()).nodes() >= Redundancy.of(goal.good()).nodes());
+                        || Redundancy.of(planner.conscience().located(next.files())).nodes() >= Redundancy.of(planner.conscience().located(goal.good())).nodes());
             }
         }
 

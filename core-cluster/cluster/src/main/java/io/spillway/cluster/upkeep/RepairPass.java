@@ -14,7 +14,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 
 import io.spillway.cluster.api.change.ContainerRef;
-import io.spillway.cluster.api.location.Location.ChunkReplica;
 import io.spillway.cluster.api.location.Redundancy;
 import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.object.ObjectStoreException;
@@ -128,7 +127,7 @@ final class RepairPass implements Job.Visitor, AutoCloseable {
         job.count(Repair.OBJECT_BYTES, sign * holding.objectBytes());
         if (holding.anyFile().isMade()) {
             job.count(Repair.held(holding.volume()), sign * holding.chunks());
-            job.count(Repair.at(holding.node()), sign * holding.chunks());
+            job.count(Repair.at(conscience.located(holding.anyFile()).node()), sign * holding.chunks());
             job.count(Repair.STORED_BYTES, sign * holding.bytes());
         }
         total(holding.shape().redundancy(), sign * holding.metachunks(), sign * holding.objectBytes());
@@ -155,6 +154,8 @@ final class RepairPass implements Job.Visitor, AutoCloseable {
         }
         RepairGoal goal = planner.goal(copies, least);
         if (planner.isMet(goal)) {
+// Its row overstates the redundancy if a volume has moved to another node.
+count(goal);
             return;
         }
         if (!goal.isReadable() || !isOurs(goal)) {
@@ -171,7 +172,7 @@ final class RepairPass implements Job.Visitor, AutoCloseable {
     private void count(RepairGoal goal) {
         Copies row = goal.copies();
         total(Redundancy.of(row.replicas()), -1, -row.length());
-        total(Redundancy.of(goal.good()), 1, row.length());
+        total(Redundancy.of(conscience.located(goal.good())), 1, row.length());
         if (goal.isReadable()) {
             job.count(goal.urgency() == RepairGoal.NOT_URGENT ? Repair.LEAVING : Repair.WAITING,
                     planner.isMet(goal) ? 0 : 1);
@@ -184,7 +185,7 @@ final class RepairPass implements Job.Visitor, AutoCloseable {
 
     /** The nodes that have a good file draw lots for each metachunk, so that they share the work. */
     private boolean isOurs(RepairGoal goal) {
-        return goal.good().stream().filter(conscience::isReadable).map(ChunkReplica::node)
+        return goal.good().stream().filter(conscience::isReadable).map(file -> conscience.located(file).node())
                 .min(Comparator.comparingLong(node -> lot(node, goal.copies()))).filter(conscience::isThisNode)
                 .isPresent();
     }

@@ -92,7 +92,8 @@ record RepairPlanner(DirectoryEngine directory, Conscience conscience, StoragePo
                 .filter(volume -> !policy.orElse(ANYWHERE).allows(volume.slots())).isPresent()) {
             return Need.MOVE;
         }
-        return policy.flatMap(StoragePolicy::spread).isPresent() ? Need.CHECK : Need.NOTHING;
+        boolean adopted = !conscience.located(holding.anyFile()).node().equals(holding.node());
+return adopted || policy.flatMap(StoragePolicy::spread).isPresent() ? Need.CHECK : Need.NOTHING;
     }
 
     /**

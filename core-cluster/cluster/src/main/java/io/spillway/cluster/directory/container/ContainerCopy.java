@@ -1,5 +1,6 @@
 package io.spillway.cluster.directory.container;
 
+import io.spillway.cluster.directory.sqlite.LoggedFile;
 import java.io.IOException;
 import java.nio.file.Path;
 
@@ -18,8 +19,8 @@ final class ContainerCopy {
     private ContainerCopy() {}
 
     /** Writes a consistent copy, synced, to a path where nothing is. Writers and readers of the file go on. */
-    static void write(Path file, Path copy, long most) {
-        while (!tryWrite(file, copy, most)) {
+    static void write(LoggedFile file, Path copy, long most) {
+        while (!file.scan(() -> true, beside -> tryWrite(beside, copy, most))) {
             // At most once for each level.
             delete(copy);
         }
@@ -36,8 +37,7 @@ final class ContainerCopy {
     }
 
     /** Answers false if the file was migrated meanwhile, so that the copy has the wrong tables. */
-    private static boolean tryWrite(Path file, Path copy, long most) {
-        try (Database beside = Database.open(file, ContainerSchema.FORMAT)) {
+    private static boolean tryWrite(Database beside, Path copy, long most) {
             FormatLevel level = ContainerSchema.FORMAT.levelOf(beside);
             Database.create(copy, ContainerSchema.FORMAT, made -> ContainerSchema.FORMAT.migrate(made, level));
             beside.update("ATTACH ? AS copy", copy.toString());
@@ -64,6 +64,5 @@ final class ContainerCopy {
             }
             beside.update("COMMIT");
             return true;
-        }
     }
 }

@@ -185,7 +185,7 @@ public final class ContainerFile implements AutoCloseable {
      * @param most bytes that it may take; one that needs more ends as if the disk were full
      */
     public void copyTo(Path copy, long most) {
-        ContainerCopy.write(file.path(), copy, most);
+        ContainerCopy.write(file, copy, most);
     }
 
     /** The last change that a closed file holds. */
@@ -215,7 +215,24 @@ public final class ContainerFile implements AutoCloseable {
         return file.read(database -> reads.apply(new ContainerReads(database, versioning)));
     }
 
-    @Override
+    /** Runs a read of all rows on one committed state, without taking a connection from clients. */
+public <T> T scan(Function<ContainerReads, T> reads) {
+return file.scan(() -> true, database -> {
+database.update("BEGIN");
+return reads.apply(new ContainerReads(database, versioning));
+});
+}
+
+/** The last entry that changed this file. Replicas with the same one have the same rows. */
+public long appliedIndex() {
+return file.read(Header::load).applied.index();
+}
+
+public ContainerWork work() {
+return file.read(database -> work(database, Header.load(database), deadlines.isPresent()));
+}
+
+@Override
     public void close() {
         file.close();
     }

@@ -1,168 +1,196 @@
 package io.spillway.cluster.directory.engine;
 
-import java.io.BufferedOutputStream;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
-import java.io.EOFException;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import io.spillway.cluster.link.RefusedCall;
+import java.nio.ByteBuffer;
+import java.util.Set;
+import java.util.Optional;
+import io.spillway.cluster.directory.group.WorkIndex;
+import io.spillway.cluster.link.NodeClient;
+import java.nio.charset.StandardCharsets;
+import java.util.HashSet;
+import io.spillway.cluster.directory.container.ContainerFiles;
+import io.spillway.cluster.directory.container.ContainerFile;
+import java.util.OptionalLong;
+import java.time.Duration;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
-
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.directory.raft.LogPosition;
 import io.spillway.cluster.directory.raft.ReplicatedLog;
 import io.spillway.cluster.directory.sqlite.DamagedFileException;
 import io.spillway.cluster.directory.sqlite.Database;
-import io.spillway.cluster.directory.sqlite.LoggedFile;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * All files of the directory on their way to another member. Each is as of some moment after the position that comes first, while
- * others write. That is what a crash leaves too: the log is applied behind the position, and each file passes over what it has.
+ * Copies the directory from other members, file by file, into a staging folder, and then puts that in its place.
  *
- * <pre>
- *   format (int)  term, index (long)  { name (UTF)  length (long)  bytes }...  "" (UTF)
- * </pre>
+ * <p>Each file is as of some moment after the copy's base position. A crash leaves the same: the log is applied from
+ * there, and each file skips what it has. An interrupted copy resumes after its last complete file while the leader
+ * keeps the log since the base. Otherwise it takes a new base, and fetches only the files that have changed.
  */
 final class DirectoryCopy {
-    private static final Logger LOG = LoggerFactory.getLogger(DirectoryCopy.class);
-    private static final int FORMAT = 1;
-    private static final int BUFFER = 64 << 10;
-    private static final String RAFT = "raft";
-    private static final String RESTORED = "restored";
-    static final String WHOLE = "copied";
+static final String WHOLE = "copied";
 
-    private DirectoryCopy() {}
+private static final Logger LOG = LoggerFactory.getLogger(DirectoryCopy.class);
+private static final String RAFT = "raft";
+private static final String CHECKPOINT = "checkpoint";
+private static final Duration REPORT_EVERY = Duration.ofSeconds(30);
 
-    /** Sends everything. Nothing may be dropped or purged meanwhile. */
-    static void send(Path folder, GroupFiles files, LogPosition applied, OutputStream to) throws IOException {
-        Path scratch = folder.resolve("copying");
-        delete(scratch);
-        Files.createDirectories(scratch);
-        DataOutputStream out = new DataOutputStream(new BufferedOutputStream(to, BUFFER));
-        out.writeInt(FORMAT);
-        out.writeLong(applied.term());
-        out.writeLong(applied.index());
-        // The index first: a container that it lists has a file by now, and one that it does not is made by the log.
-        send(files.index().logged(), "group.db", scratch, out);
-        for (ContainerRef ref : files.containers().refs()) {
-            try {
-                files.containers().use(ref, file -> {
-                    sendUnchecked(file.logged(), name(ref), scratch, out);
-                    return true;
-                });
-            } catch (DamagedFileException e) {
-                LOG.warn("bucket {} is damaged here and not copied: {}", ref, e.getMessage());
-            }
-        }
-        send(files.namespace().logged(), "directory.db", scratch, out);
-        if (Files.exists(folder.resolve(RESTORED))) {
-            write(folder.resolve(RESTORED), RESTORED, out);
-        }
-        out.writeUTF("");
-        out.flush();
-        delete(scratch);
-    }
+private final CopySources sources;
+private final Path folder;
+private final Path staging;
 
-    private static String name(ContainerRef ref) {
-        return "containers/" + ref.value().substring(0, 2) + "/" + ref.value() + ".db";
-    }
+/** @param folder of a directory that is closed, or not there yet */
+DirectoryCopy(CopySources sources, Path folder) {
+this.sources = sources;
+this.folder = folder;
+this.staging = staging(folder);
+}
 
-    private static void sendUnchecked(LoggedFile file, String name, Path scratch, DataOutputStream out) {
-        try {
-            send(file, name, scratch, out);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
+/** The work index and all buckets up to {@code done} have reached the base. Losing this file only costs time. */
+private record Checkpoint(LogPosition base, String done) {
+private static final Pattern TEXT = Pattern.compile("(\\d+) (-?\\d+) (\\w*)\n");
 
-    private static void send(LoggedFile file, String name, Path scratch, DataOutputStream out) throws IOException {
-        Path copy = scratch.resolve("copy.db");
-        file.copyTo(copy);
-        write(copy, name, out);
-        Files.delete(copy);
-    }
+static Optional<Checkpoint> read(Path file) throws IOException {
+return Optional.of(TEXT.matcher(Files.exists(file) ? Files.readString(file, StandardCharsets.ISO_8859_1) : "")).filter(Matcher::matches)
+.map(text -> new Checkpoint(new LogPosition(Long.parseLong(text.group(1)), Long.parseLong(text.group(2))), text.group(3)));
+}
 
-    private static void write(Path copy, String name, DataOutputStream out) throws IOException {
-        out.writeUTF(name);
-        out.writeLong(Files.size(copy));
-        Files.copy(copy, out);
-    }
+void write(Path file) throws IOException {
+Files.writeString(file, base.term() + " " + base.index() + " " + done + "\n");
+}
+}
 
-    /** Sends one container's file alone. */
-    static void sendOne(Path folder, GroupFiles files, ContainerRef ref, OutputStream to) throws IOException {
-        Path copy = folder.resolve("copying-" + ref + ".db");
-        Files.deleteIfExists(copy);
-        try {
-            files.containers().use(ref, file -> {
-                file.logged().copyTo(copy);
-                return true;
-            });
-            Files.copy(copy, to);
-        } finally {
-            Files.deleteIfExists(copy);
-        }
-    }
+/** @param durable the leader has every later entry, and the files of buckets that were dropped later */
+private record LeaderLog(LogPosition applied, long durable) {}
 
-    /**
-     * Puts a copy in the place of a directory that is closed, or not there yet. What the old one knows of votes stays. If it is cut
-     * short, the old one stays as it was.
-     */
-    static void receive(InputStream from, Path folder) throws IOException {
-        Path fresh = folder.resolveSibling(folder.getFileName() + "-copy");
-        delete(fresh);
-        Files.createDirectories(fresh.resolve("containers"));
-        DataInputStream in = new DataInputStream(from);
-        int format = in.readInt();
-        if (format != FORMAT) {
-            throw new IOException("the other node sends format " + format + " and this one reads " + FORMAT
-                    + "; run the same release on both");
-        }
-        LogPosition applied = new LogPosition(in.readLong(), in.readLong());
-        for (String name = in.readUTF(); !name.isEmpty(); name = in.readUTF()) {
-            Path file = fresh.resolve(name).normalize();
-            if (!file.startsWith(fresh)) {
-                throw new IOException("the other node names a file outside the directory: " + name);
-            }
-            take(in, file);
-        }
-        if (Files.exists(folder.resolve(RAFT))) {
-            copyTree(folder.resolve(RAFT), fresh.resolve(RAFT));
-        }
-        ReplicatedLog.beginBehind(fresh.resolve(RAFT), applied);
-        syncTree(fresh);
-        // Last: after a power cut, it says that everything else is on the disk.
-        Files.writeString(fresh.resolve(WHOLE), "");
-        Database.syncFolderOf(fresh.resolve(WHOLE));
-        finish(folder);
-    }
+static Path staging(Path folder) {
+return folder.resolveSibling(folder.getFileName() + "-copy");
+}
 
-    private static void take(DataInputStream in, Path file) throws IOException {
-        Files.createDirectories(file.getParent());
-        byte[] buffer = new byte[BUFFER];
-        try (OutputStream out = Files.newOutputStream(file)) {
-            for (long left = in.readLong(); left > 0;) {
-                int read = in.read(buffer, 0, (int) Math.min(buffer.length, left));
-                if (read < 0) {
-                    throw new EOFException("the metadata transfer was interrupted");
-                }
-                out.write(buffer, 0, read);
-                left -= read;
-            }
-        }
-    }
+/** The old directory stays as it is until the copy is complete. */
+void run() throws IOException {
+finish(folder);
+sources.lease();
+try {
+install(folder, fetchAll());
+} catch (RefusedCall e) {
+if (e.status() != RefusedCall.NOT_FOUND) {
+throw e;
+}
+try (NodeClient.Answer copy = sources.askLeader(DirectoryService.COPY)) {
+Format23Copy.receive(copy.body(), folder);
+}
+}
+}
+
+private LogPosition fetchAll() throws IOException {
+LeaderLog leader = leaderLog();
+Optional<Checkpoint> resumed = Checkpoint.read(staging.resolve(CHECKPOINT)).filter(last -> last.base.index() >= leader.durable);
+Checkpoint from = resumed.orElse(new Checkpoint(leader.applied, ""));
+long base = from.base.index();
+if (resumed.isEmpty() || !Files.exists(staging.resolve(FileTransfer.INDEX))) {
+sources.fetch(FileTransfer.INDEX, base, OptionalLong.empty(), staging.resolve(FileTransfer.INDEX));
+from.write(staging.resolve(CHECKPOINT));
+}
+fetchBuckets(from);
+sources.fetch(FileTransfer.NAMESPACE, base, OptionalLong.empty(), staging.resolve(FileTransfer.NAMESPACE));
+boolean _ = fetchIfPresent(FileTransfer.RESTORED, base, OptionalLong.empty(), staging.resolve(FileTransfer.RESTORED));
+if (leaderLog().durable > base) {
+throw new IOException("the leader has not kept the Raft log since the copy began; if this repeats, give it more disk space or heap");
+}
+return from.base;
+}
+
+private LeaderLog leaderLog() throws IOException {
+try (NodeClient.Answer answer = sources.askLeader(DirectoryService.POSITION + "?name=" + sources.holder())) {
+ByteBuffer numbers = ByteBuffer.wrap(answer.body().readAllBytes());
+return new LeaderLog(new LogPosition(numbers.getLong(), numbers.getLong()), numbers.getLong());
+}
+}
+
+/** The log creates the buckets that the work index does not list yet. */
+private void fetchBuckets(Checkpoint from) throws IOException {
+List<ContainerRef> buckets;
+try (WorkIndex index = WorkIndex.open(staging.resolve(FileTransfer.INDEX), false)) {
+buckets = index.made();
+}
+Path containers = Files.createDirectories(staging.resolve("containers"));
+Set<Path> current = new HashSet<>();
+long reported = System.nanoTime();
+for (ContainerRef ref : buckets) {
+Path file = ContainerFiles.pathOf(containers, ref);
+if (ref.value().compareTo(from.done) <= 0 && Files.exists(file)) {
+current.add(file);
+} else if (fetchIfPresent(ref.value(), from.base.index(), appliedIndex(file, ref), file)) {
+current.add(file);
+new Checkpoint(from.base, ref.value()).write(staging.resolve(CHECKPOINT));
+sources.progressed();
+} else {
+LOG.warn("No reachable node has an intact file of bucket {}; continuing without it", ref);
+}
+if (System.nanoTime() - reported > REPORT_EVERY.toNanos()) {
+reported = System.nanoTime();
+LOG.info("Copied the metadata of {} of {} buckets", current.size(), buckets.size());
+}
+}
+try (Stream<Path> files = Files.walk(containers)) {
+for (Path leftover : files.filter(file -> Files.isRegularFile(file) && !current.contains(file)).toList()) {
+Files.delete(leftover);
+}
+}
+}
+
+private static OptionalLong appliedIndex(Path file, ContainerRef ref) {
+try (ContainerFile earlier = ContainerFile.open(file, ref)) {
+return OptionalLong.of(earlier.appliedIndex());
+} catch (DamagedFileException _) {
+return OptionalLong.empty();
+}
+}
+
+private boolean fetchIfPresent(String name, long base, OptionalLong have, Path file) throws IOException {
+try {
+sources.fetch(name, base, have, file);
+return true;
+} catch (RefusedCall e) {
+if (e.status() != RefusedCall.GONE) {
+throw e;
+}
+if (Files.deleteIfExists(file)) {
+Database.syncFolderOf(file);
+}
+return false;
+}
+}
+
+/** Replaces the directory by the staged files. The member's last vote stays. */
+static void install(Path folder, LogPosition base) throws IOException {
+Path staging = staging(folder);
+delete(staging.resolve(RAFT));
+if (Files.exists(folder.resolve(RAFT))) {
+copyTree(folder.resolve(RAFT), staging.resolve(RAFT));
+}
+ReplicatedLog.beginBehind(staging.resolve(RAFT), base);
+syncTree(staging);
+Files.deleteIfExists(staging.resolve(CHECKPOINT));
+// Last: after a power cut, it says that everything else is on the disk.
+Files.writeString(staging.resolve(WHOLE), "");
+Database.syncFolderOf(staging.resolve(WHOLE));
+finish(folder);
+}
 
     /** Puts a whole copy in its place, also one that a crash has left beside it. */
     static void finish(Path folder) throws IOException {
-        Path fresh = folder.resolveSibling(folder.getFileName() + "-copy");
+        Path fresh = staging(folder);
         Path former = folder.resolveSibling(folder.getFileName() + "-former");
         if (Files.exists(fresh.resolve(WHOLE))) {
             if (Files.exists(folder)) {
@@ -173,7 +201,7 @@ final class DirectoryCopy {
             Database.syncFolderOf(folder);
             Files.delete(folder.resolve(WHOLE));
         }
-        delete(fresh);
+delete(folder.resolve(FileTransfer.SCRATCH));
         delete(former);
     }
 

@@ -136,7 +136,8 @@ public final class DirectoryEngine implements Directory, AutoCloseable {
      */
     public static void copy(Path folder, GroupMember joining, List<NodeAddress> members) throws IOException {
         try (OtherMembers others = new OtherMembers(joining)) {
-            DirectoryGroup.fetch(others, members, folder);
+            CopySources sources = new CopySources(others, members, () -> true);
+sources.retry("Copying the metadata", () -> new DirectoryCopy(sources, folder).run());
         }
     }
 
@@ -186,7 +187,7 @@ public final class DirectoryEngine implements Directory, AutoCloseable {
 
     /** The same for many, by their owners. */
     public Map<String, ObjectKey> keysOf(ContainerRef container, Set<String> owners) throws ObjectStoreException {
-        return group.read(container, reads -> reads.keysOf(owners));
+        return group.use(container, file -> file.scan(reads -> reads.keysOf(owners)));
     }
 
     /** It changes whenever a rule has given objects another storage policy, so that their chunk files have to move. */
@@ -244,9 +245,9 @@ public final class DirectoryEngine implements Directory, AutoCloseable {
         group.handOver(member -> suits.test(GroupMember.nodeOf(member.name())));
     }
 
-    /** Changes who the members are; only the one that leads can. */
-    public void change(List<ReplicatedLog.Peer> members) throws IOException {
-        group.change(members);
+    /** Changes the members, unless they are no longer the expected ones. Only the leader can. */
+public void change(List<ReplicatedLog.Peer> expected, List<ReplicatedLog.Peer> members) throws IOException {
+group.log().change(expected, members);
     }
 
     @Override
@@ -462,7 +463,7 @@ public final class DirectoryEngine implements Directory, AutoCloseable {
 
     /** Counts a bucket's objects one by one, corrects its figures, and answers by how much they were wrong. */
     public Usage recount(ContainerRef container) throws ObjectStoreException {
-        Usage missing = group.read(container, ContainerReads::miscount);
+        Usage missing = group.use(container, file -> file.scan(ContainerReads::miscount));
         if (!missing.equals(Usage.NONE)) {
             Outcome.Applied _ = group.propose(new CorrectUsage(container, missing)).applied();
         }

@@ -42,7 +42,6 @@ import io.spillway.cluster.directory.raft.ReplicatedLog.Peer;
 import io.spillway.cluster.directory.sqlite.DamagedFileException;
 import io.spillway.cluster.directory.sqlite.VolumeFailedException;
 import io.spillway.cluster.link.NodeAddress;
-import io.spillway.cluster.link.NodeClient;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -63,9 +62,7 @@ final class DirectoryGroup implements AutoCloseable {
     private static final Duration ATTEMPT = Duration.ofSeconds(3);
     private static final Duration CATCHING_UP = Duration.ofSeconds(5);
     private static final Duration START_LIMIT = Duration.ofMinutes(10);
-    /** A member that has copied the files starts and asks for what came meanwhile in less. */
-    private static final Duration COPY_USED = Duration.ofMinutes(2);
-    private static final Duration COPYING = Duration.ofMinutes(1);
+    
     /** More than there are ever changes between two copies. */
     private static final long MANY = 1L << 40;
     private static final Duration BETWEEN_REPAIRS = Duration.ofSeconds(1);
@@ -125,7 +122,14 @@ final class DirectoryGroup implements AutoCloseable {
     private Running start() throws IOException {
         GroupFiles files = files(settings, clock);
         try {
-            GroupApplier applier = new GroupApplier(files, room, repairs);
+            if (others.isPresent()) {
+// A member can be replaced without loss, so it does not serve from a file that may fail later.
+boolean _ = files.namespace().logged().read(file -> {
+file.requireIntegrity();
+return true;
+});
+}
+GroupApplier applier = new GroupApplier(files, room, repairs);
             ReplicatedLog log = ReplicatedLog.open(settings.folder().resolve("raft"), settings.log(), applier,
                     others.<Membership>map(all -> all.self().membership()).orElseGet(Membership.Alone::new),
                     this::fallenBehind);
@@ -164,7 +168,15 @@ final class DirectoryGroup implements AutoCloseable {
         return running.applier;
     }
 
-    DirectoryRoom room() {
+    ReplicatedLog log() {
+return running.log;
+}
+
+Flusher flusher() {
+return running.flusher;
+}
+
+DirectoryRoom room() {
         return room;
     }
 
@@ -215,10 +227,6 @@ final class DirectoryGroup implements AutoCloseable {
 
     void handOver(Predicate<ReplicatedLog.Peer> suits) {
         running.log.handOver(suits);
-    }
-
-    void change(List<Peer> members) throws IOException {
-        running.log.change(members);
     }
 
     /** In order of time, so that those of one entry stand together in the index by which repeats are found. */
@@ -348,13 +356,19 @@ final class DirectoryGroup implements AutoCloseable {
     void awaitOthers() throws IOException {
         long end = System.nanoTime() + START_LIMIT.toNanos();
         while (true) {
-            try {
-                awaitCurrent();
-                return;
-            } catch (ObjectStoreException.Unavailable e) {
+long before = appliedIndex();
+try {
+awaitCurrent();
+discardUnfinishedCopy();
+return;
+} catch (ObjectStoreException.Unavailable e) {
+if (!closed.get() && (copying.get() || appliedIndex() > before)) {
+end = System.nanoTime() + START_LIMIT.toNanos();
+continue;
+}
                 if (System.nanoTime() - end > 0) {
                     throw new IOException("this node has not reached a quorum of the nodes in "
-                            + START_LIMIT.toMinutes() + " minutes; start them", e);
+                            + START_LIMIT.toMinutes() + " minutes; start them. If most are lost for good, run: spillway cluster recover", e);
                 }
                 if (others.isPresent() && others.get().isRemoved(running.log)) {
                     throw new IOException(
@@ -362,14 +376,18 @@ final class DirectoryGroup implements AutoCloseable {
                                     + " empty its data directory and join again; \"spillway cluster invite\" on another node tells how",
                             e);
                 }
-                LOG.info("waiting for a quorum of the nodes ({})",
+                LOG.info("waiting for a quorum of the nodes ({}). If most are lost for good, stop this node and run: spillway cluster recover",
                         Optional.ofNullable(e.getCause()).map(Throwable::getCause).map(Throwable::toString)
                                 .orElse("no answer yet"));
             }
         }
     }
 
-    /** Waits until an entry has been applied here. */
+    private synchronized void discardUnfinishedCopy() throws IOException {
+DirectoryCopy.delete(DirectoryCopy.staging(settings.folder()));
+}
+
+/** Waits until an entry has been applied here. */
     boolean awaitApplied(long index, Duration patience) {
         try {
             running.applier.awaitBehind(index - 1, patience);
@@ -378,19 +396,6 @@ final class DirectoryGroup implements AutoCloseable {
             Thread.currentThread().interrupt();
             return false;
         }
-    }
-
-    /** Keeps the log and all files for somebody who copies them. */
-    record Held(Flusher flusher, LogPosition applied) implements AutoCloseable {
-        @Override
-        public void close() {
-            flusher.release(COPY_USED);
-        }
-    }
-
-    Held hold() {
-        Flusher flusher = running.flusher;
-        return new Held(flusher, flusher.hold());
     }
 
     /**
@@ -440,7 +445,8 @@ final class DirectoryGroup implements AutoCloseable {
         }
         while (!closed.get()) {
             try {
-                fetch(others.orElseThrow(), knownMembers(), settings.folder());
+                CopySources sources = sources(knownMembers());
+new DirectoryCopy(sources, settings.folder()).run();
                 // From here on it may fall behind anew.
                 copying.set(false);
                 running = start();
@@ -451,6 +457,10 @@ final class DirectoryGroup implements AutoCloseable {
                     running.files.close();
                 }
                 LOG.info("the metadata copy is complete; this node resumes");
+if (isCurrent()) {
+// Otherwise the lease expires; the others keep their log while this member advances.
+sources.release();
+}
                 return;
             } catch (IOException | RuntimeException e) {
                 LOG.warn("the metadata cannot be copied now; retrying: {}", e.getMessage());
@@ -467,23 +477,30 @@ final class DirectoryGroup implements AutoCloseable {
         return known.isEmpty() ? joined : known.stream().map(GroupMember::addressOf).toList();
     }
 
-    /** Copies the directory of the member that leads to a folder where none is open. */
-    static void fetch(OtherMembers others, List<NodeAddress> members, Path folder) throws IOException {
-        try (NodeClient.Answer copy = others.askLeader(members, DirectoryService.COPY, COPYING)) {
-            DirectoryCopy.receive(copy.body(), folder);
-        }
-    }
+    private CopySources sources(List<NodeAddress> members) {
+return new CopySources(others.orElseThrow(), members, () -> !closed.get());
+}
 
-    /** As {@link DirectoryEngine#join}. */
-    void join(GroupMember joining, List<NodeAddress> members, String replaced) throws IOException {
-        joined = members;
-        try (NodeClient.Answer _ = others.orElseThrow().askLeader(members, DirectoryService.JOIN + "?name="
-                + joining.name() + "&address=" + joining.address() + "&replaces=" + replaced, COPYING)) {
-            awaitOthers();
-        }
-    }
+/** As {@link DirectoryEngine#join}. */
+void join(GroupMember joining, List<NodeAddress> members, String replaced) throws IOException {
+joined = members;
+CopySources sources = sources(members);
+sources.retry("Joining the cluster", () -> {
+long before = appliedIndex();
+sources.lease();
+try {
+sources.askLeader(DirectoryService.JOIN + "?name=" + joining.name() + "&address=" + joining.address() + "&replaces=" + replaced).close();
+} finally {
+if (copying.get() || appliedIndex() > before) {
+sources.progressed();
+}
+}
+});
+awaitOthers();
+sources.release();
+}
 
-    /** Answers false if the thread is to end. */
+/** Answers false if the thread is to end. */
     static boolean pause(Duration time) {
         try {
             Thread.sleep(time);

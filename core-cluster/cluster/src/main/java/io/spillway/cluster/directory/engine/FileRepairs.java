@@ -1,21 +1,16 @@
 package io.spillway.cluster.directory.engine;
 
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 import io.spillway.cluster.api.change.ContainerRef;
-import io.spillway.cluster.link.NodeAddress;
-import io.spillway.cluster.link.NodeClient;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Puts good files of the member that leads in the place of damaged ones. Until that is done, this member does not lead: it has not
+ * Puts good files of other members in the place of damaged ones. Until that is done, this member does not lead: it has not
  * applied what the others have. A member that is alone can only refuse.
  */
 final class FileRepairs implements GroupApplier.Damages {
@@ -90,7 +85,7 @@ final class FileRepairs implements GroupApplier.Damages {
 
     private boolean replace(ContainerRef ref) {
         try {
-            group.applier().repair(ref, applied -> fetch(ref, applied));
+            new FileReplacement(group, ref).run();
             LOG.info("bucket {} has a good file again, from another node", ref);
             return true;
         } catch (IOException | RuntimeException e) {
@@ -98,16 +93,5 @@ final class FileRepairs implements GroupApplier.Damages {
                     e.getMessage());
             return false;
         }
-    }
-
-    private Path fetch(ContainerRef ref, long applied) throws IOException {
-        Path fetched = group.settings().folder().resolve("repaired-" + ref + ".db");
-        Files.deleteIfExists(fetched);
-        List<NodeAddress> members = group.members().stream().map(GroupMember::addressOf).toList();
-        try (NodeClient.Answer copy = group.others().orElseThrow().askLeader(members,
-                DirectoryService.FILE + "?ref=" + ref + "&patience=5000&applied=" + applied, COPYING)) {
-            Files.copy(copy.body(), fetched);
-        }
-        return fetched;
     }
 }

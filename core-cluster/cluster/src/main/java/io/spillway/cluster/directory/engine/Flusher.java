@@ -1,5 +1,7 @@
 package io.spillway.cluster.directory.engine;
 
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.Map;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -37,9 +39,8 @@ final class Flusher implements AutoCloseable {
     private final Duration every;
     private final ReentrantLock oneAtATime = new ReentrantLock();
     private final Semaphore hurry = new Semaphore(0);
-    /** While somebody copies the files, and for a while after that. */
-    private volatile int holders;
-    private volatile long heldUntil = System.nanoTime();
+    /** When each lease on the log expires, by holder: one for each copy in progress. */
+private final Map<String, Long> leases = new ConcurrentHashMap<>();
     private final Thread thread;
     private volatile boolean stopped;
 
@@ -91,11 +92,10 @@ final class Flusher implements AutoCloseable {
      *
      * @return a position that all files have reached
      */
-    @SuppressWarnings("NonAtomicVolatileUpdate") // written under the lock
-    LogPosition hold() {
+    LogPosition hold(String holder, Duration lease) {
         oneAtATime.lock();
         try {
-            holders++;
+            leases.put(holder, System.nanoTime() + lease.toNanos());
             LogPosition applied = applier.applied();
             return applied.compareTo(log.durable()) > 0 ? applied : log.durable();
         } finally {
@@ -103,22 +103,15 @@ final class Flusher implements AutoCloseable {
         }
     }
 
-    /** Whoever has copied the files needs the log for a while longer. */
-    @SuppressWarnings("NonAtomicVolatileUpdate") // written under the lock
-    void release(Duration longer) {
-        oneAtATime.lock();
-        try {
-            holders--;
-            heldUntil = Math.max(heldUntil, System.nanoTime() + longer.toNanos());
-        } finally {
-            oneAtATime.unlock();
-        }
-    }
+    void release(String holder) {
+leases.remove(holder);
+}
 
-    /** The log goes all the same where it would fill the disk: then a copy fails, and not everybody's writes. */
-    private boolean isHeld() {
-        return (holders > 0 || heldUntil - System.nanoTime() > 0) && room.forBytes();
-    }
+/** The log goes all the same where it would fill disk or heap: then a copy starts over, and no write fails. */
+private boolean isHeld() throws IOException {
+leases.values().removeIf(until -> until - System.nanoTime() < 0);
+return !leases.isEmpty() && log.mayGrow();
+}
 
     /** Begins the next round now, since somebody waits for the room that it gives back. */
     void hurry() {

@@ -1,5 +1,6 @@
 package io.spillway.cluster.directory.engine;
 
+import io.spillway.cluster.api.format.FormatTooNewException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -122,10 +123,19 @@ final class GroupApplier implements BatchApplier {
     /** Stops the node's use of the directory's volume, for good. */
     void fence(RuntimeException cause) {
         fence = cause;
-        LOG.error("the metadata disk has failed; nothing more is written to it until the next start", cause);
+        LOG.error("{}; no more metadata is written until the next start", reason(cause), cause);
+}
+
+private static String reason(RuntimeException cause) {
+return cause instanceof FormatTooNewException ? String.valueOf(cause.getMessage()) : "the metadata disk has failed";
     }
 
     @Override
+public boolean hasSpareSpace() {
+return room.forBytes();
+}
+
+@Override
     public boolean canGoOn() {
         return fence == null && room.forLog();
     }
@@ -134,7 +144,7 @@ final class GroupApplier implements BatchApplier {
     public List<byte[]> apply(LogPosition position, List<byte[]> encoded) {
         RuntimeException fenced = fence;
         if (fenced != null) {
-            throw new IllegalStateException("the directory's volume has failed", fenced);
+            throw new IllegalStateException(reason(fenced), fenced);
         }
         applying.lock();
         try {
@@ -150,17 +160,18 @@ final class GroupApplier implements BatchApplier {
         }
     }
 
-    /** Brings a container's file that is as of the last entry that was applied here, or a later one. */
-    interface Repair {
-        Path fetch(long applied) throws IOException;
-    }
+    /** Brings a replacement for a container's file up to an entry, and returns it closed. */
+interface Repair {
+Path catchUp(long applied) throws IOException;
+}
 
-    /** Puts another file in the place of a damaged one. No entry is applied meanwhile, so none is missing in it. */
-    void repair(ContainerRef ref, Repair repair) throws IOException {
-        applying.lock();
-        try {
-            files.containers().replace(ref, repair.fetch(applied.index()));
-            held.remove(ref);
+/** Puts another file in the place of a damaged one. No entry is applied meanwhile, so none is missing in it. */
+void repair(ContainerRef ref, Repair repair) throws IOException {
+applying.lock();
+try {
+files.containers().replace(ref, repair.catchUp(applied.index()));
+files.index().update(applied, Map.of(ref, files.containers().use(ref, ContainerFile::work)));
+held.remove(ref);
         } finally {
             applying.unlock();
         }
@@ -267,7 +278,9 @@ final class GroupApplier implements BatchApplier {
             works.put(ref, result.work());
             return result.outcomes();
         } catch (DamagedFileException e) {
-            LOG.error("bucket {} refuses {} operations: {}", ref, operations.size(), e.getMessage());
+            if (!held.containsKey(ref)) {
+LOG.error("bucket {} refuses {} operations: {}", ref, operations.size(), e.getMessage());
+}
             boolean elsewhere = damages.isElsewhere(ref);
             if (replaying || elsewhere) {
                 // What follows must not be applied over the gap.

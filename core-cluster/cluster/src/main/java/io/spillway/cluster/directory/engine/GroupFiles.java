@@ -1,5 +1,6 @@
 package io.spillway.cluster.directory.engine;
 
+import io.spillway.cluster.api.change.ContainerRef;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,7 +32,14 @@ record GroupFiles(ContainerFiles containers, WorkIndex index, NamespaceFile name
         }
     }
 
-    @Override
+    FileTransfer.Snapshot snapshot(ContainerRef ref) {
+return (copy, wanted) -> containers.use(ref, file -> {
+file.logged().copyTo(copy, wanted);
+return true;
+});
+}
+
+@Override
     public void close() {
         containers.close();
         index.close();

@@ -1,5 +1,6 @@
 package io.spillway.cluster.directory.engine;
 
+import java.net.ConnectException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -33,7 +34,7 @@ final class OtherMembers implements AutoCloseable {
         return self;
     }
 
-    private NodeClient client(NodeAddress address) {
+    NodeClient client(NodeAddress address) {
         return clients.computeIfAbsent(address, there -> new NodeClient(there, self.certificates()));
     }
 
@@ -71,20 +72,33 @@ final class OtherMembers implements AutoCloseable {
 
     /** Asks one member after the other until one answers who leads. */
     NodeClient.Answer askLeader(List<NodeAddress> members, String path, Duration patience) throws IOException {
-        IOException last = new IOException("there is no other node");
+        IOException last = new ConnectException("there is no other node");
         for (NodeAddress address : members) {
             if (!address.equals(self.address())) {
                 try {
                     return client(address).open("GET", path, new byte[0], patience);
                 } catch (IOException e) {
-                    last = e;
+                    last = moreTelling(last, e);
                 }
             }
         }
         throw last;
     }
 
-    /** Whether the others have taken this one out, or had another one take its place. */
+    /** Prefers the leader's refusal to a failed transfer, and that to a member that is down, busy or not the leader. */
+static IOException moreTelling(IOException earlier, IOException later) {
+return weight(later) >= weight(earlier) ? later : earlier;
+}
+
+private static int weight(IOException failure) {
+return switch (failure) {
+case RefusedCall refused -> refused.status() == RefusedCall.CONFLICT || refused.status() == RefusedCall.BUSY ? 1 : 3;
+case ConnectException _ -> 0;
+default -> 2;
+};
+}
+
+/** Whether the others have taken this one out, or had another one take its place. */
     boolean isRemoved(ReplicatedLog log) {
         try (NodeClient.Answer answer = askLeader(log.peers().stream().map(GroupMember::addressOf).toList(),
                 DirectoryService.MEMBER + "?name=" + self.name(), MARGIN)) {

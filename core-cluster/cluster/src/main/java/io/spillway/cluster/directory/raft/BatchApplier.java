@@ -19,4 +19,9 @@ public interface BatchApplier {
     default boolean canGoOn() {
         return false;
     }
+
+/** Whether the disk has space for entries that only other members need. */
+default boolean hasSpareSpace() {
+return true;
+}
 }

@@ -16,7 +16,7 @@ import org.apache.ratis.server.raftlog.segmented.LogSegment;
 import org.apache.ratis.server.raftlog.segmented.LogSegmentPath;
 import org.apache.ratis.util.SizeInBytes;
 
-/** Reads the log of a single-member group offline. */
+/** Reads a log offline, including entries that its group may not have committed. */
 public final class LogEntries {
     /** More than any setting allows an entry. */
     private static final int LARGEST_ENTRY = 32 << 20;
@@ -31,12 +31,13 @@ public final class LogEntries {
      * @throws IOException if entries are damaged or missing
      */
     public static long recover(Path log, ObjLongConsumer<byte[]> operations) throws IOException {
-        LogPosition durable = new DurablePosition(log).load().orElse(LogPosition.START);
+        LogPosition durable = durable(log);
+new LogFolder(log).finish();
         Path folder = new LogFolder(log).current();
         LogTail.mend(folder, LARGEST_ENTRY, durable, log.resolve(LogTail.GIVE_UP));
         long next = durable.index() + 1;
         List<LogSegmentPath> segments = segments(folder);
-        if (segments.isEmpty()) {
+        if (segments.isEmpty() && !new LogFolder(log).isWhole()) {
             throw missing(folder, next);
         }
         for (LogSegmentPath segment : segments) {
@@ -58,7 +59,12 @@ public final class LogEntries {
         return next - 1;
     }
 
-    private static List<LogSegmentPath> segments(Path folder) throws IOException {
+    /** Up to where the directory's files hold everything. */
+public static LogPosition durable(Path log) throws IOException {
+return new DurablePosition(log).load().orElse(LogPosition.START);
+}
+
+private static List<LogSegmentPath> segments(Path folder) throws IOException {
         if (!Files.isDirectory(folder)) {
             return List.of();
         }

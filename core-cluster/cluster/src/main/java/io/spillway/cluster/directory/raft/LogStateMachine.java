@@ -1,5 +1,7 @@
 package io.spillway.cluster.directory.raft;
 
+import java.util.concurrent.atomic.AtomicReference;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.DirectoryStream;
@@ -39,6 +41,9 @@ final class LogStateMachine extends BaseStateMachine {
     private final Runnable fallenBehind;
     private final CompletableFuture<Void> ready = new CompletableFuture<>();
     private final Object publishing = new Object();
+
+/** The last change of members that was applied, until it is known to be on disk. */
+private final AtomicReference<@Nullable LogEntryProto> unsyncedMembers = new AtomicReference<>();
     private volatile @Nullable LogPosition durable;
     /** What Ratis was last told; it asks for a new snapshot only when this lies behind what has been applied. */
     private volatile @Nullable LogPosition published;
@@ -104,7 +109,12 @@ final class LogStateMachine extends BaseStateMachine {
                 : position;
         synchronized (publishing) {
             if (reached.compareTo(durable()) > 0) {
-                durableFile.store(reached);
+                LogEntryProto members = unsyncedMembers.get();
+if (members != null) {
+folder.syncMembers(members);
+unsyncedMembers.compareAndSet(members, null);
+}
+durableFile.store(reached);
                 durable = reached;
             }
         }
@@ -211,6 +221,11 @@ final class LogStateMachine extends BaseStateMachine {
     }
 
     @Override
+public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto members) {
+unsyncedMembers.set(LogEntryProto.newBuilder().setTerm(term).setIndex(index).setConfigurationEntry(members).build());
+}
+
+@Override
     public void notifyLeaderReady() {
         leads = true;
         ready.complete(null);

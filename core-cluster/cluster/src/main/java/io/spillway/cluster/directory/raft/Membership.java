@@ -1,5 +1,7 @@
 package io.spillway.cluster.directory.raft;
 
+import java.util.function.Predicate;
+import javax.net.ssl.SSLSession;
 import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 
@@ -27,8 +29,9 @@ public sealed interface Membership {
      * @param host and {@code port} where its log listens, and where the others call it
      * @param own proves this node to the others
      * @param trusted knows the others
+     * @param revoked tells the connections of removed nodes
      */
-    record Member(String name, String host, int port, X509ExtendedKeyManager own, X509ExtendedTrustManager trusted)
+    record Member(String name, String host, int port, X509ExtendedKeyManager own, X509ExtendedTrustManager trusted, Predicate<SSLSession> revoked)
             implements
                 Membership {
         @Override

@@ -37,13 +37,13 @@ final class RaftMember implements AutoCloseable {
 
     private final Membership membership;
     private final LogFolder folder;
-    private final long keptForOthers;
+    
     private final RaftServer server;
     private final LogStateMachine machine;
 
-    private RaftMember(Membership membership, LogFolder folder, long keptForOthers, RaftServer server,
+    private RaftMember(Membership membership, LogFolder folder, RaftServer server,
             LogStateMachine machine) {
-        this.keptForOthers = keptForOthers;
+        
         this.membership = membership;
         this.folder = folder;
         this.server = server;
@@ -80,7 +80,7 @@ final class RaftMember implements AutoCloseable {
                 .setParameters(parameters(membership, folder))
                 .setOption(folder.isBegun() ? RaftStorage.StartupOption.RECOVER : RaftStorage.StartupOption.FORMAT)
                 .build();
-        RaftMember member = new RaftMember(membership, folder, settings.keptForOthers(), server, machine);
+        RaftMember member = new RaftMember(membership, folder,  server, machine);
         try {
             server.start();
             if (membership instanceof Membership.Alone) {
@@ -161,7 +161,7 @@ final class RaftMember implements AutoCloseable {
             QUIET.setLevel(Level.WARNING);
             GrpcConfigKeys.TLS.setConf(parameters, new GrpcTlsConfig(member.own(), member.trusted(), true));
             GrpcConfigKeys.Server.setServicesCustomizer(parameters,
-                    (builder, _) -> builder.intercept(new VoteSync(folder.current())));
+                    (builder, _) -> builder.intercept(new VoteSync(folder.current())).intercept(new RevocationCheck(member.revoked())));
         }
         return parameters;
     }
@@ -262,24 +262,13 @@ final class RaftMember implements AutoCloseable {
         }
     }
 
-    /** Up to where the log may go, of which everything until {@code durable} is in this node's files: others may need it still. */
-    long purgeable(long durable) throws IOException {
-        if (membership instanceof Membership.Alone) {
-            return durable;
-        }
-        List<CommitInfoProto> commits = commits();
-        // Of one that is away since before this member leads, nothing is known.
-        long slowest = commits.size() < peers().size()
-                ? -1
-                : commits.stream().mapToLong(CommitInfoProto::getCommitIndex).min().orElse(durable);
-        return slowest >= durable || bytes() > keptForOthers ? durable : slowest;
-    }
-
-    private long bytes() throws IOException {
+    /** The size of the log on disk. */
+long bytes() throws IOException {
         long sum = 0;
         try (DirectoryStream<Path> segments = Files.newDirectoryStream(folder.current(), "log_*")) {
             for (Path segment : segments) {
-                sum += Files.size(segment);
+                // Zero for a segment that Ratis has just renamed or purged.
+sum += segment.toFile().length();
             }
         }
         return sum;

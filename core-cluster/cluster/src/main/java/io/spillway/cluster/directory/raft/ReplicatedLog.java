@@ -1,5 +1,8 @@
 package io.spillway.cluster.directory.raft;
 
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.server.raftlog.RaftLog;
+import java.util.function.BiConsumer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -54,7 +57,11 @@ public final class ReplicatedLog implements AutoCloseable {
     /** Ratis stops its writer in well under this after it has closed the log. */
     private static final Duration WAKE_PAUSE = Duration.ofMillis(5);
 
-    private final Path directory;
+    /** Ratis keeps about 150 bytes of heap for each entry; the log may take a quarter of the heap. */
+private static final long MOST_ENTRIES = Runtime.getRuntime().maxMemory() / 4 / 150;
+
+private final Path directory;
+private final LogRetention retention;
     private final ReplicatedLogSettings settings;
     private final BatchApplier applier;
     private final ClientId client = ClientId.randomId();
@@ -71,6 +78,7 @@ public final class ReplicatedLog implements AutoCloseable {
             Runnable fallenBehind) throws IOException {
         this.directory = directory;
         this.settings = settings;
+this.retention = new LogRetention(settings, System::nanoTime);
         this.applier = applier;
         this.membership = membership;
         this.fallenBehind = fallenBehind;
@@ -105,12 +113,13 @@ public final class ReplicatedLog implements AutoCloseable {
     }
 
     /**
-     * Makes a closed log of one node the log of a group, of which this node is the only member yet.
+     * Makes a closed log the log of a group, of which this node is the only member yet.
      *
      * @param durable where the log ended; the directory's files hold everything up to there
      */
     public static void found(Path directory, LogPosition durable, Membership.Member only) throws IOException {
-        new LogFolder(directory).beginBehind(durable, Optional.of(only.peer()));
+        new DurablePosition(directory).store(durable);
+new LogFolder(directory).beginBehind(durable, Optional.of(only.peer()));
     }
 
     /** Whether the log in this directory belongs to one node without others. */
@@ -192,7 +201,7 @@ public final class ReplicatedLog implements AutoCloseable {
     public synchronized void durableUpTo(LogPosition position) throws IOException {
         RaftMember running = member;
         running.machine().publishDurable(position);
-        running.machine().keepBehind(running.purgeable(running.machine().durable().index()));
+        running.machine().keepBehind(retention.purgeable(running.machine().durable().index(), peers(), running.bytes(), mayGrow()));
         RaftClientReply reply = running.server()
                 .snapshotManagement(SnapshotManagementRequest.newCreate(client, running.id(), LogFolder.GROUP,
                         calls.incrementAndGet(), PURGE_LIMIT.toMillis(), 1));
@@ -201,7 +210,28 @@ public final class ReplicatedLog implements AutoCloseable {
         }
     }
 
-    /** Where the last start began to replay, or what {@link #durableUpTo} was told since. */
+    /** Whether disk and heap allow the log to be kept for another member. */
+public boolean mayGrow() throws IOException {
+RaftLog log = member.division().getRaftLog();
+return applier.hasSpareSpace() && appliedIndex() - log.getStartIndex() < MOST_ENTRIES;
+}
+
+/**
+ * Reads an applied entry again; one without operations is skipped.
+ *
+ * @throws IOException if it has been purged
+ */
+public void read(long index, BiConsumer<LogPosition, List<byte[]>> operations) throws IOException {
+LogEntryProto entry = member.division().getRaftLog().get(index);
+if (entry == null) {
+throw new IOException("the Raft log no longer has entry " + index);
+}
+if (entry.hasStateMachineLogEntry()) {
+operations.accept(new LogPosition(entry.getTerm(), index), Frame.split(entry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer()));
+}
+}
+
+/** Where the last start began to replay, or what {@link #durableUpTo} was told since. */
     public LogPosition durable() {
         return member.machine().durable();
     }
@@ -387,16 +417,16 @@ public final class ReplicatedLog implements AutoCloseable {
     /**
      * Changes who the members are, one at a time unless one takes the place of another. Only the leader can.
      *
-     * @throws IOException if the group has not agreed, or a new member has not caught up
+     * @throws IOException if the members are not the expected ones, the group has not agreed, or a new member has not caught up
      */
-    public void change(List<Peer> members) throws IOException {
-        RaftMember leading = member;
-        List<RaftPeer> peers = members.stream()
-                .map(peer -> RaftPeer.newBuilder().setId(peer.name()).setAddress(peer.address()).build()).toList();
+    public void change(List<Peer> expected, List<Peer> members) throws IOException {
+RaftMember leading = member;
+var change = SetConfigurationRequest.Arguments.newBuilder().setMode(SetConfigurationRequest.Mode.COMPARE_AND_SET)
+.setServersInCurrentConf(raftPeers(expected)).setListenersInCurrentConf(List.of()).setServersInNewConf(raftPeers(members)).build();
         try {
             RaftClientReply reply = leading.server()
                     .setConfigurationAsync(new SetConfigurationRequest(client, leading.id(), LogFolder.GROUP,
-                            calls.incrementAndGet(), peers))
+                            calls.incrementAndGet(), change))
                     .get(CHANGE_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
             if (!reply.isSuccess()) {
                 throw new IOException("the members do not change now: " + reply.getException(), reply.getException());
@@ -409,7 +439,11 @@ public final class ReplicatedLog implements AutoCloseable {
         }
     }
 
-    /** Has another member lead that suits, if one can; called when this one had better not. */
+    private static List<RaftPeer> raftPeers(List<Peer> members) {
+return members.stream().map(peer -> RaftPeer.newBuilder().setId(peer.name()).setAddress(peer.address()).build()).toList();
+}
+
+/** Has another member lead that suits, if one can; called when this one had better not. */
     public void handOver(Predicate<Peer> suits) {
         RaftMember leading = member;
         if (membership instanceof Membership.Alone || !leading.leads()) {

@@ -12,15 +12,16 @@ import java.time.Duration;
  * @param segmentBytes of one log file, after which the next is begun; the log is purged by whole files
  * @param keptForOthers bytes of the log that stay for members of the group that are away; after a longer absence, one copies all
  *        files
+ * @param keptFor how long after a member last advanced the log stays for it beyond those bytes, if disk and heap allow
  * @param retryFor how long an entry without an answer is proposed again before its outcome is called unknown
  */
 public record ReplicatedLogSettings(int maxEntryBytes, int maxBatch, int maxWaiting, int segmentBytes,
-        long keptForOthers, Duration retryFor) {
+        long keptForOthers, Duration keptFor, Duration retryFor) {
     /** For machines with little memory: off-heap buffers of Ratis follow the entry's limit. */
-    public static final ReplicatedLogSettings SMALL = new ReplicatedLogSettings(256 << 10, 512, 2048, 1 << 20, 64 << 20,
+    public static final ReplicatedLogSettings SMALL = new ReplicatedLogSettings(256 << 10, 512, 2048, 1 << 20, 64 << 20, Duration.ofMinutes(10),
             Duration.ofSeconds(10));
     public static final ReplicatedLogSettings NORMAL = new ReplicatedLogSettings(1 << 20, 1024, 8192, 4 << 20,
-            256 << 20,
+            256 << 20, Duration.ofMinutes(10),
             Duration.ofSeconds(10));
 
     public ReplicatedLogSettings {

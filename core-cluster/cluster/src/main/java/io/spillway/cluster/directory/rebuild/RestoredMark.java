@@ -1,5 +1,6 @@
 package io.spillway.cluster.directory.rebuild;
 
+import java.nio.file.StandardCopyOption;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Files;
@@ -16,7 +17,7 @@ import io.spillway.cluster.api.name.VolumeId;
 import io.spillway.cluster.directory.sqlite.Database;
 
 /**
- * The file {@code restored} in a directory that was made from backups.
+ * The file {@code restored} in a directory that was made from backups, or recovered from one survivor.
  *
  * @param at when
  * @param lost volumes that the former node had, and that were not there any more
@@ -58,11 +59,13 @@ public record RestoredMark(Instant at, Set<VolumeId> lost) {
         }
     }
 
-    void write(Path directory) throws IOException {
-        Path file = directory.resolve(NAME);
-        Files.writeString(file, "format=" + FORMAT + "\nat=" + at + "\nlost="
+    public void write(Path directory) throws IOException {
+Path file = directory.resolve(NAME + ".new");
+Files.writeString(file, "format=" + FORMAT + "\nat=" + at + "\nlost="
                 + lost.stream().map(VolumeId::toString).sorted().collect(Collectors.joining(",")) + "\n");
         Database.sync(file);
+Files.move(file, directory.resolve(NAME), StandardCopyOption.ATOMIC_MOVE);
+Database.sync(directory);
     }
 
     /** Where a directory is made until it is whole. */

@@ -1,5 +1,7 @@
 package io.spillway.cluster.directory.sqlite;
 
+import java.util.function.BooleanSupplier;
+import org.sqlite.ProgressHandler;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -37,8 +39,11 @@ public final class Database implements AutoCloseable {
     private static final int CACHE_KIB = 256;
     /** A writer of the same file holds its lock for one transaction; readers of WAL do not wait at all. */
     private static final int BUSY_MILLIS = 10_000;
-    /** The flusher checkpoints long before; this only bounds the WAL if it falls behind (32 MiB). */
-    private static final int AUTOCHECKPOINT_PAGES = 8192;
+    /** The flusher checkpoints long before 32 MiB. No checkpoint passes an open reader: see {@link LoggedFile#scan}. */
+static final int AUTOCHECKPOINT_PAGES = 8192;
+
+/** Instructions of SQLite's virtual machine: some milliseconds. */
+private static final int STEPS_BETWEEN_CHECKS = 20_000;
 
     /**
      * What a write-ahead log that has begun anew keeps of its length: about what a busy file writes between two flushes,
@@ -167,7 +172,21 @@ public final class Database implements AutoCloseable {
         return one("SELECT user_version FROM pragma_user_version", row -> row.integer(1)).orElse(0);
     }
 
-    public Path file() {
+    /** Aborts statements, as a full disk would, once the condition is false. */
+void runWhile(BooleanSupplier condition) {
+try {
+ProgressHandler.setHandler(connection, STEPS_BETWEEN_CHECKS, new ProgressHandler() {
+@Override
+protected int progress() {
+return condition.getAsBoolean() ? 0 : 1;
+}
+});
+} catch (SQLException e) {
+throw SqliteErrors.sorted(file, e);
+}
+}
+
+public Path file() {
         return file;
     }
 

@@ -1,7 +1,7 @@
 package io.spillway.cluster.directory.sqlite;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import java.util.function.BooleanSupplier;
+import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -23,7 +23,7 @@ public final class LoggedFile implements AutoCloseable {
     /** Each costs memory and three descriptors; reads are short, so two keep both cores busy. */
     private static final int READERS = 2;
     /** From here on a flush also moves the write-ahead log into the file, so that it begins anew. */
-    private static final long CHECKPOINT_BYTES = 4 << 20;
+    private static final long CHECKPOINT_PAGES = 1024;
     /** Free pages that a file may keep: 4 MiB that its next rows find without making it longer. */
     private static final long KEPT_FREE_PAGES = 1024;
     /** Of 4 KiB; as many as are moved in about ten milliseconds, for which writers wait. */
@@ -46,6 +46,9 @@ public final class LoggedFile implements AutoCloseable {
     /** The write-ahead log is made anew at the first commit after opening, and its name must be synced once. */
     private boolean folderSynced;
     private volatile boolean shrinking;
+
+/** Guarded by the writer's lock. */
+private int scans;
     /** A sync that failed once is not tried again: a second one may succeed although pages are lost. */
     private @Nullable VolumeFailedException failure;
 
@@ -157,7 +160,9 @@ public final class LoggedFile implements AutoCloseable {
         } finally {
             positions.unlock();
         }
-        checkpointIfLong(Database.walOf(path));
+        if (write(database -> scans == 0 && checkpoint(database, "NOOP") >= CHECKPOINT_PAGES)) {
+checkpoint();
+}
     }
 
     /**
@@ -217,41 +222,59 @@ public final class LoggedFile implements AutoCloseable {
     }
 
     /** Most of it beside the writer, the rest while the writer waits, so that the next commit starts at the front. */
-    private void checkpointIfLong(Path wal) {
-        if (sizeOf(wal) < CHECKPOINT_BYTES) {
-            return;
-        }
-        try (Database beside = Database.open(path, format)) {
-            checkpoint(beside);
-            write(database -> {
-                checkpoint(database);
-                return true;
-            });
-        } catch (VolumeExhaustedException _) {
-            // The log stays, which is as good as the file, and is moved when there is room.
-        }
-    }
+private void checkpoint() {
+try (Database beside = Database.open(path, format)) {
+long left = checkpoint(beside, "PASSIVE");
+if (left < Database.AUTOCHECKPOINT_PAGES) {
+long _ = write(database -> checkpoint(database, "PASSIVE"));
+}
+} catch (VolumeExhaustedException _) {
+// The log stays, which is as good as the file, and is moved when there is room.
+}
+}
 
-    /** PASSIVE waits for nobody; what a reader holds back is left for the next time, told by a row and no error. */
-    private static void checkpoint(Database database) {
-        boolean _ = database.one("PRAGMA wal_checkpoint(PASSIVE)", row -> row.integer(1) == 0).orElse(false);
-    }
+/** Returns the pages that are still only in the WAL. PASSIVE waits for nobody, and NOOP only counts. */
+private static long checkpoint(Database database, String mode) {
+return database.one("PRAGMA wal_checkpoint(" + mode + ")", row -> row.number(2) - row.number(3)).orElse(0L);
+}
 
-    private static long sizeOf(Path wal) {
-        try {
-            return Files.exists(wal) ? Files.size(wal) : 0;
-        } catch (IOException e) {
-            throw new UncheckedIOException("cannot read the size of " + wal, e);
-        }
-    }
+/**
+ * Runs a read of the whole file on a connection of its own. The WAL grows meanwhile, because no checkpoint passes a
+ * reader. The calling thread checkpoints that backlog afterwards, so that the writer does not.
+ *
+ * @param proceed asked every few milliseconds
+ * @throws VolumeExhaustedException if {@code proceed} says no, or the WAL has grown by more than the disk has left
+ */
+public <T> T scan(BooleanSupplier proceed, Function<Database, T> work) {
+File wal = Database.walOf(path).toFile();
+long before = wal.length();
+countScans(1);
+try (Database beside = Database.open(path, format)) {
+beside.runWhile(() -> wal.length() - before <= wal.getUsableSpace() && proceed.getAsBoolean());
+return work.apply(beside);
+} finally {
+try {
+if (write(database -> checkpoint(database, "NOOP")) >= CHECKPOINT_PAGES) {
+checkpoint();
+}
+} finally {
+countScans(-1);
+}
+}
+}
 
-    /** Writes a whole copy as of this moment, synced, to a path where nothing is. Writers and readers go on. */
-    public void copyTo(Path copy) {
-        try (Database beside = Database.open(path, format)) {
-            beside.update("VACUUM INTO ?", copy.toString());
-        }
-        Database.sync(copy);
-    }
+private void countScans(int change) {
+boolean _ = write(database -> {
+scans += change;
+database.execute("PRAGMA wal_autocheckpoint=" + (scans > 0 ? 0 : Database.AUTOCHECKPOINT_PAGES));
+return true;
+});
+}
+
+/** Writes a consistent copy, not synced, to a new or empty file. It is a {@link #scan}. */
+public void copyTo(Path copy, BooleanSupplier proceed) {
+int _ = scan(proceed, beside -> beside.update("VACUUM INTO ?", copy.toString()));
+}
 
     /** Counts a user, so that the file is not closed under it. */
     public void use() {

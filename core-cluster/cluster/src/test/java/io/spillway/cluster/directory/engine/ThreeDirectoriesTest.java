@@ -186,11 +186,7 @@ class ThreeDirectoriesTest {
      * @param written gets the keys
      */
     private Node leaveBehind(ContainerRef bucket, List<String> written) throws Exception {
-        // Whoever has sent a copy keeps its log for a while. The next leader has sent none.
-        Node sender = nodes.leader();
-        sender.close();
-        sender.open();
-        sender.engine().awaitOthers();
+        
         Node leader = nodes.leader();
         Node away = leader == c ? b : c;
         away.engine().awaitOthers();
@@ -258,7 +254,7 @@ class ThreeDirectoriesTest {
             Path kept = live.resolveSibling("kept");
             copyTree(live, kept);
             try {
-                DirectoryCopy.receive(new ByteArrayInputStream(copy, 0, received), live);
+                Format23Copy.receive(new ByteArrayInputStream(copy, 0, received), live);
                 assertThat(this).matches(Killed::hadReceivedAll);
             } catch (EOFException _) {
                 assertThat(fresh).exists();

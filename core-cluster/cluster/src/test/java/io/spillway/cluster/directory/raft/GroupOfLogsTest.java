@@ -80,7 +80,7 @@ class GroupOfLogsTest {
 
         Node(String name) throws IOException {
             try (ServerSocket free = new ServerSocket(0)) {
-                member = new Member(name, HOST, free.getLocalPort(), trusted.keyManager(), trusted.trustManager());
+                member = new Member(name, HOST, free.getLocalPort(), trusted.keyManager(), trusted.trustManager(), trusted::isRevoked);
             }
             nodes.put(name, this);
         }
@@ -135,7 +135,7 @@ class GroupOfLogsTest {
         joining.open();
         List<Peer> members = new ArrayList<>(leader.log.peers());
         members.add(joining.peer());
-        leader.log.change(members);
+        leader.log.change(leader.log.peers(), members);
         joining.log.awaitCurrent(PATIENCE);
         return joining;
     }
