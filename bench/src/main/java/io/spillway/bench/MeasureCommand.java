@@ -43,6 +43,8 @@ final class MeasureCommand implements Callable<Integer> {
         SITES,
         /** Three nodes beside one, and the loss of one of them; only if asked for. */
         NODES,
+        /** PUT and GET against MinIO; only if asked for. */
+        MINIO,
         /** How fast the copies of a lost volume are made anew; only if asked for. */
         REPAIR,
         /** The time to find the chunks of a lost volume; only if asked for. */
@@ -67,14 +69,23 @@ final class MeasureCommand implements Callable<Integer> {
     private String command = "";
     @Option(names = "--label", defaultValue = "unknown", description = "what is measured, such as a commit")
     private String label = "";
-    @Option(names = "--only", split = ",", description = "some of: ${COMPLETION-CANDIDATES}; default: all but POLICY, SITES, NODES, REPAIR, REVERSE, WAITING, IMPORT, IMPORT_MEMORY and EARLIER")
+    @Option(names = "--only", split = ",", description = "some of: ${COMPLETION-CANDIDATES}; default: all but POLICY, SITES, NODES, MINIO, REPAIR, REVERSE, WAITING, IMPORT, IMPORT_MEMORY and EARLIER")
     private Set<Part> parts = EnumSet
-            .complementOf(EnumSet.of(Part.POLICY, Part.SITES, Part.NODES, Part.REPAIR, Part.REVERSE,
+            .complementOf(EnumSet.of(Part.POLICY, Part.SITES, Part.NODES, Part.MINIO, Part.REPAIR, Part.REVERSE,
                     Part.WAITING, Part.IMPORT, Part.IMPORT_MEMORY, Part.EARLIER));
     @Option(names = "--earlier", description = "for the part EARLIER: ./spillway of a checkout that was built")
     private Optional<Path> earlier = Optional.empty();
     @Option(names = "--rclone", defaultValue = "rclone", description = "for the part IMPORT: the program; default: ${DEFAULT-VALUE}")
     private Path rclone = Path.of("");
+
+    @Option(names = "--minio", defaultValue = "minio", description = "for the part MINIO: the server program; default: ${DEFAULT-VALUE}")
+    private Path minio = Path.of("");
+
+    @Option(names = "--nodes", defaultValue = "3", description = "for the part MINIO: nodes on each side; default: ${DEFAULT-VALUE}")
+    private int nodes;
+
+    @Option(names = "--storage-policy", description = "for the part MINIO: such as erasure(2+1); also measures GET with one node stopped")
+    private Optional<String> storagePolicy = Optional.empty();
 
     @Option(names = "--rounds", defaultValue = "3", description = "default: ${DEFAULT-VALUE}")
     private int rounds;
@@ -139,6 +150,7 @@ final class MeasureCommand implements Callable<Integer> {
             case SITES -> new SecondSite(bed, objects.orElse(100_000L), moved.orElse(16L));
             case NODES -> new SeveralNodes(bed, Duration.ofSeconds(seconds));
             case REVERSE -> new ReverseLookup(bed, objects.orElse(10_000_000L));
+            case MINIO -> new MinioComparison(bed, minio, nodes, storagePolicy, Duration.ofSeconds(seconds));
             case REPAIR -> new LostVolume(bed, objects.orElse(20_000L));
             case WAITING -> new WaitingObjects(bed, objects.orElse(10_000_000L));
             case IMPORT -> new Imports(bed, rclone, objects.orElse(100_000L), moved.orElse(4L));

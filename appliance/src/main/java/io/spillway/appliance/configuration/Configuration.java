@@ -9,6 +9,7 @@ import java.util.Optional;
 
 import io.spillway.admin.ConfigurationAnswer.Setting;
 import io.spillway.cluster.placement.StoragePolicies;
+import io.spillway.gateway.s3.http.GatewayLimits;
 
 /**
  * Everything that an operator can set on an appliance.
@@ -123,5 +124,10 @@ public record Configuration(NodeConfiguration node, StoreConfiguration store, Ti
         public ConfigurationException(String message, Throwable cause) {
             super(message, cause);
         }
+    }
+
+    /** The gateway's limits in this JVM. */
+    public GatewayLimits gatewayLimits() {
+        return s3().limits(node().profile(), Runtime.getRuntime().maxMemory());
     }
 }

@@ -255,6 +255,11 @@ group.log().change(expected, members);
         group.awaitCurrent();
     }
 
+    @Override
+    public void awaitCurrentSettings() throws ObjectStoreException.Unavailable {
+        group.awaitCurrent(ReadBarrier.Scope.SETTINGS);
+    }
+
     /** Whether this node has what was last answered anywhere, or gets it within a moment. */
     public boolean isCurrent() {
         return group.isCurrent();
@@ -475,7 +480,12 @@ group.log().change(expected, members);
         new DirectoryChangeLog(group).bound(most);
     }
 
-    public NamespaceLog namespaceLog() {
+    /** Removes expired operation outcomes from idle containers. */
+public void trimOperations() {
+OperationTrimmer.run(group, passed());
+}
+
+public NamespaceLog namespaceLog() {
         return new NamespaceLog() {
             @Override
             public long position() {

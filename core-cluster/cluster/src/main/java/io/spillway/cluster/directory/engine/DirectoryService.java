@@ -26,6 +26,7 @@ import io.spillway.cluster.link.RefusedCall;
 /** What the directory does for other members. Any member serves copies of files; the rest is the leader's to do. */
 public final class DirectoryService implements NodeCall.Service {
     public static final String PATH = "/directory/";
+    static final String READ_INDEX = PATH + "read-index";
     static final String PROPOSE = PATH + "propose";
     static final String CONTAINER = PATH + "container";
     static final String COPY = PATH + "copy";
@@ -78,6 +79,7 @@ if (!group.leads()) {
             throw new RefusedCall(RefusedCall.CONFLICT, "this node is not the leader");
         }
         switch (call.path()) {
+            case READ_INDEX -> call.answer(200, group.readIndex().encode());
             case PROPOSE -> {
                 Operation operation = operation(call);
                 call.answer(200, CommandCodec.encode(group.propose(operation.id(),
