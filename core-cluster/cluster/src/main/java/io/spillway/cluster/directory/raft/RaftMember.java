@@ -1,5 +1,6 @@
 package io.spillway.cluster.directory.raft;
 
+import org.apache.ratis.util.LifeCycle;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -228,7 +229,19 @@ final class RaftMember implements AutoCloseable {
                 : fault;
     }
 
-    /** Whether it writes entries now. */
+    /**
+ * Whether the group has admitted this member, and Ratis has not activated it. That lasts if the leader's appender was
+ * restarted during the join: the new one marks every request as initializing. Opening the log again ends it.
+ */
+boolean awaitsActivation() {
+try {
+return division().getInfo().getLifeCycleState() == LifeCycle.State.STARTING && folder.members().stream().anyMatch(peer -> peer.name().equals(id().toString()));
+} catch (IOException _) {
+return false;
+}
+}
+
+/** Whether it writes entries now. */
     boolean leads() {
         try {
             return machine.leads() && division().getInfo().isLeader();

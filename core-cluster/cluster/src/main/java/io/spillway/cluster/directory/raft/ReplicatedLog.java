@@ -153,12 +153,15 @@ new LogFolder(directory).beginBehind(durable, Optional.of(only.peer()));
 
     /** Alone, the next proposal opens a log that has stopped. Here nobody may propose, and the others must not wait for this member. */
     private void watch() {
+boolean wasInactive = false;
         while (true) {
             try {
                 Thread.sleep(WATCH_EVERY);
                 RaftMember last = member;
-                Throwable fault = last.stopped();
-                synchronized (this) {
+                boolean inactive = last.awaitsActivation();
+Throwable fault = inactive && wasInactive ? new IllegalStateException("the leader has not activated this member") : last.stopped();
+wasInactive = inactive;
+synchronized (this) {
                     if (closed) {
                         return;
                     }
