@@ -1,5 +1,6 @@
 package io.spillway.cluster.directory.raft;
 
+import org.apache.ratis.util.LifeCycle;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -38,13 +39,13 @@ final class RaftMember implements AutoCloseable {
 
     private final Membership membership;
     private final LogFolder folder;
-    private final long keptForOthers;
+    
     private final RaftServer server;
     private final LogStateMachine machine;
 
-    private RaftMember(Membership membership, LogFolder folder, long keptForOthers, RaftServer server,
+    private RaftMember(Membership membership, LogFolder folder, RaftServer server,
             LogStateMachine machine) {
-        this.keptForOthers = keptForOthers;
+        
         this.membership = membership;
         this.folder = folder;
         this.server = server;
@@ -81,7 +82,7 @@ final class RaftMember implements AutoCloseable {
                 .setParameters(parameters(membership, folder))
                 .setOption(folder.isBegun() ? RaftStorage.StartupOption.RECOVER : RaftStorage.StartupOption.FORMAT)
                 .build();
-        RaftMember member = new RaftMember(membership, folder, settings.keptForOthers(), server, machine);
+        RaftMember member = new RaftMember(membership, folder,  server, machine);
         try {
             server.start();
             if (membership instanceof Membership.Alone) {
@@ -166,7 +167,7 @@ final class RaftMember implements AutoCloseable {
             QUIET.setLevel(Level.WARNING);
             GrpcConfigKeys.TLS.setConf(parameters, new GrpcTlsConfig(member.own(), member.trusted(), true));
             GrpcConfigKeys.Server.setServicesCustomizer(parameters,
-                    (builder, _) -> builder.intercept(new VoteSync(folder.current())));
+                    (builder, _) -> builder.intercept(new VoteSync(folder.current())).intercept(new RevocationCheck(member.revoked())));
         }
         return parameters;
     }
@@ -228,7 +229,19 @@ final class RaftMember implements AutoCloseable {
                 : fault;
     }
 
-    /** Whether it writes entries now. */
+    /**
+ * Whether the group has admitted this member, and Ratis has not activated it. That lasts if the leader's appender was
+ * restarted during the join: the new one marks every request as initializing. Opening the log again ends it.
+ */
+boolean awaitsActivation() {
+try {
+return division().getInfo().getLifeCycleState() == LifeCycle.State.STARTING && folder.members().stream().anyMatch(peer -> peer.name().equals(id().toString()));
+} catch (IOException _) {
+return false;
+}
+}
+
+/** Whether it writes entries now. */
     boolean leads() {
         try {
             return machine.leads() && division().getInfo().isLeader();
@@ -267,24 +280,13 @@ final class RaftMember implements AutoCloseable {
         }
     }
 
-    /** Up to where the log may go, of which everything until {@code durable} is in this node's files: others may need it still. */
-    long purgeable(long durable) throws IOException {
-        if (membership instanceof Membership.Alone) {
-            return durable;
-        }
-        List<CommitInfoProto> commits = commits();
-        // Of one that is away since before this member leads, nothing is known.
-        long slowest = commits.size() < peers().size()
-                ? -1
-                : commits.stream().mapToLong(CommitInfoProto::getCommitIndex).min().orElse(durable);
-        return slowest >= durable || bytes() > keptForOthers ? durable : slowest;
-    }
-
-    private long bytes() throws IOException {
+    /** The size of the log on disk. */
+long bytes() throws IOException {
         long sum = 0;
         try (DirectoryStream<Path> segments = Files.newDirectoryStream(folder.current(), "log_*")) {
             for (Path segment : segments) {
-                sum += Files.size(segment);
+                // Zero for a segment that Ratis has just renamed or purged.
+sum += segment.toFile().length();
             }
         }
         return sum;

@@ -1,5 +1,6 @@
 package io.spillway.cluster.directory.rebuild;
 
+import java.nio.file.StandardCopyOption;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Files;
@@ -16,7 +17,7 @@ import io.spillway.cluster.api.name.VolumeId;
 import io.spillway.cluster.directory.sqlite.Database;
 
 /**
- * The file {@code restored} in a directory that was made from backups.
+ * The file {@code restored} in a directory that was made from backups, or recovered from one survivor.
  *
  * @param at when
  * @param lost volumes that the former node had, and that were not there any more
@@ -62,10 +63,12 @@ Properties fields = new Properties();
         }
     }
 
-    void write(Path directory) throws IOException {
-        Path file = directory.resolve(NAME);
+    public void write(Path directory) throws IOException {
+        Path file = directory.resolve(NAME + ".new");
         Files.writeString(file, text());
 Database.sync(file);
+Files.move(file, directory.resolve(NAME), StandardCopyOption.ATOMIC_MOVE);
+Database.sync(directory);
 }
 
 String text() {
