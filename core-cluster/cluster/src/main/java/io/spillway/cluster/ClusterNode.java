@@ -185,7 +185,7 @@ private final VolumeSweeper sweeper;
         StoreSettings settings = new StoreSettings(configuration.identity().node(), storage.metachunkBytes(),
                 storage.inlineBytes(), storage.policies(), storage.graces(), storage.longestRetention(), readBuffers,
                 new BlockBuffers(configuration.profile().writeBuffers(), BUFFER_PATIENCE),
-                new StripeBuffers(configuration.profile().readBuffers(), BUFFER_PATIENCE));
+                new StripeBuffers(configuration.profile().writeBuffers(), BUFFER_PATIENCE));
         clients = new ClientUse(around.authoriser());
         collector = new LocalCollector(directory.garbage(), new LocalReplicas(conscience), this::openReads,
                 clients::isRecent,

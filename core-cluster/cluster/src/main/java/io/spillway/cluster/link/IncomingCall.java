@@ -29,7 +29,9 @@ import org.jspecify.annotations.Nullable;
 /** A call between its connection's event loop, which brings the body, and the thread that serves it. */
 @SuppressWarnings("FutureReturnValueIgnored") // a failed write closes the channel, which ends the call
 final class IncomingCall implements NodeCall {
-    /** For a body that stops coming, or that nobody reads. */
+    /** For a body that stops coming. A fragment gets bytes once per stripe, which takes the slowest client over four minutes. */
+private static final Duration IDLE = Duration.ofMinutes(6);
+/** For a body that nobody reads. */
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     private final ChannelHandlerContext context;
@@ -54,7 +56,7 @@ final class IncomingCall implements NodeCall {
         this.uri = new QueryStringDecoder(request.uri());
         this.caller = caller;
         this.isContinueAwaited = HttpUtil.is100ContinueExpected(request);
-        this.body = new InboundBody(context.channel(), TIMEOUT);
+        this.body = new InboundBody(context.channel(), IDLE);
     }
 
     @Override

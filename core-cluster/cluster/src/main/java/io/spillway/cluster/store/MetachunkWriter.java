@@ -91,15 +91,19 @@ final class MetachunkWriter implements AutoCloseable {
                 : copies;
         Optional<ErasureCode> code = policy.security().code();
         Set<VolumeId> avoided = new HashSet<>();
-        // Each round avoids more volumes, until placement has too few.
+        boolean mayEncode = code.isPresent();
+// Each round avoids more volumes, until placement has too few.
         while (true) {
-            List<ChunkVolume> volumes = code.isPresent() ? node.placement().choose(policy, avoided) : List.of();
-            boolean coded = code.isPresent() && node.placement().isEnough(policy.security(), volumes);
+            List<ChunkVolume> volumes = mayEncode ? node.placement().choose(policy, avoided) : List.of();
+            boolean coded = mayEncode && node.placement().isEnough(policy.security(), volumes);
             MetachunkWriter metachunk = new MetachunkWriter(node, (coded ? policy : copies).security(), code);
             boolean begun = false;
             try {
                 begun = metachunk.begin(coded ? volumes : node.placement().place(copies, avoided), avoided);
-            } finally {
+} catch (ChunkException.TooManyReads _) {
+// Other writes hold all stripe buffers.
+mayEncode = false;
+} finally {
                 if (!begun) {
                     metachunk.close();
                 }
@@ -116,15 +120,11 @@ final class MetachunkWriter implements AutoCloseable {
         this.wanted = wanted;
     }
 
-    private boolean begin(List<ChunkVolume> volumes, Set<VolumeId> avoided) throws ObjectStoreException {
+    private boolean begin(List<ChunkVolume> volumes, Set<VolumeId> avoided) throws ChunkException.TooManyReads {
         if (security instanceof DataSecurity.Erasure(ErasureCode code)) {
-            try {
-                encoder = new StripeEncoder<>(code, node.settings().stripeBuffers(),
+            encoder = new StripeEncoder<>(code, node.settings().stripeBuffers(),
                         (fragment, cell) -> send(output -> output.index == fragment, cell));
-            } catch (ChunkException.TooManyReads e) {
-                throw new ObjectStoreException.Unavailable("too many writes are running on this node",
-                        Duration.ofSeconds(1), e);
-            }
+            
         }
         volumes.forEach(volume -> outputs
                 .add(new Output(outputs.size(), volume, NewChunks.id(node.clock().millis(), node.random()))));

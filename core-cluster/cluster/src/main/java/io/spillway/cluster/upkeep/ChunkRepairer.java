@@ -177,8 +177,12 @@ final class ChunkRepairer {
                 .versions();
         job.count(Repair.MADE, taken == written.size() ? fresh(written).size() : taken);
         if (taken < written.size()) {
-            // Some were deleted or moved meanwhile; the next pass tells which.
-            written.forEach(task -> task.written = Optional.empty());
+            // Some were deleted or moved meanwhile.
+directory.awaitCurrent();
+for (Task task : written) {
+List<Copies> now = directory.copies(container, task.goal.copies().owner(), task.goal.copies().index() - 1, 1);
+task.written = task.written.filter(files -> now.stream().map(Copies::replicas).anyMatch(files::equals));
+}
         }
     }
 

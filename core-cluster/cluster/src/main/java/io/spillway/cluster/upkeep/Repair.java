@@ -265,13 +265,14 @@ searched = fullScan ? searched : pass.searched();
 
     Replacement replace(ContainerRef container, Copies copies, ChunkReplica bad) throws InterruptedException {
         RepairGoal goal = planner.goal(copies, 1).without(bad);
-        if (goal.good().isEmpty()) {
-            return Replacement.NO_GOOD_COPY;
-        }
+        boolean mayRecover = new Location.Local(copies.replicas()).survivesOn(file -> !file.equals(bad) && (conscience.isGood(file) || conscience.mayReturn(file)));
+if (goal.good().isEmpty()) {
+return mayRecover ? Replacement.NOT_NOW : Replacement.NO_GOOD_COPY;
+}
         try {
             ChunkRepairer.Result result = repairer.repair(container, List.of(goal)).getFirst();
             if (result.failure().filter(ChunkException::isPermanent).isPresent()
-                    || (!result.changed() && !goal.isReadable())) {
+                    || (!result.changed() && !mayRecover)) {
                 return Replacement.NO_GOOD_COPY;
             }
             return result.now().replicas().contains(bad) ? Replacement.NOT_NOW : Replacement.MADE;

@@ -116,7 +116,7 @@ return adopted || policy.flatMap(StoragePolicy::spread).isPresent() ? Need.CHECK
             if (volumes.size() == policy.security().volumes()) {
                 return Optional.of(conversion(policy.security(), volumes));
             }
-            policy = ANYWHERE.with(goal.unconverted());
+            policy = policy.with(goal.unconverted());
         }
         Placement.Arrangement places = placement().arrange(policy, goal.good(), goal.leaving(), goal.avoided());
         List<ChunkReplica> former = goal.copies().replicas();
