@@ -179,6 +179,7 @@
                 <argument>-XX:+UseSerialGC</argument>
                 <argument>-Xmx512m</argument>
                 <argument>-XX:AOTCacheOutput=${launcher.cache}</argument>
+                <argument>--add-exports=java.base/jdk.internal.module=ALL-UNNAMED</argument>
                 <!-- No machine code in the cache: it would crash a processor with fewer features. -->
                 <argument>-XX:+UnlockDiagnosticVMOptions</argument>
                 <argument>-XX:-AOTAdapterCaching</argument>

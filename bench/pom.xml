@@ -31,6 +31,7 @@
     <dependency><groupId>software.amazon.awssdk</groupId><artifactId>http-client-spi</artifactId></dependency>
     <dependency><groupId>software.amazon.awssdk</groupId><artifactId>regions</artifactId></dependency>
     <dependency><groupId>software.amazon.awssdk</groupId><artifactId>sdk-core</artifactId></dependency>
+    <dependency><groupId>io.spillway</groupId><artifactId>erasure-codec</artifactId></dependency>
   </dependencies>
   <build>
     <plugins>

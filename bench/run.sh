@@ -14,6 +14,7 @@ if ! compgen -G "appliance/target/spillway/lib/appliance-*.jar" >/dev/null || ! 
 fi
 
 exec "$java" -XX:+UseSerialGC -Xmx128m -XX:MaxDirectMemorySize=256m --enable-native-access=ALL-UNNAMED -cp "bench/target/*:bench/target/lib/*" \
+  --add-exports=java.base/jdk.internal.module=ALL-UNNAMED \
   io.spillway.bench.Bench measure --launcher ./spillway --work "${BENCH_WORK:-bench/target/work}" \
   --report bench/target/measurements --command "bench/run.sh $*" \
   --label "$(git describe --always --dirty 2>/dev/null || echo unknown)" "$@"

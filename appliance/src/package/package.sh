@@ -11,7 +11,7 @@ semver=${1/-SNAPSHOT/-$(date -u +%Y%m%d%H%M%S)}
 # dpkg and rpm sort a pre-release before its release only if it follows a tilde.
 version=${semver/-/\~}
 # What our jars need of Java. java.desktop, which two libraries name, is never reached and would double the size.
-modules=java.base,java.logging,java.management,java.naming,java.net.http,java.security.jgss,java.sql,java.xml,jdk.jfr,jdk.management,jdk.net,jdk.unsupported,jdk.zipfs
+modules=java.base,java.logging,java.management,java.naming,java.net.http,java.security.jgss,java.sql,java.xml,jdk.incubator.vector,jdk.jfr,jdk.management,jdk.net,jdk.unsupported,jdk.zipfs
 
 rm -rf "$work" "$target"/spillway[-_][0-9]* "$target/SHA256SUMS"
 tree=$work/spillway-$version
@@ -29,7 +29,7 @@ install -m 644 "$top"/{README.md,CHANGELOG.md,SECURITY.md,LICENSE} "$tree/doc"
 cp -r "$top"/docs "$tree/doc"
 chmod -R u=rwX,go=rX "$tree/doc"
 "$tree/runtime/bin/java" -XX:+UseSerialGC -Xmx512m "-XX:AOTCacheOutput=$tree/startup.aot" -Xlog:disable -Xlog:all=error:stderr \
-    -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching \
+    -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching --add-exports=java.base/jdk.internal.module=ALL-UNNAMED \
     --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -cp "$tree/lib/*" \
     io.spillway.appliance.training.Training "$work/training" "$tree/commands.aot" >"$target/packages.log" 2>&1
 grep 'there is no AOT cache' "$target/packages.log" >&2 || true

@@ -18,6 +18,7 @@ Version: $version
 Architecture: $(dpkg --print-architecture)
 Maintainer: Spillway <spillway@localhost>
 Depends: bash, libc6, passwd
+Recommends: libisal2
 Installed-Size: $(du -sk "$root/usr" | cut -f1)
 Section: admin
 Priority: optional

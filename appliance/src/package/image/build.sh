@@ -8,8 +8,8 @@ version=$1
 work=$2
 target=$3
 suite=bookworm
-# For the launcher, the UTF-8 locale, the health check, and "kubectl cp".
-packages='base-files,bash,coreutils,mawk,libc-bin,wget,tar,gzip'
+# For the launcher, the UTF-8 locale, the health check, "kubectl cp", and erasure coding.
+packages='base-files,bash,coreutils,mawk,libc-bin,wget,tar,gzip,libisal2'
 user=$(jq -r .User "$sources/config.json")
 architecture=$(dpkg --print-architecture)
 name=localhost/spillway:$version

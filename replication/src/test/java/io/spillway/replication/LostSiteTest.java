@@ -95,8 +95,8 @@ class LostSiteTest extends TwoSites {
         assertThat(b.read(BUCKET, "both-of-a")).isEqualTo(text("at a"));
         awaitEqual(b, a, BUCKET);
         assertThat(behind(a)).isEmpty();
-        assertThat(a.pair().lag().orElseThrow().left()).isZero();
-        count(a);
+        assertThat(a.pair().lag().orElseThrow().left()).as("the unreplicated delete").isOne();
+count(a);
         count(b);
         assertThat(a.node().directory().usages()).isEqualTo(b.node().directory().usages());
     }

@@ -31,22 +31,28 @@ public final class ReedSolomon {
 
     private final int[] dataCells;
     private final int[] parityCells;
-    private final Multiplier encoder;
+    private final Backend backend;
+private final Multiplier encoder;
     private final Map<Loss, Multiplier> decoders = new ConcurrentHashMap<>();
 
-    private ReedSolomon(int data, int parity) {
+    /** Creates a code of its own on a given back end, for comparisons. */
+public ReedSolomon(int data, int parity, Backend backend) {
+if (!backend.isAvailable()) {
+throw new IllegalArgumentException("The back end " + backend + " is unavailable on this machine.");
+}
+this.backend = backend;
         if (data < 2 || data > MAX_DATA || parity < 1 || parity > MAX_PARITY) {
             throw new IllegalArgumentException("The code %d+%d is not supported. Use 2 to %d data and 1 to %d parity."
                     .formatted(data, parity, MAX_DATA, MAX_PARITY));
         }
         dataCells = IntStream.range(0, data).toArray();
         parityCells = IntStream.range(data, data + parity).toArray();
-        encoder = new TableMultiplier(rows(parityCells));
+        encoder = backend.multiplier(rows(parityCells));
     }
 
     /** Returns the shared code for 2 to 16 data cells and 1 to 4 parity cells. */
     public static ReedSolomon of(int data, int parity) {
-        return CODES.computeIfAbsent(new Shape(data, parity), _ -> new ReedSolomon(data, parity));
+        return CODES.computeIfAbsent(new Shape(data, parity), _ -> new ReedSolomon(data, parity, Backend.selected()));
     }
 
     /** Overwrites the first {@code length} bytes of each parity cell. */
@@ -73,7 +79,7 @@ public final class ReedSolomon {
             decoders.clear();
         }
         Multiplier decoder = decoders.computeIfAbsent(new Loss(present.get(0, width), wanted),
-                _ -> new TableMultiplier(new int[][]{GaloisField.solve(rows(sources), row(wanted))}));
+                _ -> backend.multiplier(new int[][]{GaloisField.solve(rows(sources), row(wanted))}));
         decoder.multiply(segments(cells, length, sources), segments(cells, length, wanted));
     }
 

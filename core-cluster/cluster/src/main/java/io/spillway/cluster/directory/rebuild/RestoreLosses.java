@@ -15,7 +15,7 @@ import java.io.InputStream;
 public final class RestoreLosses {
     /** The restore writes this file beside the directory's folder. */
     public static final String LIST = "lost-objects.jsonl";
-    private static final String MARK = "restore/mark";
+    private static final String MARK = "losses/mark";
 
     private final KeptTexts texts;
     private final Path directory;
@@ -63,7 +63,7 @@ public final class RestoreLosses {
     }
 
     private ReplicatedFile list() {
-        return new ReplicatedFile(texts, "restore/lost");
+        return new ReplicatedFile(texts, "losses/objects");
     }
 
     private Optional<RestoredMark> published() throws IOException {

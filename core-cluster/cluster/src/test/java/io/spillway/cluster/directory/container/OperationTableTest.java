@@ -1,5 +1,6 @@
 package io.spillway.cluster.directory.container;
 
+import io.spillway.cluster.directory.ContainerCommand;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -48,7 +49,23 @@ class OperationTableTest {
         }
     }
 
-    private void apply(ContainerFile file, Instant time, int count) {
+    @Test
+void level24KeepsAnHourAndTrimsAnIdleBucket() {
+Path path = folder.resolve("container.db");
+ContainerFile.create(path, new CreateFile(REF, new AccountName("default"), new ContainerName("bucket"),
+new ClusterId(new UUID(0, 1))), new LogPosition(1, 0), START.toEpochMilli());
+try (ContainerFile file = ContainerFile.open(path, REF)) {
+Instant later = START.plus(Duration.ofMinutes(61));
+apply(file, START, 1000);
+apply(file, START.plus(Duration.ofMinutes(2)), 3);
+assertThat(file.<Boolean>read(reads -> reads.needsOperationsTrimmed(later))).isTrue();
+file.apply(new LogPosition(1, ++entries), List.of(new Operation(new OperationId("f".repeat(32)), later, new ContainerCommand.TrimOperations(REF))));
+assertThat(answersIn(path)).isEqualTo(4);
+assertThat(file.<Boolean>read(reads -> reads.needsOperationsTrimmed(later))).isFalse();
+}
+}
+
+private void apply(ContainerFile file, Instant time, int count) {
         List<Operation> some = IntStream.range(0, count)
                 .mapToObj(_ -> new Operation(new OperationId("%032x".formatted(++operations)), time,
                         new AcknowledgeChanges(REF, "accounts", 0)))
