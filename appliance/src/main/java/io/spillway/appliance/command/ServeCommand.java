@@ -13,6 +13,7 @@ import java.util.stream.Collectors;
 import io.spillway.appliance.command.SpillwayCommand.Release;
 import io.spillway.appliance.configuration.Configuration;
 import io.spillway.appliance.configuration.Configuration.ConfigurationException;
+import io.spillway.appliance.node.HeapTrimmer;
 import io.spillway.appliance.wiring.Appliance;
 import io.spillway.cluster.api.name.Shell;
 import picocli.CommandLine.Command;
@@ -56,6 +57,7 @@ final class ServeCommand implements Callable<Integer> {
         out.println("ready s3=%s admin=%s data=%s".formatted(appliance.s3(), appliance.admin(), appliance.data()));
         out.println("pages " + pages(appliance));
         out.flush();
+        HeapTrimmer.start();
         new CountDownLatch(1).await();
         return ExitCode.DONE;
     }

@@ -9,6 +9,7 @@ import java.util.Optional;
 
 import io.spillway.admin.ConfigurationAnswer.Setting;
 import io.spillway.cluster.placement.StoragePolicies;
+import io.spillway.gateway.s3.http.GatewayLimits;
 
 /**
  * Everything that an operator can set on an appliance.
@@ -26,7 +27,7 @@ public record Configuration(NodeConfiguration node, StoreConfiguration store, Ti
             if (policy.security().volumes() > volumes && node.cluster().isEmpty() && bootstrap.peers().isEmpty()
                     && !policy.equals(StoragePolicies.builtIn().get(name))) {
                 throw new IllegalArgumentException(
-                        "%s%s is %s, and there %s; name more volumes, or fewer copies".formatted(
+                        "%s%s is %s, and there %s; name more volumes, or fewer copies or fragments".formatted(
                                 Keys.STORAGE_POLICIES.prefix(), name, policy,
                                 volumes == 1 ? "is 1 volume" : "are " + volumes + " volumes"));
             }
@@ -123,5 +124,10 @@ public record Configuration(NodeConfiguration node, StoreConfiguration store, Ti
         public ConfigurationException(String message, Throwable cause) {
             super(message, cause);
         }
+    }
+
+    /** The gateway's limits in this JVM. */
+    public GatewayLimits gatewayLimits() {
+        return s3().limits(node().profile(), Runtime.getRuntime().maxMemory());
     }
 }

@@ -10,6 +10,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -45,6 +46,7 @@ import io.spillway.cluster.conscience.NodeFacts;
 import io.spillway.cluster.directory.engine.DirectoryEngine;
 import io.spillway.cluster.directory.engine.GroupMember;
 import io.spillway.cluster.directory.rebuild.RestoredMark;
+import io.spillway.cluster.erasure.StripeBuffers;
 import io.spillway.cluster.link.NodeCall;
 import io.spillway.cluster.store.ArrivingChunks;
 import io.spillway.cluster.store.ClusterObjectStore;
@@ -54,6 +56,8 @@ import io.spillway.cluster.store.OpenReads;
 import io.spillway.cluster.store.ReadNotes;
 import io.spillway.cluster.store.RecalledChunks;
 import io.spillway.cluster.store.StoreSettings;
+import io.spillway.cluster.upkeep.Balancer;
+import io.spillway.cluster.upkeep.Job;
 import io.spillway.cluster.upkeep.LocalCollector;
 import io.spillway.cluster.upkeep.Marks;
 import io.spillway.cluster.upkeep.OrphanSweep;
@@ -75,6 +79,7 @@ public final class ClusterNode implements AutoCloseable {
     public static final Duration COLLECT_EVERY = Duration.ofSeconds(10);
     /** Looks whether there is anything to do. */
     private static final Duration REPAIR_EVERY = Duration.ofSeconds(2);
+    private static final Duration BALANCE_EVERY = Duration.ofSeconds(30);
     private static final Duration VERIFY_EVERY = Duration.ofMinutes(1);
     private static final Duration DOUBTS_EVERY = Duration.ofSeconds(10);
     private static final Duration FORGET_EVERY = Duration.ofMinutes(1);
@@ -97,6 +102,7 @@ private static final Duration RESTORE_LOSSES_EVERY = Duration.ofSeconds(10);
     private final LocalChunks localChunks;
     private final LocalCollector collector;
     private final Repair repair;
+    private final Balancer balancer;
     private final Verification verification;
     private final ArrivingChunks arriving;
 private final RestoreLosses restoreLosses;
@@ -178,7 +184,8 @@ private final VolumeSweeper sweeper;
         ReadNotes notes = new ReadNotes(around.clock());
         StoreSettings settings = new StoreSettings(configuration.identity().node(), storage.metachunkBytes(),
                 storage.inlineBytes(), storage.policies(), storage.graces(), storage.longestRetention(), readBuffers,
-                new BlockBuffers(configuration.profile().writeBuffers(), BUFFER_PATIENCE));
+                new BlockBuffers(configuration.profile().writeBuffers(), BUFFER_PATIENCE),
+                new StripeBuffers(configuration.profile().readBuffers(), BUFFER_PATIENCE));
         clients = new ClientUse(around.authoriser());
         collector = new LocalCollector(directory.garbage(), new LocalReplicas(conscience), this::openReads,
                 clients::isRecent,
@@ -188,6 +195,7 @@ private final VolumeSweeper sweeper;
         conscience.marked(Marks.of(directory));
         NodeId self = configuration.identity().node();
         repair = new Repair(directory, conscience, storage.policies(), self, around.clock(), around.random());
+        balancer = new Balancer(directory, conscience, storage.policies(), self, around.clock(), around.random());
         verification = new Verification(directory, conscience, repair, self, services.verifyEvery(), around.clock());
         store = new ClusterObjectStore(local, new QuotaCheck(clients, directory, collector::stillRead),
                 notes);
@@ -203,6 +211,7 @@ List<PeriodicTask> tasks = maintenance(storage, notes);
         tasks.forEach(PeriodicTask::start);
 closing.opened(sweeper);
         closing.opened(repair);
+        closing.opened(balancer);
         closing.opened(verification);
     }
 
@@ -252,6 +261,8 @@ closing.opened(sweeper);
     private List<PeriodicTask> maintenance(ClusterConfiguration.Storage storage, ReadNotes notes) {
         return List.of(PeriodicTask.diskBound("note reads", NOTES_EVERY, () -> notes.flush(directory)),
                 PeriodicTask.diskBound(Repair.NAME, REPAIR_EVERY, repair::runIfDue),
+                onLeader("index chunks", BALANCE_EVERY, repair::indexBuckets),
+                PeriodicTask.diskBound(Balancer.NAME, BALANCE_EVERY, balancer::runIfDue),
                 PeriodicTask.diskBound(Verification.NAME, VERIFY_EVERY, verification::runIfDue),
                 onLeader("collect garbage", COLLECT_EVERY, collector::run),
                 PeriodicTask.diskBound("replace damaged copies", DOUBTS_EVERY, verification::lookAtDoubts),
@@ -317,6 +328,15 @@ return restoreLosses;
     /** Makes copies that are missing, and moves those that are in the wrong place. */
     public Repair repair() {
         return repair;
+    }
+
+    /** The progress of this node's background jobs, by name, in the order in which they are shown. */
+    public Map<String, Job.Progress> jobs() {
+        Map<String, Job.Progress> jobs = new LinkedHashMap<>();
+        jobs.put(Repair.NAME, repair.progress());
+        jobs.put(Verification.NAME, verification.progress());
+        jobs.put(Balancer.NAME, balancer.progress());
+        return jobs;
     }
 
     /** Reads all chunk files in turn. */

@@ -581,4 +581,12 @@ return FormatLevel.V24;
             return FormatLevel.V24;
         }
     }
+
+    /** Adds a page of older metachunks to the reverse directory. Answers {@link Outcome.Moved} with their number, 0 at the end. */
+    record IndexChunks(ContainerRef container) implements ContainerCommand {
+        @Override
+        public FormatLevel minimumLevel() {
+            return FormatLevel.V24;
+        }
+    }
 }

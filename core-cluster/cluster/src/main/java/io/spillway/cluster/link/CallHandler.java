@@ -17,6 +17,7 @@ import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import io.netty.handler.ssl.SslHandler;
@@ -38,9 +39,10 @@ final class CallHandler extends ChannelInboundHandlerAdapter {
     private final Service service;
     private final Executor threads;
     private final Strangers strangers;
-    private boolean isStranger = true;
+    private Optional<NodeId> caller = Optional.empty();
     private @Nullable Future<?> end;
     private @Nullable IncomingCall current;
+    private boolean startsWhenWhole;
 
     /**
      * Open connections that have not shown a certificate yet. When there are too many, the oldest one is closed, so nobody can keep a new
@@ -80,7 +82,7 @@ final class CallHandler extends ChannelInboundHandlerAdapter {
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
         if (event instanceof SslHandshakeCompletionEvent shaken && shaken.isSuccess()
                 && callerOf(context).isPresent()) {
-            isStranger = false;
+            caller = callerOf(context);
             forget(context);
         }
     }
@@ -96,14 +98,19 @@ final class CallHandler extends ChannelInboundHandlerAdapter {
     public void channelRead(ChannelHandlerContext context, Object message) {
         if (message instanceof HttpRequest request) {
             // Without a certificate, one request is allowed: that of a node that joins.
-            if (request.decoderResult().isFailure() || isStranger && current != null || !isPathLegal(request)) {
+            if (request.decoderResult().isFailure() || caller.isEmpty() && current != null || !isPathLegal(request)) {
                 ReferenceCountUtil.release(message);
                 refuse(context);
                 return;
             }
-            IncomingCall call = new IncomingCall(context, request, callerOf(context));
+            IncomingCall call = new IncomingCall(context, request, caller);
             current = call;
-            threads.execute(() -> serve(call));
+            // Otherwise a quick answer could find the request incomplete, and close the connection.
+            startsWhenWhole = !HttpUtil.isTransferEncodingChunked(request)
+                    && HttpUtil.getContentLength(request, 0L) == 0;
+            if (!startsWhenWhole) {
+                threads.execute(() -> serve(call));
+            }
         }
         if (message instanceof HttpContent content) {
             IncomingCall call = current;
@@ -113,6 +120,10 @@ final class CallHandler extends ChannelInboundHandlerAdapter {
                 return;
             }
             call.offer(content);
+            if (startsWhenWhole) {
+                startsWhenWhole = false;
+                threads.execute(() -> serve(call));
+            }
         }
     }
 
@@ -139,19 +150,11 @@ final class CallHandler extends ChannelInboundHandlerAdapter {
     }
 
     @Override
-    public void channelWritabilityChanged(ChannelHandlerContext context) {
-        IncomingCall call = current;
-        if (call != null) {
-            call.wake();
-        }
-    }
-
-    @Override
     public void channelInactive(ChannelHandlerContext context) {
         forget(context);
         IncomingCall call = current;
         if (call != null) {
-            call.fail(new IOException("the calling node has hung up"));
+            call.disconnected();
         }
     }
 
