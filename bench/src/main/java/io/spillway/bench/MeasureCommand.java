@@ -29,9 +29,9 @@ final class MeasureCommand implements Callable<Integer> {
         LARGE,
         /** Start and memory of an appliance at rest. */
         IDLE,
-/** The erasure codec's back ends. */
-CODEC,
-/** Objects that move to a folder. */
+        /** The erasure codec's back ends. */
+        CODEC,
+        /** Objects that move to a folder. */
         TIER,
         /** What clients notice of a move. */
         USERS,
@@ -144,7 +144,7 @@ CODEC,
             case MANY -> new OneContainer(bed, objects.orElse(100_000L));
             case LARGE -> new LargeObject(bed, large);
             case IDLE -> new Idle(bed);
-case CODEC -> new Codec();
+            case CODEC -> new Codec();
             case TIER -> new MoveOut(bed, moved.orElse(100_000L));
             case USERS -> new BesideUsers(bed, moved.orElse(50_000L), Duration.ofSeconds(seconds));
             case CLOUD -> new CloudUploads(bed, moved.orElse(16L));

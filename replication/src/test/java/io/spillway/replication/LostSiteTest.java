@@ -96,7 +96,7 @@ class LostSiteTest extends TwoSites {
         awaitEqual(b, a, BUCKET);
         assertThat(behind(a)).isEmpty();
         assertThat(a.pair().lag().orElseThrow().left()).as("the unreplicated delete").isOne();
-count(a);
+        count(a);
         count(b);
         assertThat(a.node().directory().usages()).isEqualTo(b.node().directory().usages());
     }

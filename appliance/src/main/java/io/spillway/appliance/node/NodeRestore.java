@@ -1,6 +1,5 @@
 package io.spillway.appliance.node;
 
-import io.spillway.cluster.directory.rebuild.RestoreLosses;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -42,6 +41,7 @@ import io.spillway.cluster.directory.engine.DirectoryEngine;
 import io.spillway.cluster.directory.engine.DirectorySettings;
 import io.spillway.cluster.directory.rebuild.DirectoryRebuilder;
 import io.spillway.cluster.directory.rebuild.DirectoryRebuilder.Secrets;
+import io.spillway.cluster.directory.rebuild.RestoreLosses;
 import io.spillway.cluster.registry.SealedTargets;
 import io.spillway.format1.MigratingRebuild;
 import io.spillway.tier.restore.Restore;
@@ -158,7 +158,7 @@ public final class NodeRestore {
                 case REHEARSAL -> restore.rehearse(rebuilder, lost);
             };
             lost.flush();
-List<Rebuilt.Target> missing = register(data, report, from, keys);
+            List<Rebuilt.Target> missing = register(data, report, from, keys);
             return new Restored(identity, from.target().name(), report, missing, lost.file());
         }
     }
@@ -194,7 +194,7 @@ List<Rebuilt.Target> missing = register(data, report, from, keys);
                     .orElse(report.rebuilt().dropped().targets().getOrDefault(name, Map.of())),
                     engine.levels().current()));
             AccountKeys.open(data, master, random, clock).take(keys);
-new RestoreLosses(engine.texts(), data.resolve(NodeFolders.DIRECTORY)).publish();
+            new RestoreLosses(engine.texts(), data.resolve(NodeFolders.DIRECTORY)).publish();
             return each(report.others()).filter(other -> records.find(other.name())
                     .filter(record -> record.fingerprint().equals(other.fingerprint())).isEmpty()).toList();
         } catch (IllegalStateException | IllegalArgumentException e) {

@@ -101,9 +101,9 @@ class RestoreCommandTest {
         var answer = AdminClient.read(run.out(), RestoreCommand.RestoreAnswer.class);
         var identity = new NodeIdentity(NodeIdentity.FORMAT, new ClusterId(UUID.fromString(answer.cluster())),
                 new NodeId(UUID.fromString(answer.node())), Instant.now());
-// A node that joins later has the directory, but neither of these files.
-Files.delete(folder.resolve("again/data/lost-objects.jsonl"));
-Files.delete(folder.resolve("again/data/directory/restored"));
+        // A node that joins later has the directory, but neither of these files.
+        Files.delete(folder.resolve("again/data/lost-objects.jsonl"));
+        Files.delete(folder.resolve("again/data/directory/restored"));
         try (TierOnDisk node = TierOnDisk.open(folder.resolve("again"), identity, Clock.systemUTC())) {
             TierStatistics.Count count = node.routes().census().latest().orElseThrow();
             assertThat(count.lostObjects()).isEqualTo(1);

@@ -28,9 +28,13 @@ public enum Backend {
         Optional<Backend> named = Stream.of(values())
                 .filter(backend -> backend.toString().equals(name) && backend.isAvailable()).findFirst();
         if (named.isEmpty() && !name.equals("auto")) {
-            LOG.warn("Ignoring {}={}, which is unknown or unavailable. Use auto, isal (needs libisal2), vector or java.", PROPERTY, name);
+            LOG.warn(
+                    "Ignoring {}={}, which is unknown or unavailable. Use auto, isal (needs libisal2), vector or java.",
+                    PROPERTY, name);
         }
-        Backend backend = named.or(() -> Stream.of(values()).filter(each -> each.isAvailable() && each.isAccelerated()).findFirst()).orElse(JAVA);
+        Backend backend = named
+                .or(() -> Stream.of(values()).filter(each -> each.isAvailable() && each.isAccelerated()).findFirst())
+                .orElse(JAVA);
         LOG.info("Erasure coding uses the {} back end", backend);
         return backend;
     }

@@ -6,10 +6,11 @@ import java.lang.foreign.Linker;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.SymbolLookup;
 import java.lang.invoke.MethodHandle;
-import static java.lang.foreign.ValueLayout.ADDRESS;
-import static java.lang.foreign.ValueLayout.JAVA_INT;
-import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import java.lang.ref.Reference;
+
+import static java.lang.foreign.ValueLayout.ADDRESS;
+import static java.lang.foreign.ValueLayout.JAVA_BYTE;
+import static java.lang.foreign.ValueLayout.JAVA_INT;
 
 /** Calls the system's ISA-L, which picks the widest instructions of the processor. */
 @SuppressWarnings("restricted") // the launcher enables native access
@@ -17,9 +18,11 @@ final class IsalMultiplier implements Multiplier {
     /** What ec_init_tables writes for each coefficient. */
     private static final long TABLE_BYTES = 32;
     private static final SymbolLookup LIBRARY = SymbolLookup.libraryLookup("libisal.so.2", Arena.global());
-    private static final MethodHandle INIT_TABLES = Linker.nativeLinker().downcallHandle(LIBRARY.findOrThrow("ec_init_tables"),
+    private static final MethodHandle INIT_TABLES = Linker.nativeLinker().downcallHandle(
+            LIBRARY.findOrThrow("ec_init_tables"),
             FunctionDescriptor.ofVoid(JAVA_INT, JAVA_INT, ADDRESS, ADDRESS));
-    private static final MethodHandle ENCODE = Linker.nativeLinker().downcallHandle(LIBRARY.findOrThrow("ec_encode_data"),
+    private static final MethodHandle ENCODE = Linker.nativeLinker().downcallHandle(
+            LIBRARY.findOrThrow("ec_encode_data"),
             FunctionDescriptor.ofVoid(JAVA_INT, JAVA_INT, JAVA_INT, ADDRESS, ADDRESS, ADDRESS));
 
     private final MemorySegment tables;
@@ -41,7 +44,8 @@ final class IsalMultiplier implements Multiplier {
     @Override
     public void multiply(MemorySegment[] inputs, MemorySegment[] outputs) {
         try (Arena arena = Arena.ofConfined()) {
-            ENCODE.invokeExact((int) inputs[0].byteSize(), inputs.length, outputs.length, tables, pointers(arena, inputs), pointers(arena, outputs));
+            ENCODE.invokeExact((int) inputs[0].byteSize(), inputs.length, outputs.length, tables,
+                    pointers(arena, inputs), pointers(arena, outputs));
         } catch (Throwable e) {
             throw new IllegalStateException("The call of ISA-L's ec_encode_data failed", e);
         } finally {

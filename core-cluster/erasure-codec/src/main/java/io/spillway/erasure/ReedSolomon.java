@@ -23,24 +23,22 @@ public final class ReedSolomon {
     private static final int MAX_DECODERS = 128;
     private static final Map<Shape, ReedSolomon> CODES = new ConcurrentHashMap<>();
 
-    private record Shape(int data, int parity) {
-    }
+    private record Shape(int data, int parity) {}
 
-    private record Loss(BitSet present, int wanted) {
-    }
+    private record Loss(BitSet present, int wanted) {}
 
     private final int[] dataCells;
     private final int[] parityCells;
     private final Backend backend;
-private final Multiplier encoder;
+    private final Multiplier encoder;
     private final Map<Loss, Multiplier> decoders = new ConcurrentHashMap<>();
 
     /** Creates a code of its own on a given back end, for comparisons. */
-public ReedSolomon(int data, int parity, Backend backend) {
-if (!backend.isAvailable()) {
-throw new IllegalArgumentException("The back end " + backend + " is unavailable on this machine.");
-}
-this.backend = backend;
+    public ReedSolomon(int data, int parity, Backend backend) {
+        if (!backend.isAvailable()) {
+            throw new IllegalArgumentException("The back end " + backend + " is unavailable on this machine.");
+        }
+        this.backend = backend;
         if (data < 2 || data > MAX_DATA || parity < 1 || parity > MAX_PARITY) {
             throw new IllegalArgumentException("The code %d+%d is not supported. Use 2 to %d data and 1 to %d parity."
                     .formatted(data, parity, MAX_DATA, MAX_PARITY));

@@ -14,7 +14,8 @@ import jdk.incubator.vector.VectorSpecies;
 final class VectorMultiplier implements Multiplier {
     /** Byte shuffles of 512 bits are slow without AVX-512 VBMI. */
     private static final VectorSpecies<Byte> SPECIES = ByteVector.SPECIES_PREFERRED.vectorBitSize() >= 256
-            ? ByteVector.SPECIES_256 : ByteVector.SPECIES_128;
+            ? ByteVector.SPECIES_256
+            : ByteVector.SPECIES_128;
     private static final int LANES = SPECIES.length();
     private static final ByteOrder ORDER = ByteOrder.nativeOrder();
     private static final byte NIBBLE = 0x0f;
@@ -32,7 +33,8 @@ final class VectorMultiplier implements Multiplier {
             for (int column = 0; column < matrix[row].length; column++) {
                 for (int lane = 0; lane < LANES; lane++) {
                     tables[row][column][lane] = (byte) GaloisField.multiply(matrix[row][column], lane & NIBBLE);
-                    tables[row][column][LANES + lane] = (byte) GaloisField.multiply(matrix[row][column], (lane & NIBBLE) << 4);
+                    tables[row][column][LANES + lane] = (byte) GaloisField.multiply(matrix[row][column],
+                            (lane & NIBBLE) << 4);
                 }
             }
         }
@@ -41,7 +43,8 @@ final class VectorMultiplier implements Multiplier {
     /** Without AVX2 or NEON, or without the optimising compiler, vectors may be emulated, which is slower than plain Java. */
     static boolean isAccelerated() {
         return (LANES > 16 || "aarch64".equals(System.getProperty("os.arch")))
-                && ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class).getVMOption("TieredStopAtLevel").getValue().equals("4");
+                && ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class).getVMOption("TieredStopAtLevel")
+                        .getValue().equals("4");
     }
 
     @Override
@@ -53,14 +56,14 @@ final class VectorMultiplier implements Multiplier {
                 output.asSlice(from, to - from).fill((byte) 0);
             }
             for (int row = 0; row < outputs.length; row++) {
-int column = inputs.length % 2;
-if (column == 1) {
-add(tables[row][0], inputs[0], outputs[row], from, to);
-}
-for (; column < inputs.length; column += 2) {
-addTwo(tables[row], inputs, column, outputs[row], from, to);
-}
-}
+                int column = inputs.length % 2;
+                if (column == 1) {
+                    add(tables[row][0], inputs[0], outputs[row], from, to);
+                }
+                for (; column < inputs.length; column += 2) {
+                    addTwo(tables[row], inputs, column, outputs[row], from, to);
+                }
+            }
         }
         if (whole < inputs[0].byteSize()) {
             tail.multiply(slices(inputs, whole), slices(outputs, whole));
@@ -81,26 +84,28 @@ addTwo(tables[row], inputs, column, outputs[row], from, to);
     }
 
     /** Halves the loads and stores of the output. No method is shared with {@link #add}: vectors that cross a call may be boxed. */
-private static void addTwo(byte[][] row, MemorySegment[] inputs, int column, MemorySegment output, long from, long to) {
-MemorySegment inputA = inputs[column];
-MemorySegment inputB = inputs[column + 1];
-ByteVector lowA = ByteVector.fromArray(SPECIES, row[column], 0);
-ByteVector highA = ByteVector.fromArray(SPECIES, row[column], LANES);
-ByteVector lowB = ByteVector.fromArray(SPECIES, row[column + 1], 0);
-ByteVector highB = ByteVector.fromArray(SPECIES, row[column + 1], LANES);
-for (long at = from; at < to; at += LANES) {
-ByteVector a = ByteVector.fromMemorySegment(SPECIES, inputA, at, ORDER);
-ByteVector b = ByteVector.fromMemorySegment(SPECIES, inputB, at, ORDER);
-ByteVector shiftedA = a.reinterpretAsInts().lanewise(VectorOperators.LSHR, 4).reinterpretAsBytes();
-ByteVector shiftedB = b.reinterpretAsInts().lanewise(VectorOperators.LSHR, 4).reinterpretAsBytes();
-a.selectFrom(lowA).lanewise(VectorOperators.XOR, shiftedA.selectFrom(highA))
-.lanewise(VectorOperators.XOR, b.selectFrom(lowB)).lanewise(VectorOperators.XOR, shiftedB.selectFrom(highB))
-.lanewise(VectorOperators.XOR, ByteVector.fromMemorySegment(SPECIES, output, at, ORDER))
-.intoMemorySegment(output, at, ORDER);
-}
-}
+    private static void addTwo(byte[][] row, MemorySegment[] inputs, int column, MemorySegment output, long from,
+            long to) {
+        MemorySegment inputA = inputs[column];
+        MemorySegment inputB = inputs[column + 1];
+        ByteVector lowA = ByteVector.fromArray(SPECIES, row[column], 0);
+        ByteVector highA = ByteVector.fromArray(SPECIES, row[column], LANES);
+        ByteVector lowB = ByteVector.fromArray(SPECIES, row[column + 1], 0);
+        ByteVector highB = ByteVector.fromArray(SPECIES, row[column + 1], LANES);
+        for (long at = from; at < to; at += LANES) {
+            ByteVector a = ByteVector.fromMemorySegment(SPECIES, inputA, at, ORDER);
+            ByteVector b = ByteVector.fromMemorySegment(SPECIES, inputB, at, ORDER);
+            ByteVector shiftedA = a.reinterpretAsInts().lanewise(VectorOperators.LSHR, 4).reinterpretAsBytes();
+            ByteVector shiftedB = b.reinterpretAsInts().lanewise(VectorOperators.LSHR, 4).reinterpretAsBytes();
+            a.selectFrom(lowA).lanewise(VectorOperators.XOR, shiftedA.selectFrom(highA))
+                    .lanewise(VectorOperators.XOR, b.selectFrom(lowB))
+                    .lanewise(VectorOperators.XOR, shiftedB.selectFrom(highB))
+                    .lanewise(VectorOperators.XOR, ByteVector.fromMemorySegment(SPECIES, output, at, ORDER))
+                    .intoMemorySegment(output, at, ORDER);
+        }
+    }
 
-private static MemorySegment[] slices(MemorySegment[] cells, long from) {
+    private static MemorySegment[] slices(MemorySegment[] cells, long from) {
         return Arrays.stream(cells).map(cell -> cell.asSlice(from)).toArray(MemorySegment[]::new);
     }
 }

@@ -250,11 +250,11 @@ public final class Conscience {
     }
 
     /** Sets the volumes that the last restore did not find. */
-public void restoredWithout(Set<VolumeId> missing) {
-lost = Set.copyOf(missing);
-}
+    public void restoredWithout(Set<VolumeId> missing) {
+        lost = Set.copyOf(missing);
+    }
 
-private boolean wentBeforeRestore(VolumeId id) {
+    private boolean wentBeforeRestore(VolumeId id) {
         return lost.contains(id) && !volumes.containsKey(id);
     }
 

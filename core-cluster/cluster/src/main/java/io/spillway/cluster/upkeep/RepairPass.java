@@ -51,7 +51,7 @@ final class RepairPass implements Job.Visitor, AutoCloseable {
     /** Counted from the first success, so that what cannot be repaired now takes nobody's turn. */
     private volatile Instant turnEnds = Instant.MAX;
     private OptionalInt left = OptionalInt.empty();
-private Duration searched = Duration.ZERO;
+    private Duration searched = Duration.ZERO;
     private volatile Optional<ChunkException> failure = Optional.empty();
 
     /**
@@ -77,11 +77,11 @@ private Duration searched = Duration.ZERO;
     }
 
     /** The time spent reading metadata. It leaves out timeouts, which must not postpone the next attempt. */
-Duration searched() {
-return searched;
-}
+    Duration searched() {
+        return searched;
+    }
 
-Optional<ChunkException> failure() {
+    Optional<ChunkException> failure() {
         return failure;
     }
 
@@ -93,19 +93,19 @@ Optional<ChunkException> failure() {
     public List<Copies> page(ContainerRef ref, String owner, int index)
             throws ObjectStoreException, InterruptedException {
         if (!ref.equals(container)) {
-submit();
-}
-long begun = System.nanoTime();
-try {
-return read(ref, owner, index);
-} finally {
-searched = searched.plusNanos(System.nanoTime() - begun);
-}
-}
+            submit();
+        }
+        long begun = System.nanoTime();
+        try {
+            return read(ref, owner, index);
+        } finally {
+            searched = searched.plusNanos(System.nanoTime() - begun);
+        }
+    }
 
-private List<Copies> read(ContainerRef ref, String owner, int index) throws ObjectStoreException {
-DirectoryEngine directory = planner.directory();
-if (!ref.equals(container)) {
+    private List<Copies> read(ContainerRef ref, String owner, int index) throws ObjectStoreException {
+        DirectoryEngine directory = planner.directory();
+        if (!ref.equals(container)) {
             container = ref;
             least = planner.leastCopies(ref);
             Optional<List<Holding>> holdings = directory.reverse().holdings(ref);

@@ -480,11 +480,11 @@ public final class DirectoryEngine implements Directory, AutoCloseable {
     }
 
     /** Removes expired operation outcomes from idle containers. */
-public void trimOperations() {
-OperationTrimmer.run(group, passed());
-}
+    public void trimOperations() {
+        OperationTrimmer.run(group, passed());
+    }
 
-public NamespaceLog namespaceLog() {
+    public NamespaceLog namespaceLog() {
         return new NamespaceLog() {
             @Override
             public long position() {

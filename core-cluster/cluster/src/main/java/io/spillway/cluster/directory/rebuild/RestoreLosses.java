@@ -1,16 +1,17 @@
 package io.spillway.cluster.directory.rebuild;
 
-import io.spillway.cluster.api.object.ObjectStoreException;
-import java.util.Optional;
-import java.nio.file.Files;
-import java.util.stream.Stream;
-import io.spillway.cluster.api.registry.ReplicatedFile;
-import java.util.Comparator;
-import io.spillway.cluster.api.registry.KeptTexts;
-import java.nio.file.Path;
-import java.io.IOException;
 import java.io.BufferedReader;
+import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.registry.KeptTexts;
+import io.spillway.cluster.api.registry.ReplicatedFile;
 /** Keeps the volumes and objects that the last restore lost in the directory, where every node finds them. */
 public final class RestoreLosses {
     /** The restore writes this file beside the directory's folder. */

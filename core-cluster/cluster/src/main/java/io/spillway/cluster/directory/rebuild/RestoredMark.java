@@ -44,10 +44,10 @@ public record RestoredMark(Instant at, Set<VolumeId> lost) {
             return Optional.empty();
         }
         return Optional.of(parse(Files.readString(file), file.toString()));
-}
+    }
 
-static RestoredMark parse(String text, String file) throws IOException {
-Properties fields = new Properties();
+    static RestoredMark parse(String text, String file) throws IOException {
+        Properties fields = new Properties();
         fields.load(new StringReader(text));
         if (!FORMAT.equals(fields.getProperty("format"))) {
             throw new IOException(file + " has format " + fields.getProperty("format") + "; this release knows "
@@ -65,12 +65,12 @@ Properties fields = new Properties();
     void write(Path directory) throws IOException {
         Path file = directory.resolve(NAME);
         Files.writeString(file, text());
-Database.sync(file);
-}
+        Database.sync(file);
+    }
 
-String text() {
-return "format=" + FORMAT + "\nat=" + at + "\nlost="
-+ lost.stream().map(VolumeId::toString).sorted().collect(Collectors.joining(",")) + "\n";
+    String text() {
+        return "format=" + FORMAT + "\nat=" + at + "\nlost="
+                + lost.stream().map(VolumeId::toString).sorted().collect(Collectors.joining(",")) + "\n";
     }
 
     /** Where a directory is made until it is whole. */

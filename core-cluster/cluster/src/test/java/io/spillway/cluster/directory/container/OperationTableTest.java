@@ -1,6 +1,5 @@
 package io.spillway.cluster.directory.container;
 
-import io.spillway.cluster.directory.ContainerCommand;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -12,6 +11,7 @@ import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.directory.ContainerCommand;
 import io.spillway.cluster.directory.ContainerCommand.AcknowledgeChanges;
 import io.spillway.cluster.directory.ContainerCommand.CreateFile;
 import io.spillway.cluster.directory.Directory.OperationId;
@@ -50,22 +50,23 @@ class OperationTableTest {
     }
 
     @Test
-void level24KeepsAnHourAndTrimsAnIdleBucket() {
-Path path = folder.resolve("container.db");
-ContainerFile.create(path, new CreateFile(REF, new AccountName("default"), new ContainerName("bucket"),
-new ClusterId(new UUID(0, 1))), new LogPosition(1, 0), START.toEpochMilli());
-try (ContainerFile file = ContainerFile.open(path, REF)) {
-Instant later = START.plus(Duration.ofMinutes(61));
-apply(file, START, 1000);
-apply(file, START.plus(Duration.ofMinutes(2)), 3);
-assertThat(file.<Boolean>read(reads -> reads.needsOperationsTrimmed(later))).isTrue();
-file.apply(new LogPosition(1, ++entries), List.of(new Operation(new OperationId("f".repeat(32)), later, new ContainerCommand.TrimOperations(REF))));
-assertThat(answersIn(path)).isEqualTo(4);
-assertThat(file.<Boolean>read(reads -> reads.needsOperationsTrimmed(later))).isFalse();
-}
-}
+    void level24KeepsAnHourAndTrimsAnIdleBucket() {
+        Path path = folder.resolve("container.db");
+        ContainerFile.create(path, new CreateFile(REF, new AccountName("default"), new ContainerName("bucket"),
+                new ClusterId(new UUID(0, 1))), new LogPosition(1, 0), START.toEpochMilli());
+        try (ContainerFile file = ContainerFile.open(path, REF)) {
+            Instant later = START.plus(Duration.ofMinutes(61));
+            apply(file, START, 1000);
+            apply(file, START.plus(Duration.ofMinutes(2)), 3);
+            assertThat(file.<Boolean>read(reads -> reads.needsOperationsTrimmed(later))).isTrue();
+            file.apply(new LogPosition(1, ++entries), List.of(
+                    new Operation(new OperationId("f".repeat(32)), later, new ContainerCommand.TrimOperations(REF))));
+            assertThat(answersIn(path)).isEqualTo(4);
+            assertThat(file.<Boolean>read(reads -> reads.needsOperationsTrimmed(later))).isFalse();
+        }
+    }
 
-private void apply(ContainerFile file, Instant time, int count) {
+    private void apply(ContainerFile file, Instant time, int count) {
         List<Operation> some = IntStream.range(0, count)
                 .mapToObj(_ -> new Operation(new OperationId("%032x".formatted(++operations)), time,
                         new AcknowledgeChanges(REF, "accounts", 0)))
