@@ -1,5 +1,6 @@
 package io.spillway.cluster.directory.rebuild;
 
+import java.nio.file.StandardCopyOption;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Files;
@@ -16,7 +17,7 @@ import io.spillway.cluster.api.name.VolumeId;
 import io.spillway.cluster.directory.sqlite.Database;
 
 /**
- * The file {@code restored} in a directory that was made from backups.
+ * The file {@code restored} in a directory that was made from backups, or recovered from one survivor.
  *
  * @param at when
  * @param lost volumes that the former node had, and that were not there any more
@@ -44,10 +45,10 @@ public record RestoredMark(Instant at, Set<VolumeId> lost) {
             return Optional.empty();
         }
         return Optional.of(parse(Files.readString(file), file.toString()));
-    }
+}
 
-    static RestoredMark parse(String text, String file) throws IOException {
-        Properties fields = new Properties();
+static RestoredMark parse(String text, String file) throws IOException {
+Properties fields = new Properties();
         fields.load(new StringReader(text));
         if (!FORMAT.equals(fields.getProperty("format"))) {
             throw new IOException(file + " has format " + fields.getProperty("format") + "; this release knows "
@@ -62,15 +63,17 @@ public record RestoredMark(Instant at, Set<VolumeId> lost) {
         }
     }
 
-    void write(Path directory) throws IOException {
-        Path file = directory.resolve(NAME);
+    public void write(Path directory) throws IOException {
+        Path file = directory.resolve(NAME + ".new");
         Files.writeString(file, text());
-        Database.sync(file);
-    }
+Database.sync(file);
+Files.move(file, directory.resolve(NAME), StandardCopyOption.ATOMIC_MOVE);
+Database.sync(directory);
+}
 
-    String text() {
-        return "format=" + FORMAT + "\nat=" + at + "\nlost="
-                + lost.stream().map(VolumeId::toString).sorted().collect(Collectors.joining(",")) + "\n";
+String text() {
+return "format=" + FORMAT + "\nat=" + at + "\nlost="
++ lost.stream().map(VolumeId::toString).sorted().collect(Collectors.joining(",")) + "\n";
     }
 
     /** Where a directory is made until it is whole. */
