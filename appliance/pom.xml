@@ -182,6 +182,7 @@
                 <argument>-Xmx512m</argument>
                 <argument>-Dspillway.training.seconds=${spillway.training.seconds}</argument>
                 <argument>-XX:AOTCacheOutput=${launcher.cache}</argument>
+                <argument>--add-exports=java.base/jdk.internal.module=ALL-UNNAMED</argument>
                 <!-- No machine code in the cache: it would crash a processor with fewer features. -->
                 <argument>-XX:+UnlockDiagnosticVMOptions</argument>
                 <argument>-XX:-AOTAdapterCaching</argument>

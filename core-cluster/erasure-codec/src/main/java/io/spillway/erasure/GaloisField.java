@@ -16,8 +16,7 @@ final class GaloisField {
         }
     }
 
-    private GaloisField() {
-    }
+    private GaloisField() {}
 
     static int multiply(int a, int b) {
         return a == 0 || b == 0 ? 0 : POWERS[(LOGARITHMS[a] + LOGARITHMS[b]) % ORDER];

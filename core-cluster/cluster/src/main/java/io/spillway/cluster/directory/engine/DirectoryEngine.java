@@ -481,11 +481,11 @@ group.log().change(expected, members);
     }
 
     /** Removes expired operation outcomes from idle containers. */
-public void trimOperations() {
-OperationTrimmer.run(group, passed());
-}
+    public void trimOperations() {
+        OperationTrimmer.run(group, passed());
+    }
 
-public NamespaceLog namespaceLog() {
+    public NamespaceLog namespaceLog() {
         return new NamespaceLog() {
             @Override
             public long position() {
