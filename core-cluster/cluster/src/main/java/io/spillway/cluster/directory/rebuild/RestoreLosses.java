@@ -6,9 +6,12 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
+import io.spillway.cluster.api.name.VolumeId;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.KeptTexts;
 import io.spillway.cluster.api.registry.ReplicatedFile;
@@ -41,10 +44,16 @@ public final class RestoreLosses {
         }
     }
 
-    /** Publishes a restore that an earlier release made. */
-    public void publishIfMissing() throws IOException {
-        if (!mark().equals(published())) {
+    /** Publishes the mark of a quorum recovery, or of a restore by an earlier release. Known losses stay. */
+    public void publishIfMissing() throws IOException, ObjectStoreException {
+        Optional<RestoredMark> known = published();
+        Optional<RestoredMark> latest = mark();
+        if (known.isEmpty()) {
             publish();
+        } else if (!latest.equals(known)) {
+            Set<VolumeId> lost = new HashSet<>(known.get().lost());
+            lost.addAll(latest.orElseThrow().lost());
+            texts.keep(MARK, new RestoredMark(latest.orElseThrow().at(), lost).text());
         }
     }
 
