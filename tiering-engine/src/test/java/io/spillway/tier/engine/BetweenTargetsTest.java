@@ -1,5 +1,7 @@
 package io.spillway.tier.engine;
 
+import io.spillway.cluster.api.object.ObjectStoreException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -311,6 +313,24 @@ class BetweenTargetsTest extends EngineScenario {
     }
 
     @Test
+void aMissingPackRaisesNoAlarmForEachOfItsObjects() throws Exception {
+tierAll();
+for (var item : node.cloud().list("", ListCursor.START, 100).items()) {
+if (item.key().value().endsWith(".pack")) {
+node.cloud().delete(List.of(((Listing.Stored) item).ref()));
+}
+}
+for (String key : put.keySet()) {
+assertThatThrownBy(() -> node.read(key)).isInstanceOf(ObjectStoreException.Damaged.class);
+}
+node.empty(false);
+assertThat(node.engine().evacuate()).isTrue();
+boolean _ = node.settle(now(), Duration.ofSeconds(5));
+
+assertThat(node.engine().alarms()).as("for each of two packs, one of reads and one of moves").hasSizeBetween(2, 4);
+}
+
+@Test
     void aCopyThatFailsItsLastProofIsLeftForTheFormerOne() throws Exception {
         tierAll();
         node.empty(false);
