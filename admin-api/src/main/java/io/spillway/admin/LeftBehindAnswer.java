@@ -21,7 +21,8 @@ public record LeftBehindAnswer(List<Left> objects, @Nullable String next, List<S
      * @param change describes a change of metadata, whose key is empty if it concerns the bucket; null for an object
      */
     @Serdeable
-    public record Left(boolean here, String bucket, String key, String version, long bytes, Instant since, @Nullable String change) {}
+    public record Left(boolean here, String bucket, String key, String version, long bytes, Instant since,
+            @Nullable String change) {}
 
     /**
      * What became of a page.

@@ -110,7 +110,7 @@ final class ReplicationSession implements AutoCloseable {
         this.lastComparison = new SwitchoverCheck(this::verify, threads);
         threads.execute(() -> untilClosed(link));
         threads.execute(alarms::watch);
-threads.execute(leftBehind.changes()::mergeLocks);
+        threads.execute(leftBehind.changes()::mergeLocks);
         if (dialled.isPresent()) {
             for (int i = 0; i < LISTENERS; i++) {
                 threads.execute(this::listen);
@@ -259,10 +259,10 @@ threads.execute(leftBehind.changes()::mergeLocks);
                 case Message.Accounts accounts -> take(accounts);
                 case Message.Where(ContainerRef container) -> receiver.where(container);
                 case Message.Take(ContainerRef container, var section, var targets) -> {
-Answered stands = receiver.take(container, section, targets);
-leftBehind.recount(container);
-yield stands;
-}
+                    Answered stands = receiver.take(container, section, targets);
+                    leftBehind.recount(container);
+                    yield stands;
+                }
                 case Message.Places places -> receiver.take(places);
                 case Message.TargetKeys(String keys) -> {
                     members.targets().takeKeys(keys, receiver.sharedAccounts());
@@ -281,9 +281,10 @@ yield stands;
                 case Message.BeginDrill(long number) -> new Message.Drilled(drill.of(number, roles.complete()));
                 case Message.LookAtCopies asked -> copies.answer(asked);
                 case Message.ListLeft wanted -> leftBehind.answer(wanted);
-                case Message.ListChanges(var wanted, var after) -> new Message.ChangePage(leftBehind.changes().page(wanted, after));
-case Message.SettleChanges request -> leftBehind.changes().settle(request);
-case Message.ReadLeft wanted -> leftBehind.answer(wanted);
+                case Message.ListChanges(var wanted, var after) ->
+                    new Message.ChangePage(leftBehind.changes().page(wanted, after));
+                case Message.SettleChanges request -> leftBehind.changes().settle(request);
+                case Message.ReadLeft wanted -> leftBehind.answer(wanted);
                 case Message.DropLeft wanted -> leftBehind.answer(wanted);
             };
         } catch (IOException | ObjectStoreException | RuntimeException e) {

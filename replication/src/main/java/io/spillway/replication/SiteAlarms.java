@@ -1,6 +1,5 @@
 package io.spillway.replication;
 
-import io.spillway.cluster.directory.DivergentChange;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -8,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.directory.DivergentChange;
 import io.spillway.cluster.directory.SealedSite.Role;
 import io.spillway.cluster.registry.SealedSites.Site;
 import io.spillway.replication.failover.DivergentWrites;
@@ -78,11 +78,11 @@ final class SiteAlarms {
             return;
         }
         lookAtTargets(site);
-lookAtLeft(site);
+        lookAtLeft(site);
         if (begun.isBefore(late)) {
             lookAtOther(site, late);
             lookAtLate(site, late);
-            }
+        }
     }
 
     private void lookAtOther(Site site, Instant late) {
@@ -126,11 +126,15 @@ lookAtLeft(site);
         long here = leftBehind.counted();
         long there = site.role() == Role.WRITES ? leftBehind.countedThere() : 0;
         DivergentChange.Count changes = leftBehind.changes().total();
-if (changes.all() > 0) {
-alarms.raise(ofLeft(site), "the former primary had not replicated " + (here + there) + " objects and " + changes.all()
-+ " metadata changes" + (changes.unmerged() == 0 ? "" : ", including " + changes.unmerged() + " locks that are not in force yet")
-+ "; see them with: spillway site left-behind list, then take or drop them");
-} else if (here + there > 0) {
+        if (changes.all() > 0) {
+            alarms.raise(ofLeft(site),
+                    "the former primary had not replicated " + (here + there) + " objects and " + changes.all()
+                            + " metadata changes"
+                            + (changes.unmerged() == 0
+                                    ? ""
+                                    : ", including " + changes.unmerged() + " locks that are not in force yet")
+                            + "; see them with: spillway site left-behind list, then take or drop them");
+        } else if (here + there > 0) {
             alarms.raise(ofLeft(site), here + there + " objects were written "
                     + (there == 0 ? "here alone before the other site" : "at the other site alone before this one")
                     + " was promoted; see them with: spillway site left-behind list, then take or drop them");

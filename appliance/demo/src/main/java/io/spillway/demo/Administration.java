@@ -157,7 +157,8 @@ final class Administration implements AutoCloseable {
         LeftBehindAnswer page;
         do {
             page = client.call(SiteCalls.leftBehind(from));
-            page.objects().stream().filter(left -> left.change() == null).map(LeftBehindAnswer.Left::key).forEach(keys::add);
+            page.objects().stream().filter(left -> left.change() == null).map(LeftBehindAnswer.Left::key)
+                    .forEach(keys::add);
             from = Map.of("bucket", bucket, "from", String.valueOf(page.next()));
         } while (page.next() != null);
         return keys;

@@ -1,7 +1,5 @@
 package io.spillway.appliance.admin;
 
-import io.spillway.cluster.api.registry.ReplicatedFile;
-import io.spillway.cluster.api.registry.KeptTexts;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -11,6 +9,8 @@ import java.util.Optional;
 import java.util.function.ToIntFunction;
 
 import io.micronaut.serde.ObjectMapper;
+import io.spillway.cluster.api.registry.KeptTexts;
+import io.spillway.cluster.api.registry.ReplicatedFile;
 import io.spillway.cluster.datadirectory.PrivateFile;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,7 +33,7 @@ final class Certificates<T> {
     /** @param rows how many a certificate has */
     Certificates(KeptTexts texts, Path file, Class<T> type, ToIntFunction<T> rows) {
         this.file = file;
-this.shared = new ReplicatedFile(texts, "site/" + file.getFileName());
+        this.shared = new ReplicatedFile(texts, "site/" + file.getFileName());
         this.type = type;
         this.rows = rows;
     }
@@ -54,7 +54,7 @@ this.shared = new ReplicatedFile(texts, "site/" + file.getFileName());
                 text.append(ObjectMapper.getDefault().writeValueAsString(each)).append('\n');
             }
             shared.write(text.toString());
-PrivateFile.write(file, text.toString());
+            PrivateFile.write(file, text.toString());
         } catch (IOException e) {
             LOG.warn("the site report cannot be saved in the history: {}", e.toString());
         }
@@ -63,7 +63,7 @@ PrivateFile.write(file, text.toString());
     synchronized List<T> all() {
         List<T> found = new ArrayList<>();
         try (BufferedReader lines = shared.readOr(file)) {
-for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+            for (String line = lines.readLine(); line != null; line = lines.readLine()) {
                 Optional.ofNullable(ObjectMapper.getDefault().readValue(line, type)).ifPresent(found::add);
             }
         } catch (IOException e) {

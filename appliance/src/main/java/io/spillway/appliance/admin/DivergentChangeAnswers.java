@@ -1,22 +1,23 @@
 package io.spillway.appliance.admin;
 
-import org.jspecify.annotations.Nullable;
-import io.spillway.replication.protocol.DivergentChangePage;
-import java.util.Optional;
-import io.spillway.cluster.api.text.DataSize;
-import io.spillway.cluster.directory.Section;
 import java.util.ArrayList;
-import io.spillway.admin.LeftBehindAnswer;
-import io.spillway.cluster.directory.ObjectHead;
 import java.util.List;
-import io.spillway.cluster.directory.DivergentChange;
-import io.spillway.cluster.api.object.ObjectLock;
-import java.util.stream.Stream;
-import io.spillway.replication.failover.DivergentChanges;
 import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+import io.spillway.admin.LeftBehindAnswer;
 import io.spillway.cluster.api.name.ObjectKey;
-import io.spillway.replication.protocol.DivergentChangePage.Entry;
+import io.spillway.cluster.api.object.ObjectLock;
+import io.spillway.cluster.api.text.DataSize;
+import io.spillway.cluster.directory.DivergentChange;
+import io.spillway.cluster.directory.ObjectHead;
+import io.spillway.cluster.directory.Section;
+import io.spillway.replication.failover.DivergentChanges;
+import io.spillway.replication.protocol.DivergentChangePage;
 import io.spillway.replication.protocol.DivergentChangePage.Cursor;
+import io.spillway.replication.protocol.DivergentChangePage.Entry;
+import org.jspecify.annotations.Nullable;
 
 /** Presents divergent metadata changes in the left-behind list, where they follow the objects. */
 final class DivergentChangeAnswers {
@@ -37,7 +38,8 @@ final class DivergentChangeAnswers {
 
     static LeftBehindAnswer append(LeftBehindAnswer objects, DivergentChangePage page) {
         return new LeftBehindAnswer(
-                Stream.concat(objects.objects().stream(), page.entries().stream().map(DivergentChangeAnswers::left)).toList(),
+                Stream.concat(objects.objects().stream(), page.entries().stream().map(DivergentChangeAnswers::left))
+                        .toList(),
                 text(page.next()), objects.unheard());
     }
 
@@ -47,13 +49,15 @@ final class DivergentChangeAnswers {
             LeftBehindAnswer.Left left = left(conflict.entry());
             kept.add(new LeftBehindAnswer.Kept(left.bucket(), left.key(), left.version(), conflict.reason()));
         }
-        return new LeftBehindAnswer.Decided(objects.objects() + changes.done(), objects.bytes(), kept, text(changes.next()));
+        return new LeftBehindAnswer.Decided(objects.objects() + changes.done(), objects.bytes(), kept,
+                text(changes.next()));
     }
 
     private static LeftBehindAnswer.Left left(Entry entry) {
         DivergentChange change = entry.change();
         return new LeftBehindAnswer.Left(entry.here(), entry.container().name().value(),
-                change.key().map(ObjectKey::value).orElse(""), change.version().value(), 0, change.time(), describe(change));
+                change.key().map(ObjectKey::value).orElse(""), change.version().value(), 0, change.time(),
+                describe(change));
     }
 
     private static String describe(DivergentChange change) {
@@ -74,17 +78,20 @@ final class DivergentChangeAnswers {
 
     private static String describe(ObjectLock lock) {
         return "legal hold " + lock.hold().orElse(ObjectLock.LegalHold.OFF) + ", "
-                + lock.retention().map(given -> given.mode() + " retention until " + given.until()).orElse("no retention");
+                + lock.retention().map(given -> given.mode() + " retention until " + given.until())
+                        .orElse("no retention");
     }
 
     private static String describe(Section.Settings settings) {
-        List<String> parts = new ArrayList<>(List.of("versioning " + settings.versioning(), "tags " + settings.tags().pairs()));
+        List<String> parts = new ArrayList<>(
+                List.of("versioning " + settings.versioning(), "tags " + settings.tags().pairs()));
         settings.locking().ifPresent(locking -> parts.add("object lock"
                 + locking.retention().map(given -> " " + given.mode() + " " + given.period()).orElse("")));
         settings.mostObjects().ifPresent(limit -> parts.add("quota " + limit + " objects"));
         settings.mostBytes().ifPresent(limit -> parts.add("quota " + new DataSize(limit)));
         settings.notifications().forEach(rule -> parts
-                .add("notify " + rule.webhook() + " of " + rule.events() + " on " + rule.prefix() + "*" + rule.suffix()));
+                .add("notify " + rule.webhook() + " of " + rule.events() + " on " + rule.prefix() + "*"
+                        + rule.suffix()));
         settings.lifecycle().ifPresent(lifecycle -> parts.add("lifecycle " + lifecycle.document()));
         settings.documents().orElse(Map.of()).forEach((kind, document) -> parts.add(kind + " " + document));
         return "bucket settings: " + String.join(", ", parts);

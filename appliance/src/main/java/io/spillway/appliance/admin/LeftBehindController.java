@@ -1,8 +1,5 @@
 package io.spillway.appliance.admin;
 
-import io.spillway.replication.failover.DivergentChanges;
-import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.replication.protocol.DivergentChangePage.Cursor;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,13 +20,16 @@ import io.spillway.appliance.credentials.AdminKeys.Role;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
+import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.Expiry.Position;
 import io.spillway.replication.SitePair;
+import io.spillway.replication.failover.DivergentChanges;
 import io.spillway.replication.failover.DivergentWrites;
 import io.spillway.replication.failover.DivergentWrites.Decided;
 import io.spillway.replication.protocol.DivergenceCursor;
 import io.spillway.replication.protocol.DivergencePage;
 import io.spillway.replication.protocol.DivergenceQuery;
+import io.spillway.replication.protocol.DivergentChangePage.Cursor;
 import io.spillway.replication.protocol.DivergentVersion;
 import io.spillway.tiering.TierException;
 
@@ -50,13 +50,17 @@ public class LeftBehindController {
             @Nullable @QueryValue String from) throws TierException {
         DivergenceQuery wanted = wanted(new Chosen(bucket, null, prefix, null, null, null));
         Optional<Cursor> cursor = DivergentChangeAnswers.cursor(from);
-LeftBehindAnswer objects = cursor.isPresent() ? new LeftBehindAnswer(List.of(), null, List.of()) : objects(wanted, from);
-return objects.next() != null ? objects
-: DivergentChangeAnswers.append(objects, done(left -> left.changes().list(wanted, cursor.orElse(Cursor.START))));
-}
+        LeftBehindAnswer objects = cursor.isPresent()
+                ? new LeftBehindAnswer(List.of(), null, List.of())
+                : objects(wanted, from);
+        return objects.next() != null
+                ? objects
+                : DivergentChangeAnswers.append(objects,
+                        done(left -> left.changes().list(wanted, cursor.orElse(Cursor.START))));
+    }
 
-private LeftBehindAnswer objects(DivergenceQuery wanted, @Nullable String from) throws TierException {
-DivergencePage page = done(left -> left.list(wanted, place(from)));
+    private LeftBehindAnswer objects(DivergenceQuery wanted, @Nullable String from) throws TierException {
+        DivergencePage page = done(left -> left.list(wanted, place(from)));
         List<ContainerName> unheard = new ArrayList<>();
         if (from == null) {
             unheard.addAll(done(left -> left.unheard(wanted)));
@@ -74,7 +78,7 @@ DivergencePage page = done(left -> left.list(wanted, place(from)));
     LeftBehindAnswer.Decided take(@Body Chosen chosen) throws TierException {
         Optional<ObjectKey> as = Optional.ofNullable(chosen.as()).map(text -> Parameter.read(ObjectKey::new, text));
         Work<Decided> objects = left -> left.take(wanted(chosen), as, place(chosen.from()));
-return as.isPresent() ? answer(done(objects)) : decide(chosen, objects, DivergentChanges::take);
+        return as.isPresent() ? answer(done(objects)) : decide(chosen, objects, DivergentChanges::take);
     }
 
     /** Removes a page of them for good. */
@@ -82,18 +86,24 @@ return as.isPresent() ? answer(done(objects)) : decide(chosen, objects, Divergen
     @Needs(Role.OPERATOR)
     LeftBehindAnswer.Decided drop(@Body Chosen chosen) throws TierException {
         return decide(chosen, left -> left.drop(wanted(chosen), place(chosen.from())), DivergentChanges::drop);
-}
+    }
 
-private interface Resolution {
-DivergentChanges.Resolved on(DivergentChanges changes, DivergenceQuery wanted, Cursor after) throws IOException, ObjectStoreException;
-}
+    private interface Resolution {
+        DivergentChanges.Resolved on(DivergentChanges changes, DivergenceQuery wanted, Cursor after)
+                throws IOException, ObjectStoreException;
+    }
 
-private LeftBehindAnswer.Decided decide(Chosen chosen, Work<Decided> ofObjects, Resolution ofChanges) throws TierException {
-Optional<Cursor> cursor = DivergentChangeAnswers.cursor(chosen.from());
-var objects = cursor.isPresent() ? new LeftBehindAnswer.Decided(0, 0, List.of(), null) : answer(done(ofObjects));
-return objects.next() != null ? objects
-: DivergentChangeAnswers.append(objects, done(left -> ofChanges.on(left.changes(), wanted(chosen), cursor.orElse(Cursor.START))));
-}
+    private LeftBehindAnswer.Decided decide(Chosen chosen, Work<Decided> ofObjects, Resolution ofChanges)
+            throws TierException {
+        Optional<Cursor> cursor = DivergentChangeAnswers.cursor(chosen.from());
+        var objects = cursor.isPresent()
+                ? new LeftBehindAnswer.Decided(0, 0, List.of(), null)
+                : answer(done(ofObjects));
+        return objects.next() != null
+                ? objects
+                : DivergentChangeAnswers.append(objects,
+                        done(left -> ofChanges.on(left.changes(), wanted(chosen), cursor.orElse(Cursor.START))));
+    }
 
     /**
      * Which ones; all if nothing is said.

@@ -1,22 +1,22 @@
 package io.spillway.appliance.admin;
 
-import java.util.stream.Collectors;
-import java.time.Instant;
-import io.spillway.cluster.api.registry.ReplicatedFile;
-import io.spillway.cluster.api.registry.KeptTexts;
-import java.io.IOException;
 import java.io.BufferedReader;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 import io.spillway.admin.SiteAnswer.DrillAnswer;
 import io.spillway.admin.SiteAnswer.ProofAnswer;
 import io.spillway.admin.SiteHistoryAnswer;
 import io.spillway.admin.SiteHistoryAnswer.LagAnswer;
+import io.spillway.cluster.api.registry.KeptTexts;
+import io.spillway.cluster.api.registry.ReplicatedFile;
 import io.spillway.cluster.api.schedule.PeriodicTask;
 import io.spillway.replication.SitePair;
 import io.spillway.replication.status.ReplicationLag;
@@ -34,15 +34,15 @@ public final class SiteHistory {
     private static final Duration NEVER_COMPLETE = Duration.ofDays(3650);
 
     /** A new leader lacks at most this much of the lag history. */
-private static final Duration SAVE_EVERY = Duration.ofMinutes(1);
+    private static final Duration SAVE_EVERY = Duration.ofMinutes(1);
 
-private final ReplicatedFile savedLag;
-private final Certificates<ProofAnswer> proofs;
+    private final ReplicatedFile savedLag;
+    private final Certificates<ProofAnswer> proofs;
     private final Certificates<DrillAnswer> drills;
     private final InstantSource clock;
     private List<LagAnswer> lag = new ArrayList<>();
     private Duration each = LOOK;
-private Instant saved = Instant.EPOCH;
+    private Instant saved = Instant.EPOCH;
 
     /** @param folder gets a copy of the reports */
     public SiteHistory(KeptTexts texts, Path folder, InstantSource clock) {
@@ -51,45 +51,46 @@ private Instant saved = Instant.EPOCH;
         this.drills = new Certificates<>(texts, folder.resolve("site-drills.jsonl"), DrillAnswer.class,
                 drill -> drill.buckets().size());
         this.clock = clock;
-this.savedLag = new ReplicatedFile(texts, "site/lag");
+        this.savedLag = new ReplicatedFile(texts, "site/lag");
     }
 
     /** Samples the replication lag until the returned task is closed. */
     public PeriodicTask watch(SitePair pair) {
         return PeriodicTask.of("lag-history", LOOK, () -> sample(pair.lag(), pair.site().isPresent())).startNow();
-}
+    }
 
-/** @param now empty unless this node is the leader of a paired site */
-void sample(Optional<ReplicationLag> now, boolean paired) throws IOException {
-boolean sampling = !saved.equals(Instant.EPOCH);
-if (now.isPresent() && !sampling) {
-saved = clock.instant();
-load();
-}
-note(now);
-if (now.isEmpty()) {
-saved = Instant.EPOCH;
-if (sampling && !paired) {
-savedLag.write("");
-}
-} else if (Duration.between(saved, clock.instant()).abs().compareTo(SAVE_EVERY) >= 0) {
-saved = clock.instant();
-savedLag.write(lagText());
-}
-}
+    /** @param now empty unless this node is the leader of a paired site */
+    void sample(Optional<ReplicationLag> now, boolean paired) throws IOException {
+        boolean sampling = !saved.equals(Instant.EPOCH);
+        if (now.isPresent() && !sampling) {
+            saved = clock.instant();
+            load();
+        }
+        note(now);
+        if (now.isEmpty()) {
+            saved = Instant.EPOCH;
+            if (sampling && !paired) {
+                savedLag.write("");
+            }
+        } else if (Duration.between(saved, clock.instant()).abs().compareTo(SAVE_EVERY) >= 0) {
+            saved = clock.instant();
+            savedLag.write(lagText());
+        }
+    }
 
-private synchronized String lagText() {
-return lag.stream().map(point -> point.at() + " " + point.behindMillis() + " " + point.late())
-.collect(Collectors.joining("\n", each + "\n", ""));
-}
+    private synchronized String lagText() {
+        return lag.stream().map(point -> point.at() + " " + point.behindMillis() + " " + point.late())
+                .collect(Collectors.joining("\n", each + "\n", ""));
+    }
 
-private synchronized void load() throws IOException {
-try (BufferedReader lines = savedLag.read()) {
-each = Optional.ofNullable(lines.readLine()).map(Duration::parse).orElse(LOOK);
-lines.lines().map(line -> line.split(" ")).forEach(fields -> lag
-.add(new LagAnswer(Instant.parse(fields[0]), Long.parseLong(fields[1]), Long.parseLong(fields[2]))));
-}
-}
+    private synchronized void load() throws IOException {
+        try (BufferedReader lines = savedLag.read()) {
+            each = Optional.ofNullable(lines.readLine()).map(Duration::parse).orElse(LOOK);
+            lines.lines().map(line -> line.split(" ")).forEach(fields -> lag
+                    .add(new LagAnswer(Instant.parse(fields[0]), Long.parseLong(fields[1]),
+                            Long.parseLong(fields[2]))));
+        }
+    }
 
     /** @param now empty if there is no other site; then nothing is left of the former one */
     synchronized void note(Optional<ReplicationLag> now) {

@@ -1,6 +1,5 @@
 package io.spillway.appliance.command;
 
-import io.spillway.cluster.datadirectory.DataDirectory;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -11,6 +10,7 @@ import io.spillway.appliance.credentials.AdminToken;
 import io.spillway.cluster.api.account.CredentialsException;
 import io.spillway.cluster.api.account.Secret;
 import io.spillway.cluster.api.name.Shell;
+import io.spillway.cluster.datadirectory.DataDirectory;
 import io.spillway.cluster.datadirectory.DataDirectory.DataDirectoryException;
 import io.spillway.cluster.datadirectory.RunFile;
 import picocli.CommandLine.Option;
@@ -56,9 +56,13 @@ final class ApplianceOptions {
             return address;
         }
         return RunFile.read(data).map(RunFile::admin).orElseThrow(() -> new UnreachableException(
-                DataDirectory.claimant(data).map(process -> "the node on " + data + " (process " + process + ") is starting or waiting for its peers; its log tells why."
-+ " If most nodes are lost for good, stop it and run: spillway cluster recover").orElseGet(() -> "no appliance runs on the data directory " + data + "; start it with: spillway serve --data "
-                        + Shell.quote(data))));
+                DataDirectory.claimant(data)
+                        .map(process -> "the node on " + data + " (process " + process
+                                + ") is starting or waiting for its peers; its log tells why."
+                                + " If most nodes are lost for good, stop it and run: spillway cluster recover")
+                        .orElseGet(() -> "no appliance runs on the data directory " + data
+                                + "; start it with: spillway serve --data "
+                                + Shell.quote(data))));
     }
 
     private Secret token() throws CredentialsException {

@@ -1,8 +1,5 @@
 package io.spillway.appliance.command;
 
-import io.spillway.appliance.command.ServeCommand.ConfigurationOptions;
-import io.spillway.appliance.configuration.NodeConfiguration;
-import io.spillway.cluster.api.name.Shell;
 import java.io.PrintWriter;
 import java.util.HashMap;
 import java.util.Map;
@@ -12,7 +9,10 @@ import io.spillway.admin.ClusterAnswer;
 import io.spillway.admin.ClusterAnswer.NodeAnswer;
 import io.spillway.admin.ClusterAnswer.RepairAnswer;
 import io.spillway.admin.call.ClusterCalls;
+import io.spillway.appliance.command.ServeCommand.ConfigurationOptions;
+import io.spillway.appliance.configuration.NodeConfiguration;
 import io.spillway.appliance.text.TextTable;
+import io.spillway.cluster.api.name.Shell;
 import io.spillway.cluster.api.text.DataSize;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -104,7 +104,7 @@ final class ClusterCommand {
                                 : more == 0
                                         ? "If one more node fails, reads and writes stop until it is back."
                                         : "Too many nodes are down for a quorum, so nothing can be read or written. Start them."
-+ " If they are lost for good, see \"spillway cluster recover\".",
+                                                + " If they are lost for good, see \"spillway cluster recover\".",
                 (cluster.repairPaused()
                         ? "Repair is paused: copies are neither counted nor made until \"spillway jobs resume repair\"."
                         : text(cluster.repair()))
@@ -147,13 +147,17 @@ final class ClusterCommand {
         return ExitCode.DONE;
     }
 
-@Command(name = "recover", description = {"Continues from one surviving node after most nodes are lost for good.",
-"Run it on the stopped survivor, with the configuration of \"serve\". It shows what may be lost and asks for confirmation.",
-"Volumes of lost nodes can be named here, or join later on machines of their own."}, footer = {"%nExample:", "  spillway cluster recover --config spillway.yaml"})
-int recover(@Mixin ConfigurationOptions options, @Mixin Confirmation confirmation) throws Exception {
-NodeConfiguration node = options.builder().build().node();
-new ClusterRecovery(node, confirmation, out).run();
-out.printf("%nRecovered. Start the node, take over each target, and add nodes:%n%n  spillway serve --data %s%s%n" + "  spillway target take-over NAME%n  spillway cluster invite%n", Shell.quote(node.data()), options.repeated());
-return ExitCode.DONE;
-}
+    @Command(name = "recover", description = {"Continues from one surviving node after most nodes are lost for good.",
+            "Run it on the stopped survivor, with the configuration of \"serve\". It shows what may be lost and asks for confirmation.",
+            "Volumes of lost nodes can be named here, or join later on machines of their own."}, footer = {"%nExample:",
+                    "  spillway cluster recover --config spillway.yaml"})
+    int recover(@Mixin ConfigurationOptions options, @Mixin Confirmation confirmation) throws Exception {
+        NodeConfiguration node = options.builder().build().node();
+        new ClusterRecovery(node, confirmation, out).run();
+        out.printf(
+                "%nRecovered. Start the node, take over each target, and add nodes:%n%n  spillway serve --data %s%s%n"
+                        + "  spillway target take-over NAME%n  spillway cluster invite%n",
+                Shell.quote(node.data()), options.repeated());
+        return ExitCode.DONE;
+    }
 }

@@ -41,9 +41,12 @@ final class LeftBehindCommand {
     }
 
     private static String text(Left left) {
-        String what = left.change() == null ? new DataSize(left.bytes()).toString() : PrintableWriter.line(left.change());
-return "%s/%s (%s), at %s since %s%n".formatted(left.bucket(), PrintableWriter.line(left.key()),
-                left.key().isEmpty() ? what : what + ", version " + left.version(), left.here() ? "this site" : "the other site",
+        String what = left.change() == null
+                ? new DataSize(left.bytes()).toString()
+                : PrintableWriter.line(left.change());
+        return "%s/%s (%s), at %s since %s%n".formatted(left.bucket(), PrintableWriter.line(left.key()),
+                left.key().isEmpty() ? what : what + ", version " + left.version(),
+                left.here() ? "this site" : "the other site",
                 TIME.format(left.since()));
     }
 
@@ -114,7 +117,7 @@ return "%s/%s (%s), at %s since %s%n".formatted(left.bucket(), PrintableWriter.l
     @Command(description = {"Restores divergent writes to their bucket as new objects. Run it on the primary.",
             "Keys that clients have overwritten or deleted since the failover are skipped and listed, with exit code 4.",
             "Changes of tags, metadata and bucket settings are applied too. A delete needs its KEY, a permanent one also --version-id.",
-"Name a KEY to restore a deleted object. Use --as to restore an object beside a newer one."}, footer = {
+            "Name a KEY to restore a deleted object. Use --as to restore an object beside a newer one."}, footer = {
                     "%nExamples:", "  spillway site left-behind take photos --all",
                     "  spillway site left-behind take photos a.jpg --as a-from-the-old-site.jpg"})
     int take(@Mixin Chosen chosen,

@@ -273,8 +273,8 @@ final class SiteCommand {
             String proof = client.json(SiteCalls.verify());
             String alone = alone(client.call(SiteCalls.status()));
             answer.print(out, proof, ProofAnswer.class, compared -> text(compared) + alone);
-return AdminClient.read(proof, ProofAnswer.class).equal() ? ExitCode.DONE : ExitCode.PARTLY;
-}
+            return AdminClient.read(proof, ProofAnswer.class).equal() ? ExitCode.DONE : ExitCode.PARTLY;
+        }
     }
 
     private static String text(ProofAnswer proof) {

@@ -306,7 +306,8 @@ public final class StateMetrics {
         gauge("site.behind.seconds", "Replication lag of the secondary site, if there is one.", behind);
         gauge("site.late.objects", "Objects whose data has not reached the secondary site.", late);
         gauge("site.left.behind.objects",
-                "Unresolved divergent writes: objects and metadata changes that only the former primary had at a failover.", left);
+                "Unresolved divergent writes: objects and metadata changes that only the former primary had at a failover.",
+                left);
     }
 
     private void webhooks() {

@@ -1,6 +1,5 @@
 package io.spillway.appliance.node;
 
-import io.spillway.cluster.directory.rebuild.RestoredMark;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -12,6 +11,7 @@ import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.api.text.TextFile;
 import io.spillway.cluster.datadirectory.DataDirectory;
 import io.spillway.cluster.datadirectory.DataDirectory.DataDirectoryException;
+import io.spillway.cluster.directory.rebuild.RestoredMark;
 import io.spillway.cluster.link.NodeAddress;
 import io.spillway.membership.ClusterMembership;
 import io.spillway.membership.ClusterSecret;
@@ -79,7 +79,9 @@ public final class Bootstrap {
                 directory.discardUnfinished();
             }
             disks = directory.identity().isPresent()
-                    ? RestoredMark.of(node.data().resolve(NodeFolders.DIRECTORY)).isPresent() ? Disks.RESTORED : Disks.STANDALONE
+                    ? RestoredMark.of(node.data().resolve(NodeFolders.DIRECTORY)).isPresent()
+                            ? Disks.RESTORED
+                            : Disks.STANDALONE
                     : folders.usedVolumes().isEmpty() ? Disks.EMPTY : Disks.VOLUMES_ONLY;
         }
         Optional<String> invitation = discovery.discover(self, disks);

@@ -64,7 +64,7 @@ public final class NodeFolders {
     /** Asks other nodes to take this one in. */
     public interface Question {
         /** @param volumes the used ones that it brings */
-ClusterJoin ask(List<VolumeIdentity> volumes) throws IOException;
+        ClusterJoin ask(List<VolumeIdentity> volumes) throws IOException;
     }
 
     /** Makes the data directory of a node that joins others. They are asked last, since an invitation is good once. */
@@ -75,10 +75,10 @@ ClusterJoin ask(List<VolumeIdentity> volumes) throws IOException;
                         + " already, and it is not a member of the inviting cluster; name an empty data directory with --data");
             }
             directory.discardUnfinished();
-List<VolumeIdentity> volumes = usedVolumes();
-ClusterJoin joining = ask(others, volumes);
-NodeIdentity identity = directory.begin(joining::identity);
-AdoptedVolumes.add(configuration.data(), identity.node(), volumes);
+            List<VolumeIdentity> volumes = usedVolumes();
+            ClusterJoin joining = ask(others, volumes);
+            NodeIdentity identity = directory.begin(joining::identity);
+            AdoptedVolumes.add(configuration.data(), identity.node(), volumes);
             List<Path> _ = makeVolumes(identity, configuration.volumes());
             joining.keep(configuration.data());
             directory.complete();
@@ -88,8 +88,8 @@ AdoptedVolumes.add(configuration.data(), identity.node(), volumes);
     }
 
     /** The configured volumes that exist already. */
-public List<VolumeIdentity> usedVolumes() throws StartException {
-List<VolumeIdentity> found = new ArrayList<>();
+    public List<VolumeIdentity> usedVolumes() throws StartException {
+        List<VolumeIdentity> found = new ArrayList<>();
         for (Path volume : configuration.volumes()) {
             try {
                 if (DirectoryChunkVolume.isAt(volume)) {

@@ -132,7 +132,7 @@ public final class NodeRestore {
                     // Last, since what is written on disks elsewhere outlives a restore that is refused.
                     NodeFolders.makeVolumes(identity, node.volumes());
                     AdoptedVolumes.add(data, identity.node(), volumes);
-directory.complete();
+                    directory.complete();
                 }
                 case REHEARSAL -> directory.leaveOnly(LostObjectList.NAME);
             }
@@ -233,7 +233,7 @@ directory.complete();
                     found.add(identity);
                 }
             }
-            
+
             return found;
         } catch (ChunkException.VolumeRefused e) {
             throw new StartException(String.valueOf(e.getMessage()), e);

@@ -1,6 +1,5 @@
 package io.spillway.appliance.wiring;
 
-import io.spillway.cluster.ClusterNode;
 import java.io.IOException;
 import java.security.cert.CertificateException;
 import java.time.Clock;
@@ -14,6 +13,7 @@ import io.spillway.appliance.admin.SiteHistory;
 import io.spillway.appliance.configuration.AdminConfiguration;
 import io.spillway.appliance.configuration.Configuration;
 import io.spillway.appliance.node.StartException;
+import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.datadirectory.DataDirectory;
 import io.spillway.cluster.datadirectory.NodeIdentity;
 import io.spillway.cluster.datadirectory.RunFile;

@@ -1,19 +1,17 @@
 package io.spillway.appliance.wiring;
 
-import java.util.stream.Collectors;
-import io.spillway.cluster.directory.sqlite.DamagedFileException;
-import java.nio.file.Path;
-import io.spillway.cluster.api.name.Shell;
-import io.spillway.appliance.node.AdoptedVolumes;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 import io.micronaut.context.annotation.Factory;
 import io.spillway.appliance.configuration.Configuration;
 import io.spillway.appliance.configuration.StoreConfiguration;
+import io.spillway.appliance.node.AdoptedVolumes;
 import io.spillway.appliance.node.Bootstrap;
 import io.spillway.appliance.node.NodeFolders;
 import io.spillway.appliance.node.StartException;
@@ -21,12 +19,14 @@ import io.spillway.cluster.ClusterConfiguration;
 import io.spillway.cluster.ClusterConfiguration.Storage;
 import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.account.UsageCounter;
+import io.spillway.cluster.api.name.Shell;
 import io.spillway.cluster.api.object.Authoriser;
 import io.spillway.cluster.api.view.ClusterView;
 import io.spillway.cluster.chunk.ChunkException;
 import io.spillway.cluster.chunk.VolumeOwner;
 import io.spillway.cluster.datadirectory.NodeIdentity;
 import io.spillway.cluster.directory.engine.GroupMember;
+import io.spillway.cluster.directory.sqlite.DamagedFileException;
 import io.spillway.cluster.store.AccountAuthoriser;
 import io.spillway.cluster.view.NodeView;
 import io.spillway.membership.ClusterMembership;
@@ -63,26 +63,28 @@ final class ClusterFactory {
 
     @Singleton
     ClusterNode cluster(ClusterMembership membership, BackReferences above) throws StartException, IOException {
-        
+
         Authoriser authoriser = new SiteAuthoriser(AUTHORISER, () -> above.sitePair().siteForWrite());
         try {
             membership.prepare(configuration.node().data().resolve(NodeFolders.DIRECTORY));
-ClusterNode cluster = shutdown.add("object store", ClusterNode.open(settings(membership.member()),
+            ClusterNode cluster = shutdown.add("object store", ClusterNode.open(settings(membership.member()),
                     new ClusterNode.Surroundings(authoriser, above.clientReads(), clock, random)));
             membership.enter(cluster);
             return cluster;
         } catch (ChunkException.VolumeRefused | IOException | DamagedFileException e) {
-boolean damaged = e instanceof DamagedFileException || e.getCause() instanceof DamagedFileException;
-throw new StartException(e.getMessage() + (damaged ? remedy(membership) : ""), e);
-}
-}
+            boolean damaged = e instanceof DamagedFileException || e.getCause() instanceof DamagedFileException;
+            throw new StartException(e.getMessage() + (damaged ? remedy(membership) : ""), e);
+        }
+    }
 
-private String remedy(ClusterMembership membership) {
-String volumes = "--set " + Shell.quote("volumes=" + configuration.node().volumes().stream().map(Path::toString).collect(Collectors.joining(",")));
-return ". Keep this data directory. " + (membership.isTogether()
-? "On another node, run: spillway cluster replace " + identity.node() + ". Then run the command that it prints here, with a new --data and " + volumes
-: "Run \"spillway restore\" with a new --data and " + volumes);
-}
+    private String remedy(ClusterMembership membership) {
+        String volumes = "--set " + Shell.quote("volumes="
+                + configuration.node().volumes().stream().map(Path::toString).collect(Collectors.joining(",")));
+        return ". Keep this data directory. " + (membership.isTogether()
+                ? "On another node, run: spillway cluster replace " + identity.node()
+                        + ". Then run the command that it prints here, with a new --data and " + volumes
+                : "Run \"spillway restore\" with a new --data and " + volumes);
+    }
 
     @Singleton
     UsageCounter usageCounter(ClusterNode cluster) {

@@ -52,7 +52,8 @@ final class NodeFactory {
     @Singleton
     DataDirectory dataDirectory(Bootstrap bootstrap) throws StartException, IOException, DataDirectoryException {
         NodeFolders folders = new NodeFolders(configuration.node(), clock);
-        if (bootstrap.invitation().isPresent() && !ClusterJoin.isAdmitted(configuration.node().data(), bootstrap.invitation().get())) {
+        if (bootstrap.invitation().isPresent()
+                && !ClusterJoin.isAdmitted(configuration.node().data(), bootstrap.invitation().get())) {
             // Two nodes need each other for every write, so a node that could not start must not join.
             Listeners.requireFree("s3.address", configuration.s3().address());
             Listeners.requireFree("admin.address", configuration.admin().address());

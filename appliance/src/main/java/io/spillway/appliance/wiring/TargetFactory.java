@@ -1,6 +1,5 @@
 package io.spillway.appliance.wiring;
 
-import io.spillway.tier.alarm.AlarmBook;
 import java.time.Clock;
 
 import io.micronaut.context.annotation.Factory;
@@ -9,6 +8,7 @@ import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.api.registry.TargetRecords;
 import io.spillway.cluster.datadirectory.NodeIdentity;
 import io.spillway.cluster.directory.engine.DirectoryEngine;
+import io.spillway.tier.alarm.AlarmBook;
 import io.spillway.tier.engine.TieringEngine;
 import io.spillway.tiering.keys.AccountKeys;
 import io.spillway.tiering.policy.PolicyRegistry;

@@ -1,6 +1,5 @@
 package io.spillway.appliance.admin;
 
-import io.spillway.cluster.api.registry.KeptTexts;
 import java.security.cert.CertificateException;
 import java.time.Clock;
 import java.time.Duration;
@@ -16,6 +15,7 @@ import io.spillway.appliance.wiring.PartialContext;
 import io.spillway.appliance.wiring.TierOnDisk;
 import io.spillway.cluster.account.Quotas;
 import io.spillway.cluster.api.account.AccessKeyRegister;
+import io.spillway.cluster.api.registry.KeptTexts;
 import io.spillway.cluster.api.view.ClusterView;
 
 /** Starts the admin API over services that a test chooses, without cluster membership or a second site. */
@@ -36,7 +36,8 @@ public final class AdminFixture {
         context.getEnvironment()
                 .addPropertySource(PropertySource.of("test", AdminServer.properties(configuration.address())));
         TierOnDisk.Tier tier = ports.tier();
-        List.of(new SiteHistory(new KeptTexts.InMemoryTexts(), facts.dataDirectory(), ports.clock()), ports.view(), ports.keys(), ports.generator(),
+        List.of(new SiteHistory(new KeptTexts.InMemoryTexts(), facts.dataDirectory(), ports.clock()), ports.view(),
+                ports.keys(), ports.generator(),
                 ports.quotas(), ports.clock(), facts, configuration, keys,
                 AdminServer.ConnectionRules.of(configuration, timeout), ports.metrics(),
                 tier.targets(), tier.evacuations(), tier.policies(), tier.records(), tier.plans(), tier.runs(),

@@ -1,6 +1,5 @@
 package io.spillway.appliance.admin;
 
-import io.spillway.cluster.api.registry.KeptTexts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,6 +12,7 @@ import java.util.stream.IntStream;
 import io.spillway.admin.SiteAnswer.ProofAnswer;
 import io.spillway.admin.SiteAnswer.ProvenAnswer;
 import io.spillway.admin.SiteHistoryAnswer.LagAnswer;
+import io.spillway.cluster.api.registry.KeptTexts;
 import io.spillway.replication.status.ReplicationLag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,7 +25,7 @@ class SiteHistoryTest {
     @TempDir
     private Path folder;
     private final KeptTexts texts = new KeptTexts.InMemoryTexts();
-private Instant now = BEGINNING;
+    private Instant now = BEGINNING;
 
     @Test
     void aDayFitsAPictureAndTheWorstSecondOfItIsNotLost() {
@@ -60,28 +60,29 @@ private Instant now = BEGINNING;
     }
 
     @Test
-void aNewLeaderHasTheReportsAndTheLag(@TempDir Path other) throws IOException {
-SiteHistory first = new SiteHistory(texts, folder, () -> now);
-SiteHistory second = new SiteHistory(texts, other, () -> now);
-assertThat(second.answer().proofs()).isEmpty();
-first.keep(certificate(1, 1));
-for (int seconds = 1; seconds <= 3; seconds++) {
-now = now.plusSeconds(60);
-(seconds < 3 ? first : second).sample(Optional.of(new ReplicationLag(Duration.ofSeconds(seconds), 0, 0)), true);
-}
-assertThat(second.answer().proofs()).containsExactly(certificate(1, 1));
-assertThat(second.answer().lag()).extracting(LagAnswer::behindMillis).containsExactly(1000L, 2000L, 3000L);
-}
+    void aNewLeaderHasTheReportsAndTheLag(@TempDir Path other) throws IOException {
+        SiteHistory first = new SiteHistory(texts, folder, () -> now);
+        SiteHistory second = new SiteHistory(texts, other, () -> now);
+        assertThat(second.answer().proofs()).isEmpty();
+        first.keep(certificate(1, 1));
+        for (int seconds = 1; seconds <= 3; seconds++) {
+            now = now.plusSeconds(60);
+            (seconds < 3 ? first : second).sample(Optional.of(new ReplicationLag(Duration.ofSeconds(seconds), 0, 0)),
+                    true);
+        }
+        assertThat(second.answer().proofs()).containsExactly(certificate(1, 1));
+        assertThat(second.answer().lag()).extracting(LagAnswer::behindMillis).containsExactly(1000L, 2000L, 3000L);
+    }
 
-@Test
-void reportsInTheFileOfAnEarlierReleaseAreKept() {
-new SiteHistory(new KeptTexts.InMemoryTexts(), folder, () -> now).keep(certificate(1, 1));
-SiteHistory history = new SiteHistory(texts, folder, () -> now);
-history.keep(certificate(2, 1));
-assertThat(history.answer().proofs()).hasSize(2);
-}
+    @Test
+    void reportsInTheFileOfAnEarlierReleaseAreKept() {
+        new SiteHistory(new KeptTexts.InMemoryTexts(), folder, () -> now).keep(certificate(1, 1));
+        SiteHistory history = new SiteHistory(texts, folder, () -> now);
+        history.keep(certificate(2, 1));
+        assertThat(history.answer().proofs()).hasSize(2);
+    }
 
-private static ProofAnswer certificate(int number, int buckets) {
+    private static ProofAnswer certificate(int number, int buckets) {
         return new ProofAnswer(BEGINNING.plusSeconds(number), "lyon", true, ProofAnswer.COMPARED,
                 IntStream.range(0, buckets)
                         .mapToObj(bucket -> new ProvenAnswer("bucket-" + bucket, 1, 2, 3, 0, 0)).toList());

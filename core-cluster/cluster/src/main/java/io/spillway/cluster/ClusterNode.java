@@ -1,7 +1,5 @@
 package io.spillway.cluster;
 
-import io.spillway.cluster.upkeep.VolumeSweeper;
-import io.spillway.cluster.directory.rebuild.RestoreLosses;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -45,6 +43,7 @@ import io.spillway.cluster.conscience.Mark;
 import io.spillway.cluster.conscience.NodeFacts;
 import io.spillway.cluster.directory.engine.DirectoryEngine;
 import io.spillway.cluster.directory.engine.GroupMember;
+import io.spillway.cluster.directory.rebuild.RestoreLosses;
 import io.spillway.cluster.directory.rebuild.RestoredMark;
 import io.spillway.cluster.erasure.StripeBuffers;
 import io.spillway.cluster.link.NodeCall;
@@ -64,6 +63,7 @@ import io.spillway.cluster.upkeep.OrphanSweep;
 import io.spillway.cluster.upkeep.OtherNodes;
 import io.spillway.cluster.upkeep.Repair;
 import io.spillway.cluster.upkeep.Verification;
+import io.spillway.cluster.upkeep.VolumeSweeper;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -89,9 +89,9 @@ public final class ClusterNode implements AutoCloseable {
     private static final Duration BOUND_LOGS_EVERY = Duration.ofSeconds(10);
     private static final Duration IDLE_UPLOADS_EVERY = Duration.ofHours(1);
     private static final Duration SWEEP_EVERY = Duration.ofHours(12);
-/** Each run opens every bucket's file. */
-private static final Duration TRIM_EVERY = Duration.ofHours(6);
-private static final Duration RESTORE_LOSSES_EVERY = Duration.ofSeconds(10);
+    /** Each run opens every bucket's file. */
+    private static final Duration TRIM_EVERY = Duration.ofHours(6);
+    private static final Duration RESTORE_LOSSES_EVERY = Duration.ofSeconds(10);
 
     private final Closing closing;
     private final Conscience conscience;
@@ -105,8 +105,8 @@ private static final Duration RESTORE_LOSSES_EVERY = Duration.ofSeconds(10);
     private final Balancer balancer;
     private final Verification verification;
     private final ArrivingChunks arriving;
-private final RestoreLosses restoreLosses;
-private final VolumeSweeper sweeper;
+    private final RestoreLosses restoreLosses;
+    private final VolumeSweeper sweeper;
     private final OpenReads reads = new OpenReads();
     private final BlockBuffers readBuffers;
     private volatile Optional<OtherNodes> others = Optional.empty();
@@ -204,12 +204,12 @@ private final VolumeSweeper sweeper;
         arriving = closing.opened(new ArrivingChunks(local));
         configuration.member().ifPresent(this::look);
         restoreLosses = new RestoreLosses(directory.texts(), configuration.directory());
-readRestoreLosses();
-sweeper = new VolumeSweeper(directory.texts());
-List<PeriodicTask> tasks = maintenance(storage, notes);
+        readRestoreLosses();
+        sweeper = new VolumeSweeper(directory.texts());
+        List<PeriodicTask> tasks = maintenance(storage, notes);
         closing.opened(() -> PeriodicTask.drain(tasks, STOP_TIMEOUT));
         tasks.forEach(PeriodicTask::start);
-closing.opened(sweeper);
+        closing.opened(sweeper);
         closing.opened(repair);
         closing.opened(balancer);
         closing.opened(verification);
@@ -274,21 +274,21 @@ closing.opened(sweeper);
                 onLeader("abort idle uploads", IDLE_UPLOADS_EVERY,
                         () -> directory.abortIdleUploads(storage.idleUploads())),
                 onLeader("trim operations", TRIM_EVERY, directory::trimOperations),
-PeriodicTask.diskBound("share restore losses", RESTORE_LOSSES_EVERY, () -> {
-restoreLosses.publishIfMissing();
-readRestoreLosses();
-}),
-PeriodicTask.diskBound("sweep orphans", SWEEP_EVERY, () -> sweeper.run(conscience.own(),
-new OrphanSweep(directory, storage.orphanAge(), restoreLosses.mark().map(RestoredMark::at)))));
-}
+                PeriodicTask.diskBound("share restore losses", RESTORE_LOSSES_EVERY, () -> {
+                    restoreLosses.publishIfMissing();
+                    readRestoreLosses();
+                }),
+                PeriodicTask.diskBound("sweep orphans", SWEEP_EVERY, () -> sweeper.run(conscience.own(),
+                        new OrphanSweep(directory, storage.orphanAge(), restoreLosses.mark().map(RestoredMark::at)))));
+    }
 
-private void readRestoreLosses() throws IOException {
-restoreLosses.mark().map(RestoredMark::lost).ifPresent(conscience::restoredWithout);
-}
+    private void readRestoreLosses() throws IOException {
+        restoreLosses.mark().map(RestoredMark::lost).ifPresent(conscience::restoredWithout);
+    }
 
-public RestoreLosses restoreLosses() {
-return restoreLosses;
-}
+    public RestoreLosses restoreLosses() {
+        return restoreLosses;
+    }
 
     /** The store's door. */
     public ObjectStore store() {

@@ -1,10 +1,5 @@
 package io.spillway.membership;
 
-import io.spillway.cluster.datadirectory.DataDirectory;
-import io.spillway.cluster.chunk.VolumeOwner.VolumeIdentity;
-import java.util.List;
-import io.spillway.cluster.link.RefusedCall;
-import java.util.Arrays;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -12,17 +7,22 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.name.NodeId;
+import io.spillway.cluster.chunk.VolumeOwner.VolumeIdentity;
+import io.spillway.cluster.datadirectory.DataDirectory;
 import io.spillway.cluster.datadirectory.NodeIdentity;
 import io.spillway.cluster.directory.engine.GroupMember;
 import io.spillway.cluster.link.NodeAddress;
 import io.spillway.cluster.link.NodeCertificates;
 import io.spillway.cluster.link.NodeClient;
+import io.spillway.cluster.link.RefusedCall;
 
 /** The joining node's side of an invitation. */
 public final class ClusterJoin {
@@ -46,30 +46,35 @@ public final class ClusterJoin {
      * @param address where others will reach the new node
      * @param volumes the used ones that it brings; it takes the id of the first one's node, unless that was removed
      */
-public static ClusterJoin ask(String token, NodeAddress address, List<VolumeIdentity> volumes, Clock clock) throws IOException {
-Invitation invitation = Invitation.parse(token);
-try {
-return ask(invitation, address, volumes.stream().findFirst().map(VolumeIdentity::node), volumes, clock);
-} catch (RefusedCall e) {
-if (e.status() != RefusedCall.GONE) {
-throw e;
-}
-return ask(invitation, address, Optional.empty(), volumes, clock);
-}
-}
+    public static ClusterJoin ask(String token, NodeAddress address, List<VolumeIdentity> volumes, Clock clock)
+            throws IOException {
+        Invitation invitation = Invitation.parse(token);
+        try {
+            return ask(invitation, address, volumes.stream().findFirst().map(VolumeIdentity::node), volumes, clock);
+        } catch (RefusedCall e) {
+            if (e.status() != RefusedCall.GONE) {
+                throw e;
+            }
+            return ask(invitation, address, Optional.empty(), volumes, clock);
+        }
+    }
 
-/** Whether the cluster that issued the token has admitted this data directory already, so that a start resumes the join. */
-public static boolean isAdmitted(Path data, String token) throws IOException {
-try {
-return DataDirectory.isComplete(data) && MemberFile.read(data).isPresent() && Arrays.equals(Invitation.parse(token).authority(), NodeCertificates.open(MemberFile.certificates(data)).fingerprint());
-} catch (IllegalArgumentException _) {
-return false;
-}
-}
+    /** Whether the cluster that issued the token has admitted this data directory already, so that a start resumes the join. */
+    public static boolean isAdmitted(Path data, String token) throws IOException {
+        try {
+            return DataDirectory.isComplete(data) && MemberFile.read(data).isPresent()
+                    && Arrays.equals(Invitation.parse(token).authority(),
+                            NodeCertificates.open(MemberFile.certificates(data)).fingerprint());
+        } catch (IllegalArgumentException _) {
+            return false;
+        }
+    }
 
-private static ClusterJoin ask(Invitation invitation, NodeAddress address, Optional<NodeId> former, List<VolumeIdentity> volumes, Clock clock) throws IOException {
-NodeId node = former.orElseGet(() -> new NodeId(UUID.randomUUID()));
-var request = new JoinRequest(invitation.secret(), node, address, FormatLevel.NEWEST.number(), !volumes.isEmpty(), volumes);
+    private static ClusterJoin ask(Invitation invitation, NodeAddress address, Optional<NodeId> former,
+            List<VolumeIdentity> volumes, Clock clock) throws IOException {
+        NodeId node = former.orElseGet(() -> new NodeId(UUID.randomUUID()));
+        var request = new JoinRequest(invitation.secret(), node, address, FormatLevel.NEWEST.number(),
+                !volumes.isEmpty(), volumes);
         try (NodeClient client = NodeClient.unknown(invitation.node(), invitation.authority())) {
             DataInputStream granted = new DataInputStream(
                     new ByteArrayInputStream(

@@ -1,13 +1,11 @@
 package io.spillway.membership;
 
-import java.nio.charset.StandardCharsets;
-import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.cluster.directory.engine.DirectoryService;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -23,10 +21,12 @@ import java.util.concurrent.locks.LockSupport;
 
 import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.api.name.NodeId;
+import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.schedule.PeriodicTask;
 import io.spillway.cluster.chunk.ChunkVolume;
 import io.spillway.cluster.datadirectory.NodeIdentity;
 import io.spillway.cluster.directory.engine.DirectoryEngine;
+import io.spillway.cluster.directory.engine.DirectoryService;
 import io.spillway.cluster.directory.engine.GroupMember;
 import io.spillway.cluster.directory.raft.ReplicatedLog.Peer;
 import io.spillway.cluster.link.NodeAddress;
@@ -61,7 +61,6 @@ public final class ClusterMembership implements AutoCloseable {
     private static final Duration OTHER_SITE = Duration.ofMinutes(1);
     /** What the S3 port takes of another site, and where that wanted to go. */
     private static final int LARGEST_REQUEST = (16 << 20) + 1024;
-    
 
     private final Path data;
     private final NodeIdentity identity;
@@ -119,12 +118,12 @@ public final class ClusterMembership implements AutoCloseable {
 
     private void listen(NodeAddress address) throws IOException {
         server = new NodeServer(address, certificates(), call -> {
-if (call.path().equals(QuorumRecovery.RETIRED)) {
-call.answer(200, QuorumRecovery.tokens(data).getBytes(StandardCharsets.US_ASCII));
-} else {
-service.get().serve(call);
-}
-});
+            if (call.path().equals(QuorumRecovery.RETIRED)) {
+                call.answer(200, QuorumRecovery.tokens(data).getBytes(StandardCharsets.US_ASCII));
+            } else {
+                service.get().serve(call);
+            }
+        });
     }
 
     private NodeCertificates certificates() {
@@ -164,10 +163,10 @@ service.get().serve(call);
     }
 
     /** Called before the directory is opened: copies it for a join, and keeps a node out that a recovery has left behind. */
-public void prepare(Path directory) throws IOException {
-if (membership.isPresent()) {
-QuorumRecovery.requireNotRetired(directory, membership.get().address(), certificates());
-}
+    public void prepare(Path directory) throws IOException {
+        if (membership.isPresent()) {
+            QuorumRecovery.requireNotRetired(directory, membership.get().address(), certificates());
+        }
         if (membership.isPresent() && !membership.get().joining().isEmpty() && !Files.exists(directory)) {
             LOG.info("copying the metadata of the cluster");
             DirectoryEngine.copy(directory, member().orElseThrow(),
@@ -180,7 +179,7 @@ QuorumRecovery.requireNotRetired(directory, membership.get().address(), certific
         cluster = opened;
         if (membership.isPresent()) {
             Revocations.update(opened.directory(), certificates());
-serve(opened);
+            serve(opened);
             MemberFile known = membership.get();
             if (known.joining().isEmpty()) {
                 opened.directory().awaitOthers();
@@ -210,11 +209,12 @@ serve(opened);
                 throw new RefusedCall(RefusedCall.FORBIDDEN, "only nodes of this cluster are answered");
             }
             // A removed node may still ask whether it is a member.
-if (call.caller().filter(certificates()::isRevoked).isPresent() && !call.path().equals(DirectoryService.MEMBER)) {
-throw new RefusedCall(RefusedCall.FORBIDDEN, "this node was removed from the cluster; shut it down");
-}
-call.caller().ifPresent(invitations::confirm);
-switch (call.path()) {
+            if (call.caller().filter(certificates()::isRevoked).isPresent()
+                    && !call.path().equals(DirectoryService.MEMBER)) {
+                throw new RefusedCall(RefusedCall.FORBIDDEN, "this node was removed from the cluster; shut it down");
+            }
+            call.caller().ifPresent(invitations::confirm);
+            switch (call.path()) {
                 case JOIN -> takeIn(call);
                 case PeerProtocol.PATH -> admission.serve(call);
                 case FILES -> call.answer(200, files.read());
@@ -254,7 +254,7 @@ switch (call.path()) {
             found(address.or(() -> configured).orElseGet(NodeAddress::ofThisMachine));
         }
         requireQuorum();
-String name = "";
+        String name = "";
         if (replaced.isPresent()) {
             name = memberOf(replaced.get()).name();
         }
@@ -273,14 +273,17 @@ String name = "";
     }
 
     private void requireQuorum() {
-try {
-cluster().directory().awaitCurrent();
-} catch (ObjectStoreException.Unavailable e) {
-throw new IllegalArgumentException("too few nodes answer to change the cluster's membership; start another one, and try again." + " If most nodes are lost for good, stop this one and run: spillway cluster recover", e);
-}
-}
+        try {
+            cluster().directory().awaitCurrent();
+        } catch (ObjectStoreException.Unavailable e) {
+            throw new IllegalArgumentException(
+                    "too few nodes answer to change the cluster's membership; start another one, and try again."
+                            + " If most nodes are lost for good, stop this one and run: spillway cluster recover",
+                    e);
+        }
+    }
 
-private Peer memberOf(NodeId node) {
+    private Peer memberOf(NodeId node) {
         return cluster().directory().members().stream()
                 .filter(member -> GroupMember.nodeOf(member.name()).equals(node)).findFirst()
                 .orElseThrow(() -> new IllegalArgumentException(
@@ -313,12 +316,13 @@ private Peer memberOf(NodeId node) {
                     + ", and the cluster has format level " + level + "; install the cluster's release on it");
         }
         String replaced = invitations.replaced(request.secret(), request.address());
-Revocations.update(cluster().directory(), certificates());
-if (certificates().isRevoked(request.node())) {
-throw new RefusedCall(RefusedCall.GONE, "node " + request.node() + " was removed, and its id cannot be used again");
-}
-request.requireFreeVolumes(identity.cluster(), cluster(), replaced);
-invitations.claim(request.secret(), request.node(), request.address());
+        Revocations.update(cluster().directory(), certificates());
+        if (certificates().isRevoked(request.node())) {
+            throw new RefusedCall(RefusedCall.GONE,
+                    "node " + request.node() + " was removed, and its id cannot be used again");
+        }
+        request.requireFreeVolumes(identity.cluster(), cluster(), replaced);
+        invitations.claim(request.secret(), request.node(), request.address());
         ByteArrayOutputStream answer = new ByteArrayOutputStream();
         DataOutputStream out = new DataOutputStream(answer);
         out.writeUTF(identity.cluster().toString());
@@ -377,12 +381,12 @@ invitations.claim(request.secret(), request.node(), request.address());
                     "this node is the leader; stop it, and ask another node to remove it");
         }
         requireQuorum();
-DirectoryEngine directory = cluster().directory();
-// It may have joined since the last update.
-Revocations.update(directory, certificates());
-List<Peer> members = directory.members();
-directory.change(members, members.stream().filter(member -> !member.name().equals(leaving.name())).toList());
-Revocations.update(directory, certificates());
+        DirectoryEngine directory = cluster().directory();
+        // It may have joined since the last update.
+        Revocations.update(directory, certificates());
+        List<Peer> members = directory.members();
+        directory.change(members, members.stream().filter(member -> !member.name().equals(leaving.name())).toList());
+        Revocations.update(directory, certificates());
     }
 
     /** Of files that another node has changed. */
@@ -512,7 +516,7 @@ Revocations.update(directory, certificates());
             recordLevel();
             look();
             Revocations.update(cluster().directory(), certificates());
-departures.look(cluster(), identity.node());
+            departures.look(cluster(), identity.node());
             if (round++ % ROUNDS_A_RENEWAL == 0) {
                 renewCertificate(known.get());
             }

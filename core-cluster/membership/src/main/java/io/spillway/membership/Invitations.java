@@ -1,7 +1,5 @@
 package io.spillway.membership;
 
-import io.spillway.cluster.api.name.NodeId;
-import io.spillway.cluster.link.NodeAddress;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -10,6 +8,8 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
+import io.spillway.cluster.api.name.NodeId;
+import io.spillway.cluster.link.NodeAddress;
 import io.spillway.cluster.link.RefusedCall;
 
 /** The invitations of this node that no node has used up. They are forgotten when it ends. */
@@ -22,7 +22,7 @@ final class Invitations {
     /** @param replaced the member whose place the node takes; empty for none */
     private record Invited(Instant until, String replaced, Optional<Claim> claim) {}
 
-private record Claim(NodeId node, NodeAddress address) {}
+    private record Claim(NodeId node, NodeAddress address) {}
 
     Invitations(InstantSource clock) {
         this.clock = clock;
@@ -46,25 +46,30 @@ private record Claim(NodeId node, NodeAddress address) {}
         return open.entrySet().stream().filter(entry -> entry.getValue().until.isAfter(clock.instant()));
     }
 
-/** Returns the member whose place the new node takes; empty for none. */
-String replaced(byte[] secret, NodeAddress from) throws RefusedCall {
-return find(secret, from).getValue().replaced;
-}
+    /** Returns the member whose place the new node takes; empty for none. */
+    String replaced(byte[] secret, NodeAddress from) throws RefusedCall {
+        return find(secret, from).getValue().replaced;
+    }
 
-/** Reserves an invitation for an address, which may ask again if the answer is lost. */
-synchronized void claim(byte[] secret, NodeId node, NodeAddress from) throws RefusedCall {
-open.computeIfPresent(find(secret, from).getKey(), (_, invited) -> new Invited(invited.until, invited.replaced, Optional.of(new Claim(node, from))));
-}
+    /** Reserves an invitation for an address, which may ask again if the answer is lost. */
+    synchronized void claim(byte[] secret, NodeId node, NodeAddress from) throws RefusedCall {
+        open.computeIfPresent(find(secret, from).getKey(),
+                (_, invited) -> new Invited(invited.until, invited.replaced, Optional.of(new Claim(node, from))));
+    }
 
-/** Uses up the invitation of a node that has shown its certificate. */
-void confirm(NodeId node) {
-if (!open.isEmpty()) {
-open.values().removeIf(invited -> invited.claim.filter(claim -> claim.node.equals(node)).isPresent());
-}
-}
+    /** Uses up the invitation of a node that has shown its certificate. */
+    void confirm(NodeId node) {
+        if (!open.isEmpty()) {
+            open.values().removeIf(invited -> invited.claim.filter(claim -> claim.node.equals(node)).isPresent());
+        }
+    }
 
-private Map.Entry<Invitation, Invited> find(byte[] secret, NodeAddress from) throws RefusedCall {
-return unexpired().filter(entry -> entry.getKey().matches(secret) && entry.getValue().claim.map(claim -> claim.address.equals(from)).orElse(true)).findAny()
-.orElseThrow(() -> new RefusedCall(RefusedCall.FORBIDDEN, "the invitation is wrong, used, or older than an hour; make a new one with: spillway cluster invite"));
-}
+    private Map.Entry<Invitation, Invited> find(byte[] secret, NodeAddress from) throws RefusedCall {
+        return unexpired()
+                .filter(entry -> entry.getKey().matches(secret)
+                        && entry.getValue().claim.map(claim -> claim.address.equals(from)).orElse(true))
+                .findAny()
+                .orElseThrow(() -> new RefusedCall(RefusedCall.FORBIDDEN,
+                        "the invitation is wrong, used, or older than an hour; make a new one with: spillway cluster invite"));
+    }
 }

@@ -49,8 +49,8 @@ public final class PeerDiscovery {
         VOLUMES_ONLY,
         /** A complete single node. */
         STANDALONE,
-/** A single node that was restored from a backup. It has taken the place of its cluster, so it waits for no peer. */
-RESTORED
+        /** A single node that was restored from a backup. It has taken the place of its cluster, so it waits for no peer. */
+        RESTORED
     }
 
     public PeerDiscovery(List<NodeAddress> peers, ClusterSecret secret) {
@@ -109,12 +109,13 @@ RESTORED
                 peers.stream().filter(peer -> !peer.equals(self))
                         .forEach(peer -> poll.ask(new Request(self, peer, peers)));
                 if (disks == Disks.RESTORED) {
-if (poll.clusterExists) {
-throw new IOException("it was restored from a backup, and some of its peers still run a cluster; stop them first");
-}
-return Optional.empty();
-}
-if (poll.clusterExists && disks == Disks.STANDALONE) {
+                    if (poll.clusterExists) {
+                        throw new IOException(
+                                "it was restored from a backup, and some of its peers still run a cluster; stop them first");
+                    }
+                    return Optional.empty();
+                }
+                if (poll.clusterExists && disks == Disks.STANDALONE) {
                     throw new IOException(
                             "its data directory holds a standalone node, and its peers already have a cluster;"
                                     + " to join, start with an empty data directory and empty volumes");
@@ -184,7 +185,9 @@ if (poll.clusterExists && disks == Disks.STANDALONE) {
             throw new RefusedCall(RefusedCall.CONFLICT,
                     "its volumes belong to an earlier node; mount its data directory");
         }
-        return disks == Disks.RESTORED ? new Reply(State.MEMBER, "it was restored, and is starting") : new Reply(State.NEW, "");
+        return disks == Disks.RESTORED
+                ? new Reply(State.MEMBER, "it was restored, and is starting")
+                : new Reply(State.NEW, "");
     }
 
     /** The cluster port speaks only TLS. Nobody trusts these certificates. */

@@ -1,124 +1,136 @@
 package io.spillway.membership;
 
-import java.nio.file.Files;
 import java.io.IOException;
-import io.spillway.cluster.directory.engine.GroupMember;
-import java.nio.file.Path;
-import io.spillway.cluster.api.name.VolumeId;
-import io.spillway.cluster.link.NodeCertificates;
 import java.nio.charset.StandardCharsets;
-import io.spillway.cluster.directory.raft.ReplicatedLog;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Clock;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
-import io.spillway.cluster.link.NodeAddress;
-import io.spillway.cluster.directory.raft.ReplicatedLog.Peer;
-import java.time.Clock;
-import io.spillway.cluster.link.NodeClient;
-import io.spillway.cluster.datadirectory.PrivateFile;
-import java.security.SecureRandom;
-import io.spillway.cluster.link.RefusedCall;
+
+import io.spillway.cluster.api.name.VolumeId;
 import io.spillway.cluster.datadirectory.NodeIdentity;
-import io.spillway.cluster.directory.rebuild.RestoredMark;
+import io.spillway.cluster.datadirectory.PrivateFile;
 import io.spillway.cluster.directory.engine.ForcedQuorum;
-import java.time.Duration;
+import io.spillway.cluster.directory.engine.GroupMember;
+import io.spillway.cluster.directory.raft.ReplicatedLog;
+import io.spillway.cluster.directory.raft.ReplicatedLog.Peer;
+import io.spillway.cluster.directory.rebuild.RestoredMark;
+import io.spillway.cluster.link.NodeAddress;
+import io.spillway.cluster.link.NodeCertificates;
+import io.spillway.cluster.link.NodeClient;
+import io.spillway.cluster.link.RefusedCall;
 /**
  * Continues a cluster from one stopped survivor. The survivor gets a new certificate authority, so no former member can
  * reach it. It also publishes the old authority's retirement token, so former members refuse to start and cannot form a
  * quorum of their own.
  */
 public final class QuorumRecovery {
-/** Answers retirement tokens to anyone, one per line. */
-static final String RETIRED = "/retired";
+    /** Answers retirement tokens to anyone, one per line. */
+    static final String RETIRED = "/retired";
 
-private static final Duration TIMEOUT = Duration.ofSeconds(2);
-private static final int LONGEST_ANSWER = 64 << 10;
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
+    private static final int LONGEST_ANSWER = 64 << 10;
 
-private final Path data;
-private final Path directory;
-private final NodeIdentity identity;
-private final Clock clock;
-private final MemberFile member;
-private final ForcedQuorum quorum;
+    private final Path data;
+    private final Path directory;
+    private final NodeIdentity identity;
+    private final Clock clock;
+    private final MemberFile member;
+    private final ForcedQuorum quorum;
 
-/** The caller holds the lock of the data directory. */
-public QuorumRecovery(Path data, Path directory, NodeIdentity identity, Clock clock) throws IOException {
-this.data = data;
-this.directory = directory;
-this.identity = identity;
-this.clock = clock;
-this.member = MemberFile.read(data).filter(known -> known.joining().isEmpty()).orElseThrow(() -> new IOException("the node in " + data + " is not a member of a cluster; start it with spillway serve, or name a member's data directory"));
-this.quorum = new ForcedQuorum(directory, clock);
-}
+    /** The caller holds the lock of the data directory. */
+    public QuorumRecovery(Path data, Path directory, NodeIdentity identity, Clock clock) throws IOException {
+        this.data = data;
+        this.directory = directory;
+        this.identity = identity;
+        this.clock = clock;
+        this.member = MemberFile.read(data).filter(known -> known.joining().isEmpty())
+                .orElseThrow(() -> new IOException("the node in " + data
+                        + " is not a member of a cluster; start it with spillway serve, or name a member's data directory"));
+        this.quorum = new ForcedQuorum(directory, clock);
+    }
 
-/** The members that a recovery removes. */
-public List<Peer> others() throws IOException {
-return quorum.members().stream().filter(peer -> !GroupMember.nodeOf(peer.name()).equals(identity.node())).toList();
-}
+    /** The members that a recovery removes. */
+    public List<Peer> others() throws IOException {
+        return quorum.members().stream().filter(peer -> !GroupMember.nodeOf(peer.name()).equals(identity.node()))
+                .toList();
+    }
 
-/** @throws IOException if the cluster needs no recovery, or has had one elsewhere */
-public ForcedQuorum.Survey survey(Set<VolumeId> volumes) throws IOException {
-requireOthersDown();
-return quorum.survey(volumes);
-}
+    /** @throws IOException if the cluster needs no recovery, or has had one elsewhere */
+    public ForcedQuorum.Survey survey(Set<VolumeId> volumes) throws IOException {
+        requireOthersDown();
+        return quorum.survey(volumes);
+    }
 
-private void requireOthersDown() throws IOException {
-NodeCertificates certificates = NodeCertificates.open(MemberFile.certificates(data));
-requireNotRetired(directory, member.address(), certificates);
-List<NodeAddress> running = others().stream().map(GroupMember::addressOf).filter(address -> answers(address, certificates)).toList();
-if (!running.isEmpty()) {
-throw new IOException("other members are running (" + MemberFile.text(running) + "). " + (2 * (running.size() + 1) > quorum.members().size()
-? "With this node they have a quorum: start it, and use \"spillway cluster replace\" for lost nodes" : "Stop them first"));
-}
-}
+    private void requireOthersDown() throws IOException {
+        NodeCertificates certificates = NodeCertificates.open(MemberFile.certificates(data));
+        requireNotRetired(directory, member.address(), certificates);
+        List<NodeAddress> running = others().stream().map(GroupMember::addressOf)
+                .filter(address -> answers(address, certificates)).toList();
+        if (!running.isEmpty()) {
+            throw new IOException("other members are running (" + MemberFile.text(running) + "). "
+                    + (2 * (running.size() + 1) > quorum.members().size()
+                            ? "With this node they have a quorum: start it, and use \"spillway cluster replace\" for lost nodes"
+                            : "Stop them first"));
+        }
+    }
 
-private static boolean answers(NodeAddress address, NodeCertificates certificates) {
-try (NodeClient client = new NodeClient(address, certificates)) {
-byte[] _ = client.call("GET", Upgrade.SUPPORTED, new byte[0], TIMEOUT);
-return true;
-} catch (IOException e) {
-return e instanceof RefusedCall;
-}
-}
+    private static boolean answers(NodeAddress address, NodeCertificates certificates) {
+        try (NodeClient client = new NodeClient(address, certificates)) {
+            byte[] _ = client.call("GET", Upgrade.SUPPORTED, new byte[0], TIMEOUT);
+            return true;
+        } catch (IOException e) {
+            return e instanceof RefusedCall;
+        }
+    }
 
-/** Changes the authority first: once its log is forced, this node must never meet the former members again. */
-public void run(SecureRandom random) throws IOException {
-requireOthersDown();
-Path file = MemberFile.certificates(data);
-PrivateFile.write(tokenFile(data), tokens(data) + NodeCertificates.open(file).retirementToken() + "\n");
-NodeCertificates certificates = NodeCertificates.found(file, identity.cluster(), identity.node(), member.address().host());
-// Chunks of writes that this node never heard of must not be swept as orphans.
-new RestoredMark(clock.instant(), RestoredMark.of(directory).map(RestoredMark::lost).orElse(Set.of())).write(directory);
-quorum.force(new GroupMember(member.name().isEmpty() ? identity.node().toString() : member.name(), member.address(), certificates), random);
-}
+    /** Changes the authority first: once its log is forced, this node must never meet the former members again. */
+    public void run(SecureRandom random) throws IOException {
+        requireOthersDown();
+        Path file = MemberFile.certificates(data);
+        PrivateFile.write(tokenFile(data), tokens(data) + NodeCertificates.open(file).retirementToken() + "\n");
+        NodeCertificates certificates = NodeCertificates.found(file, identity.cluster(), identity.node(),
+                member.address().host());
+        // Chunks of writes that this node never heard of must not be swept as orphans.
+        new RestoredMark(clock.instant(), RestoredMark.of(directory).map(RestoredMark::lost).orElse(Set.of()))
+                .write(directory);
+        quorum.force(new GroupMember(member.name().isEmpty() ? identity.node().toString() : member.name(),
+                member.address(), certificates), random);
+    }
 
-private static Path tokenFile(Path data) {
-return data.resolve(MemberFile.FOLDER).resolve("retired");
-}
+    private static Path tokenFile(Path data) {
+        return data.resolve(MemberFile.FOLDER).resolve("retired");
+    }
 
-static String tokens(Path data) throws IOException {
-return Files.exists(tokenFile(data)) ? Files.readString(tokenFile(data)) : "";
-}
+    static String tokens(Path data) throws IOException {
+        return Files.exists(tokenFile(data)) ? Files.readString(tokenFile(data)) : "";
+    }
 
-/** Asks the members that a closed directory knows whether one of them has been recovered without this node. */
-static void requireNotRetired(Path directory, NodeAddress self, NodeCertificates certificates) throws IOException {
-Path raft = directory.resolve("raft");
-if (ReplicatedLog.isOfOneNode(raft)) {
-return;
-}
-for (Peer peer : ReplicatedLog.members(raft)) {
-NodeAddress address = GroupMember.addressOf(peer);
-List<String> tokens = address.equals(self) ? List.of() : tokensAt(address);
-if (!tokens.isEmpty() && tokens.contains(certificates.retirementToken())) {
-throw new IOException("the cluster was recovered at " + address + " without this node. Run \"spillway cluster invite\" there, and join with a new data directory and this node's volumes");
-}
-}
-}
+    /** Asks the members that a closed directory knows whether one of them has been recovered without this node. */
+    static void requireNotRetired(Path directory, NodeAddress self, NodeCertificates certificates) throws IOException {
+        Path raft = directory.resolve("raft");
+        if (ReplicatedLog.isOfOneNode(raft)) {
+            return;
+        }
+        for (Peer peer : ReplicatedLog.members(raft)) {
+            NodeAddress address = GroupMember.addressOf(peer);
+            List<String> tokens = address.equals(self) ? List.of() : tokensAt(address);
+            if (!tokens.isEmpty() && tokens.contains(certificates.retirementToken())) {
+                throw new IOException("the cluster was recovered at " + address
+                        + " without this node. Run \"spillway cluster invite\" there, and join with a new data directory and this node's volumes");
+            }
+        }
+    }
 
-private static List<String> tokensAt(NodeAddress address) {
-try (NodeClient client = NodeClient.unverified(address); NodeClient.Answer answer = client.open("GET", RETIRED, new byte[0], TIMEOUT)) {
-return new String(answer.body().readNBytes(LONGEST_ANSWER), StandardCharsets.US_ASCII).lines().toList();
-} catch (IOException _) {
-return List.of();
-}
-}
+    private static List<String> tokensAt(NodeAddress address) {
+        try (NodeClient client = NodeClient.unverified(address);
+                NodeClient.Answer answer = client.open("GET", RETIRED, new byte[0], TIMEOUT)) {
+            return new String(answer.body().readNBytes(LONGEST_ANSWER), StandardCharsets.US_ASCII).lines().toList();
+        } catch (IOException _) {
+            return List.of();
+        }
+    }
 }

@@ -1,49 +1,51 @@
 package io.spillway.membership;
 
-import io.spillway.cluster.directory.engine.GroupMember;
-import io.spillway.cluster.link.NodeCertificates;
-import io.spillway.cluster.directory.engine.DirectoryEngine;
-import java.util.List;
+import java.util.HashMap;
 import java.util.HexFormat;
-import io.spillway.cluster.directory.raft.ReplicatedLog.Peer;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import java.util.Map;
+
 import io.spillway.cluster.directory.NamespaceCommand;
-import java.util.HashMap;
 import io.spillway.cluster.directory.Outcome;
+import io.spillway.cluster.directory.engine.DirectoryEngine;
+import io.spillway.cluster.directory.engine.GroupMember;
+import io.spillway.cluster.directory.raft.ReplicatedLog.Peer;
+import io.spillway.cluster.link.NodeCertificates;
 /**
  * Revokes the certificates of removed nodes. The leader records each member in the directory, and marks those that have
  * left. A list of members would not do: a node that is behind must accept a leader that it has not heard of.
  */
 final class Revocations {
-private static final String MEMBER = "member";
-private static final String REVOKED = "revoked";
+    private static final String MEMBER = "member";
+    private static final String REVOKED = "revoked";
 
-private Revocations() {}
+    private Revocations() {}
 
-/** Records by authority, so that nodes can return under their ids after a restore or recovery. */
-static void update(DirectoryEngine directory, NodeCertificates certificates) {
-String prefix = "certificates/" + HexFormat.of().formatHex(certificates.fingerprint()) + "/";
-long term = directory.term();
-if (directory.leads()) {
-record(directory, prefix, term);
-}
-certificates.revoke(directory.texts().all(prefix).entrySet().stream().filter(node -> node.getValue().equals(REVOKED))
-.map(node -> GroupMember.nodeOf(node.getKey().substring(prefix.length()))).collect(Collectors.toSet()));
-}
+    /** Records by authority, so that nodes can return under their ids after a restore or recovery. */
+    static void update(DirectoryEngine directory, NodeCertificates certificates) {
+        String prefix = "certificates/" + HexFormat.of().formatHex(certificates.fingerprint()) + "/";
+        long term = directory.term();
+        if (directory.leads()) {
+            record(directory, prefix, term);
+        }
+        certificates.revoke(directory.texts().all(prefix).entrySet().stream()
+                .filter(node -> node.getValue().equals(REVOKED))
+                .map(node -> GroupMember.nodeOf(node.getKey().substring(prefix.length()))).collect(Collectors.toSet()));
+    }
 
-/** Within one term, a record is committed only after the change of members that it follows. A failed one is tried again. */
-private static void record(DirectoryEngine directory, String prefix, long term) {
-Map<String, String> recorded = directory.texts().all(prefix);
-List<Peer> members = directory.members();
-Map<String, String> wanted = new HashMap<>();
-recorded.keySet().forEach(name -> wanted.put(name, REVOKED));
-members.forEach(member -> wanted.put(prefix + GroupMember.nodeOf(member.name()), MEMBER));
-wanted.forEach((name, state) -> {
-if (!members.isEmpty() && !state.equals(recorded.get(name))) {
-Outcome _ = directory.proposeHere(term, new NamespaceCommand.KeepSetting(name, Optional.of(state)));
-}
-});
-}
+    /** Within one term, a record is committed only after the change of members that it follows. A failed one is tried again. */
+    private static void record(DirectoryEngine directory, String prefix, long term) {
+        Map<String, String> recorded = directory.texts().all(prefix);
+        List<Peer> members = directory.members();
+        Map<String, String> wanted = new HashMap<>();
+        recorded.keySet().forEach(name -> wanted.put(name, REVOKED));
+        members.forEach(member -> wanted.put(prefix + GroupMember.nodeOf(member.name()), MEMBER));
+        wanted.forEach((name, state) -> {
+            if (!members.isEmpty() && !state.equals(recorded.get(name))) {
+                Outcome _ = directory.proposeHere(term, new NamespaceCommand.KeepSetting(name, Optional.of(state)));
+            }
+        });
+    }
 }

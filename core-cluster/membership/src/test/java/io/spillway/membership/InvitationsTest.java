@@ -1,11 +1,11 @@
 package io.spillway.membership;
 
-import io.spillway.cluster.api.name.NodeId;
-import java.util.UUID;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.UUID;
 
+import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.link.NodeAddress;
 import io.spillway.cluster.link.RefusedCall;
 import org.junit.jupiter.api.Test;
@@ -16,7 +16,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 class InvitationsTest {
     private static final NodeAddress FROM = new NodeAddress("127.0.0.1", 9322);
 
-private Instant now = Instant.EPOCH;
+    private Instant now = Instant.EPOCH;
     private final Invitations invitations = new Invitations(() -> now);
 
     private static Invitation fresh() {
@@ -36,10 +36,11 @@ private Instant now = Instant.EPOCH;
         assertRefused(fresh().secret());
         assertRefused(new byte[0]);
         NodeId node = new NodeId(UUID.randomUUID());
-invitations.claim(Invitation.parse(invitation.toString()).secret(), node, FROM);
-assertThat(invitations.replaced(invitation.secret(), FROM)).as("the answer was lost").isEqualTo("the lost one");
-assertThatThrownBy(() -> invitations.claim(invitation.secret(), node, FROM.log())).isInstanceOf(RefusedCall.class);
-invitations.confirm(node);
+        invitations.claim(Invitation.parse(invitation.toString()).secret(), node, FROM);
+        assertThat(invitations.replaced(invitation.secret(), FROM)).as("the answer was lost").isEqualTo("the lost one");
+        assertThatThrownBy(() -> invitations.claim(invitation.secret(), node, FROM.log()))
+                .isInstanceOf(RefusedCall.class);
+        invitations.confirm(node);
         assertRefused(invitation.secret());
     }
 

@@ -40,10 +40,10 @@ public final class PackagedAppliance {
         // Servers of most tests are over before the second compiler has begun to pay.
         command.add("-XX:TieredStopAtLevel=1");
         command.addAll(jvmOptions);
-if (cache == Cache.STARTUP && lib.equals(lib())) {
-// The JVM ignores a cache that was trained with other module options.
-command.add("--add-exports=java.base/jdk.internal.module=ALL-UNNAMED");
-}
+        if (cache == Cache.STARTUP && lib.equals(lib())) {
+            // The JVM ignores a cache that was trained with other module options.
+            command.add("--add-exports=java.base/jdk.internal.module=ALL-UNNAMED");
+        }
         command.addAll(List.of("-XX:AOTCache=" + lib.resolveSibling(cache.file()), "-Xlog:disable",
                 "-Xlog:all=warning:stderr", "-Xlog:aot=off:stderr", "-Xlog:cds=off:stderr",
                 "--enable-native-access=ALL-UNNAMED",

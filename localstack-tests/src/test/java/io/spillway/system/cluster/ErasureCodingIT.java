@@ -185,7 +185,9 @@ class ErasureCodingIT {
     private static void awaitStatus(Nodes nodes, String text) throws IOException {
         assertThat(Poll.until(TIMEOUT,
                 () -> Optional.of(nodes.spillway(0, "status")).filter(status -> status.contains(text)), () -> true))
-                .as("%s in %s%s%s%s", text, nodes.spillway(0, "status"), nodes.node(0).output(), nodes.node(1).output(), nodes.node(2).output()).isPresent();
+                .as("%s in %s%s%s%s", text, nodes.spillway(0, "status"), nodes.node(0).output(), nodes.node(1).output(),
+                        nodes.node(2).output())
+                .isPresent();
     }
 
     private interface Step {

@@ -1,6 +1,5 @@
 package io.spillway.replication.failover;
 
-import io.spillway.cluster.directory.DivergentChange;
 import java.io.IOException;
 import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
@@ -17,6 +16,7 @@ import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.change.Origin;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.directory.DivergentChange;
 import io.spillway.cluster.directory.Section;
 import io.spillway.cluster.directory.engine.DirectoryEngine;
 import io.spillway.replication.protocol.DivergentVersion;

@@ -1,34 +1,35 @@
 package io.spillway.replication.failover;
 
-import io.spillway.replication.protocol.DivergentChangePage;
+import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+
+import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
+import io.spillway.cluster.directory.DivergentChange;
+import io.spillway.cluster.directory.DivergentChange.Count;
+import io.spillway.cluster.directory.DivergentChange.Scope;
+import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.Refusal;
+import io.spillway.cluster.directory.SealedSite.Role;
 import io.spillway.cluster.directory.command.Cbor;
 import io.spillway.cluster.directory.engine.DirectoryEngine;
-import io.spillway.replication.site.Intervals;
-import java.util.concurrent.ConcurrentHashMap;
-import io.spillway.cluster.directory.Outcome;
-import io.spillway.cluster.api.change.ContainerRef;
-import org.slf4j.Logger;
-import io.spillway.replication.protocol.Link;
-import java.util.Optional;
 import io.spillway.replication.protocol.DivergenceQuery;
-import io.spillway.cluster.directory.DivergentChange;
-import org.slf4j.LoggerFactory;
-import io.spillway.replication.protocol.Message;
-import io.spillway.replication.site.SiteContext;
-import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
-import java.util.Comparator;
-import java.util.List;
-import java.util.HashMap;
-import java.io.IOException;
-import java.util.Map;
-import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.replication.protocol.DivergentChangePage.Entry;
+import io.spillway.replication.protocol.DivergentChangePage;
 import io.spillway.replication.protocol.DivergentChangePage.Cursor;
-import io.spillway.cluster.directory.DivergentChange.Scope;
-import io.spillway.cluster.directory.DivergentChange.Count;
-import io.spillway.cluster.directory.SealedSite.Role;
+import io.spillway.replication.protocol.DivergentChangePage.Entry;
+import io.spillway.replication.protocol.Link;
+import io.spillway.replication.protocol.Message;
+import io.spillway.replication.site.Intervals;
+import io.spillway.replication.site.SiteContext;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The metadata changes that a former primary had not replicated at failover. The primary merges their locks by itself;
@@ -39,7 +40,8 @@ public final class DivergentChanges {
     private static final int PAGE = 200;
     /** A page must fit into one message, and bucket settings can be large. */
     private static final int PAGE_BYTES = 256 << 10;
-    private static final DivergenceQuery ALL = new DivergenceQuery(Optional.empty(), Optional.empty(), "", Optional.empty());
+    private static final DivergenceQuery ALL = new DivergenceQuery(Optional.empty(), Optional.empty(), "",
+            Optional.empty());
 
     private final SiteContext context;
     private final DirectoryEngine directory;
@@ -81,7 +83,8 @@ public final class DivergentChanges {
             }
             entries.addAll(local.entries());
         }
-        DivergentChangePage remote = ask(new Message.ListChanges(wanted, after.here() ? new Cursor(false, "", 0) : after),
+        DivergentChangePage remote = ask(
+                new Message.ListChanges(wanted, after.here() ? new Cursor(false, "", 0) : after),
                 Message.ChangePage.class).page();
         entries.addAll(remote.entries());
         return new DivergentChangePage(entries, remote.next());
@@ -161,20 +164,24 @@ public final class DivergentChanges {
         }
         return switch (directory.stream().applyDivergent(container, entry.change(), scope)) {
             case Outcome.Applied _ -> Optional.empty();
-            case Outcome.Refused(Refusal.NoSuchVersion _),Outcome.Refused(Refusal.NoSuchKey _) -> Optional.of("the version no longer exists here");
-            case Outcome.Refused(Refusal.ConditionFailed _),Outcome.Refused(Refusal.VersionStays _) -> Optional.of("the object was written again here");
+            case Outcome.Refused(Refusal.NoSuchVersion _),Outcome.Refused(Refusal.NoSuchKey _) ->
+                Optional.of("the version no longer exists here");
+            case Outcome.Refused(Refusal.ConditionFailed _),Outcome.Refused(Refusal.VersionStays _) ->
+                Optional.of("the object was written again here");
             case Outcome.Refused(Refusal refusal) -> Optional.of(refusal.reason());
             case Outcome.Unknown(String reason) -> Optional.of(reason);
         };
     }
 
-    private Resolved resolve(DivergentChangePage page, Scope scope, Resolution resolution) throws IOException, ObjectStoreException {
+    private Resolved resolve(DivergentChangePage page, Scope scope, Resolution resolution)
+            throws IOException, ObjectStoreException {
         record Keeper(boolean here, ContainerRef container) {}
         Map<Keeper, List<Long>> done = new HashMap<>();
         List<Conflict> conflicts = new ArrayList<>();
         for (Entry entry : page.entries()) {
             resolution.apply(entry).ifPresentOrElse(reason -> conflicts.add(new Conflict(entry, reason)),
-                    () -> done.computeIfAbsent(new Keeper(entry.here(), entry.container().ref()), _ -> new ArrayList<>())
+                    () -> done
+                            .computeIfAbsent(new Keeper(entry.here(), entry.container().ref()), _ -> new ArrayList<>())
                             .add(entry.change().id()));
         }
         for (var ids : done.entrySet()) {
@@ -195,13 +202,15 @@ public final class DivergentChanges {
     private <T> T ask(Message.Said request, Class<T> expected) throws IOException {
         Message.Answered answer = link.say(request);
         if (!expected.isInstance(answer)) {
-            throw new IOException("the other site: " + (answer instanceof Message.Failed(String reason) ? reason : answer));
+            throw new IOException(
+                    "the other site: " + (answer instanceof Message.Failed(String reason) ? reason : answer));
         }
         return expected.cast(answer);
     }
 
     private boolean exists(ContainerRef container) {
-        return directory.findContainer(container).filter(entry -> entry.state() != ContainerEntry.State.DRAINING).isPresent();
+        return directory.findContainer(container).filter(entry -> entry.state() != ContainerEntry.State.DRAINING)
+                .isPresent();
     }
 
     private boolean isPrimary() {

@@ -1,6 +1,5 @@
 package io.spillway.replication.failover;
 
-import io.spillway.replication.protocol.DivergentChangePage;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -50,6 +49,7 @@ import io.spillway.cluster.registry.SealedSites.Site;
 import io.spillway.replication.protocol.DivergenceCursor;
 import io.spillway.replication.protocol.DivergencePage;
 import io.spillway.replication.protocol.DivergenceQuery;
+import io.spillway.replication.protocol.DivergentChangePage;
 import io.spillway.replication.protocol.DivergentVersion;
 import io.spillway.replication.protocol.Link;
 import io.spillway.replication.protocol.Message;
@@ -76,7 +76,7 @@ public final class DivergentWrites {
     private final SiteContext members;
     private final DirectoryEngine directory;
     private final Link link;
-private final DivergentChanges changes;
+    private final DivergentChanges changes;
     private final Map<ContainerRef, Long> counts = new ConcurrentHashMap<>();
     private volatile long there;
     private volatile Instant heard = Instant.EPOCH;
@@ -88,19 +88,19 @@ private final DivergentChanges changes;
         this.members = members;
         this.directory = members.node().directory();
         this.link = link;
-this.changes = new DivergentChanges(members, link, this::listsPeer);
-}
+        this.changes = new DivergentChanges(members, link, this::listsPeer);
+    }
 
-/** The unreplicated changes of metadata, which have no bytes to set aside. */
-public DivergentChanges changes() {
-return changes;
-}
+    /** The unreplicated changes of metadata, which have no bytes to set aside. */
+    public DivergentChanges changes() {
+        return changes;
+    }
 
-/** A peer that has not come back would only make the caller wait. */
-private boolean listsPeer(DivergenceQuery wanted) throws IOException {
-return members.sites().find().filter(site -> site.role() == Role.WRITES).isPresent()
-&& (!heard.plus(SILENCE).isBefore(members.clock().instant()) || unheard(wanted).isEmpty());
-}
+    /** A peer that has not come back would only make the caller wait. */
+    private boolean listsPeer(DivergenceQuery wanted) throws IOException {
+        return members.sites().find().filter(site -> site.role() == Role.WRITES).isPresent()
+                && (!heard.plus(SILENCE).isBefore(members.clock().instant()) || unheard(wanted).isEmpty());
+    }
 
     /**
      * What became of a page.
@@ -482,20 +482,20 @@ return members.sites().find().filter(site -> site.role() == Role.WRITES).isPrese
     public void count(ContainerRef container) {
         try {
             counts.put(container, directory.stream().countLeftBehind(container));
-changes.count(container);
+            changes.count(container);
         } catch (ObjectStoreException e) {
             LOG.warn("what was left behind in container {} could not be counted", container, e);
         }
     }
 
     /** Counts again after replicated changes, which can set a locked version aside or take one back. */
-public void recount(ContainerRef container) {
-if (counts.getOrDefault(container, 0L) > 0 || changes.hasUnmerged(container)) {
-count(container);
-}
-}
+    public void recount(ContainerRef container) {
+        if (counts.getOrDefault(container, 0L) > 0 || changes.hasUnmerged(container)) {
+            count(container);
+        }
+    }
 
-public void countAll() {
+    public void countAll() {
         directory.accounts().forEach(
                 account -> directory.containersOf(account).forEach(container -> count(container.ref())));
     }
@@ -520,8 +520,8 @@ public void countAll() {
         ChangesSinceFailover.forget(directory.changeLog(), container -> {
             Optional<ContainerName> bucket = directory.findContainer(container).map(ContainerEntry::name);
             var all = new DivergenceQuery(bucket, Optional.empty(), "", Optional.empty());
-return told.test(container) && list(all, Optional.empty()).objects().isEmpty()
-&& changes.list(all, DivergentChangePage.Cursor.START).entries().isEmpty();
+            return told.test(container) && list(all, Optional.empty()).objects().isEmpty()
+                    && changes.list(all, DivergentChangePage.Cursor.START).entries().isEmpty();
         });
     }
 }

@@ -1,23 +1,24 @@
 package io.spillway.replication.failover;
 
-import java.util.HashSet;
-import io.spillway.cluster.api.change.ChangeLog;
-import java.util.List;
-import io.spillway.cluster.directory.engine.DirectoryEngine;
-import java.util.Set;
 import java.util.HashMap;
-import io.spillway.cluster.api.change.ContainerRef;
-import io.spillway.cluster.api.change.ChangeLog.Feed;
-import java.util.Optional;
-import io.spillway.cluster.api.name.VersionId;
-import java.util.stream.Collectors;
-import io.spillway.cluster.directory.Section;
-import io.spillway.replication.protocol.DivergenceQuery;
-import io.spillway.cluster.directory.ObjectHead;
-import io.spillway.cluster.directory.DivergentChange;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
-import io.spillway.cluster.api.object.ObjectStoreException;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+import io.spillway.cluster.api.change.ChangeLog;
 import io.spillway.cluster.api.change.ChangeLog.Change;
+import io.spillway.cluster.api.change.ChangeLog.Feed;
+import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.name.VersionId;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.directory.DivergentChange;
+import io.spillway.cluster.directory.ObjectHead;
+import io.spillway.cluster.directory.Section;
+import io.spillway.cluster.directory.engine.DirectoryEngine;
+import io.spillway.replication.protocol.DivergenceQuery;
 import io.spillway.replication.protocol.DivergentChangePage.Entry;
 
 /** Decides which divergent metadata changes of a page would undo what clients did since the failover. */
@@ -81,7 +82,8 @@ final class MetadataConflicts {
     private Set<VersionId> readLog(ContainerRef container) throws ObjectStoreException {
         Set<VersionId> left = new HashSet<>(versions);
         long after = 0;
-        while (directory.changeLog().read(Section.SINCE_CHOSEN, container, after, PAGE) instanceof Feed.Changes<Change>(var changes)) {
+        while (directory.changeLog().read(Section.SINCE_CHOSEN, container, after,
+                PAGE) instanceof Feed.Changes<Change>(var changes)) {
             for (Change change : changes) {
                 if (METADATA.contains(change.kind()) && !change.origin().by().equals(DivergentChange.ORIGIN)) {
                     left.remove(change.slot().map(ChangeLog.Slot::version).orElse(VersionId.NULL));

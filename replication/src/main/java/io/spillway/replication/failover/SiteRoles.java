@@ -154,7 +154,7 @@ public final class SiteRoles {
         otherFollows = other.role() == Role.FOLLOWS;
         otherWrites = other.role() == Role.WRITES;
         leftBehind.countThere(other.left());
-leftBehind.changes().countAtPeer(other.changes());
+        leftBehind.changes().countAtPeer(other.changes());
         if (other.epoch() > site().epoch()) {
             follow(other.epoch());
         }
@@ -209,7 +209,7 @@ leftBehind.changes().countAtPeer(other.changes());
         Site site = site();
         return new Message.Heard(site.role(), site.epoch(), wish, leftBehind.counted(),
                 members.targets().fingerprints(), Optional.of(members.node().directory().levels().current().number()),
-Optional.of(leftBehind.changes().local()));
+                Optional.of(leftBehind.changes().local()));
     }
 
     // How the roles change.

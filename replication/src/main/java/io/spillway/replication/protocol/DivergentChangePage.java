@@ -1,8 +1,9 @@
 package io.spillway.replication.protocol;
 
-import java.util.Optional;
-import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
 import java.util.List;
+import java.util.Optional;
+
+import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
 import io.spillway.cluster.directory.DivergentChange;
 /** A page of divergent metadata changes. It may be empty and not the last. */
 public record DivergentChangePage(List<Entry> entries, Optional<Cursor> next) {

@@ -1,6 +1,5 @@
 package io.spillway.replication.protocol;
 
-import io.spillway.cluster.directory.DivergentChange;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.List;
@@ -20,6 +19,7 @@ import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.transition.SiteCopies.Copy;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
+import io.spillway.cluster.directory.DivergentChange;
 import io.spillway.cluster.directory.Metachunk;
 import io.spillway.cluster.directory.ObjectHead;
 import io.spillway.cluster.directory.SealedSite.Role;
@@ -62,9 +62,9 @@ import io.spillway.replication.status.VerificationReport;
         @JsonSubTypes.Type(value = Message.LeftPiece.class, name = "left-piece"),
         @JsonSubTypes.Type(value = Message.DropLeft.class, name = "drop-left"),
         @JsonSubTypes.Type(value = Message.ListChanges.class, name = "list-changes"),
-@JsonSubTypes.Type(value = Message.ChangePage.class, name = "change-page"),
-@JsonSubTypes.Type(value = Message.SettleChanges.class, name = "settle-changes"),
-@JsonSubTypes.Type(value = Message.LookAtCopies.class, name = "look-at-copies"),
+        @JsonSubTypes.Type(value = Message.ChangePage.class, name = "change-page"),
+        @JsonSubTypes.Type(value = Message.SettleChanges.class, name = "settle-changes"),
+        @JsonSubTypes.Type(value = Message.LookAtCopies.class, name = "look-at-copies"),
         @JsonSubTypes.Type(value = Message.Copies.class, name = "copies"),
         @JsonSubTypes.Type(value = Message.Failed.class, name = "failed")})
 public sealed interface Message {
@@ -236,13 +236,13 @@ public sealed interface Message {
 
     record LeftPage(DivergencePage page) implements Answered {}
 
-/** Asks for the metadata changes that the secondary rolled back. */
-record ListChanges(DivergenceQuery wanted, DivergentChangePage.Cursor after) implements Said {}
+    /** Asks for the metadata changes that the secondary rolled back. */
+    record ListChanges(DivergenceQuery wanted, DivergentChangePage.Cursor after) implements Said {}
 
-record ChangePage(DivergentChangePage page) implements Answered {}
+    record ChangePage(DivergentChangePage page) implements Answered {}
 
-/** The primary has merged the locks of these changes, or an operator has resolved them. */
-record SettleChanges(ContainerRef container, List<Long> ids, DivergentChange.Scope scope) implements Said {}
+    /** The primary has merged the locks of these changes, or an operator has resolved them. */
+    record SettleChanges(ContainerRef container, List<Long> ids, DivergentChange.Scope scope) implements Said {}
 
     /** Asks for a piece of what was left behind, from a byte on. */
     record ReadLeft(ContainerRef container, ContainerName bucket, ObjectKey key, VersionId version, long from)

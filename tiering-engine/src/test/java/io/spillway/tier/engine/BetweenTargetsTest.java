@@ -1,7 +1,5 @@
 package io.spillway.tier.engine;
 
-import io.spillway.cluster.api.object.ObjectStoreException;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -21,6 +19,7 @@ import io.spillway.cloud.api.StoredObject;
 import io.spillway.cluster.api.location.Location;
 import io.spillway.cluster.api.location.Location.RemoteCopy;
 import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.PolicyRunRecord.RunReport.RuleCount;
 import io.spillway.cluster.api.transition.GarbageNote;
 import io.spillway.cluster.api.transition.RemoteObjects.Amount;
@@ -41,6 +40,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Objects that are in the target {@code cold} go to {@code deep}: twelve small ones of one pack, and {@code k}, which is large. */
 class BetweenTargetsTest extends EngineScenario {
@@ -313,24 +313,25 @@ class BetweenTargetsTest extends EngineScenario {
     }
 
     @Test
-void aMissingPackRaisesNoAlarmForEachOfItsObjects() throws Exception {
-tierAll();
-for (var item : node.cloud().list("", ListCursor.START, 100).items()) {
-if (item.key().value().endsWith(".pack")) {
-node.cloud().delete(List.of(((Listing.Stored) item).ref()));
-}
-}
-for (String key : put.keySet()) {
-assertThatThrownBy(() -> node.read(key)).isInstanceOf(ObjectStoreException.Damaged.class);
-}
-node.empty(false);
-assertThat(node.engine().evacuate()).isTrue();
-boolean _ = node.settle(now(), Duration.ofSeconds(5));
+    void aMissingPackRaisesNoAlarmForEachOfItsObjects() throws Exception {
+        tierAll();
+        for (var item : node.cloud().list("", ListCursor.START, 100).items()) {
+            if (item.key().value().endsWith(".pack")) {
+                node.cloud().delete(List.of(((Listing.Stored) item).ref()));
+            }
+        }
+        for (String key : put.keySet()) {
+            assertThatThrownBy(() -> node.read(key)).isInstanceOf(ObjectStoreException.Damaged.class);
+        }
+        node.empty(false);
+        assertThat(node.engine().evacuate()).isTrue();
+        boolean _ = node.settle(now(), Duration.ofSeconds(5));
 
-assertThat(node.engine().alarms()).as("for each of two packs, one of reads and one of moves").hasSizeBetween(2, 4);
-}
+        assertThat(node.engine().alarms()).as("for each of two packs, one of reads and one of moves").hasSizeBetween(2,
+                4);
+    }
 
-@Test
+    @Test
     void aCopyThatFailsItsLastProofIsLeftForTheFormerOne() throws Exception {
         tierAll();
         node.empty(false);

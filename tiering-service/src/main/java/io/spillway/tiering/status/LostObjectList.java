@@ -1,7 +1,5 @@
 package io.spillway.tiering.status;
 
-import io.spillway.cluster.api.restore.DirectoryRebuild.LostObjects.LostObject;
-import io.spillway.cluster.directory.rebuild.RestoreLosses;
 import java.io.BufferedReader;
 import java.io.BufferedWriter;
 import java.io.IOException;
@@ -20,6 +18,8 @@ import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.restore.DirectoryRebuild.LostObjects;
+import io.spillway.cluster.api.restore.DirectoryRebuild.LostObjects.LostObject;
+import io.spillway.cluster.directory.rebuild.RestoreLosses;
 import org.jspecify.annotations.Nullable;
 
 /** What a restore could not bring, in a file with a line of JSON for each; there is none if nothing is lost. */
@@ -59,15 +59,15 @@ public final class LostObjectList implements LostObjects, AutoCloseable {
     }
 
     public void flush() throws IOException {
-if (writer != null) {
-writer.flush();
-}
-}
+        if (writer != null) {
+            writer.flush();
+        }
+    }
 
-/** Reports each object that the last restore lost. */
-static void read(RestoreLosses losses, LostObjects told) throws IOException {
-long _ = read(losses, 0, Long.MAX_VALUE, told);
-}
+    /** Reports each object that the last restore lost. */
+    static void read(RestoreLosses losses, LostObjects told) throws IOException {
+        long _ = read(losses, 0, Long.MAX_VALUE, told);
+    }
 
     /** The same of the lines behind this number, at most so many. Answers how many there were. */
     static long read(RestoreLosses losses, long behind, long most, LostObjects told) throws IOException {

@@ -34,7 +34,8 @@ public final class ServiceAlarms {
                                 : more == 0
                                         ? "If one more fails, nothing can be written or read until it is back"
                                         : "Nothing can be written or read until it is back")
-                        + ". Start it, or if it is lost: spillway cluster " + (more < 0 ? "recover" : "replace " + node.node()));
+                        + ". Start it, or if it is lost: spillway cluster "
+                        + (more < 0 ? "recover" : "replace " + node.node()));
             } else if (!node.isSilent() && standing.containsKey(subject)) {
                 alarms.clear(subject);
             }

@@ -1,6 +1,5 @@
 package io.spillway.tiering.status;
 
-import io.spillway.cluster.directory.rebuild.RestoreLosses;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
@@ -38,6 +37,7 @@ import io.spillway.cluster.api.transition.TransitionState;
 import io.spillway.cluster.api.transition.Transitions;
 import io.spillway.cluster.directory.ContainerEntries;
 import io.spillway.cluster.directory.engine.DirectoryEngine;
+import io.spillway.cluster.directory.rebuild.RestoreLosses;
 import io.spillway.tier.backup.BackupName;
 import io.spillway.tiering.keys.AccountKeys;
 import org.jspecify.annotations.Nullable;

@@ -1,13 +1,12 @@
 package io.spillway.tiering.target;
 
-import io.spillway.tier.alarm.AlarmBook;
-import java.util.stream.Collectors;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
 
 import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.object.ObjectStoreException;
@@ -17,6 +16,7 @@ import io.spillway.cluster.api.schedule.PeriodicTask;
 import io.spillway.cluster.conscience.Conscience;
 import io.spillway.cluster.directory.engine.DirectoryEngine;
 import io.spillway.cluster.directory.engine.GroupMember;
+import io.spillway.tier.alarm.AlarmBook;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
 public final class MountMonitor implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MountMonitor.class);
     private static final String ALARM = "folder targets";
-private static final String LACKS = "lacks-folders/";
+    private static final String LACKS = "lacks-folders/";
     private static final Duration LOOK_EVERY = Duration.ofSeconds(5);
     /** Looks in a row before it gives way. If a share is gone for all nodes, they have told so by then. */
     private static final int SURE_AFTER = 3;
@@ -41,7 +41,7 @@ private static final String LACKS = "lacks-folders/";
     private final DirectoryEngine directory;
     private final Conscience conscience;
     private final NodeId self;
-private final AlarmBook alarms;
+    private final AlarmBook alarms;
     private final PeriodicTask monitor = PeriodicTask.of("mount-monitor", LOOK_EVERY, this::check);
     private @Nullable FutureTask<Long> reading;
     private int lacking;
@@ -49,7 +49,7 @@ private final AlarmBook alarms;
 
     public MountMonitor(TargetRecords records, TargetProviders providers, DirectoryEngine directory,
             Conscience conscience, NodeId self, AlarmBook alarms) {
-this.alarms = alarms;
+        this.alarms = alarms;
         this.records = records;
         this.providers = providers;
         this.directory = directory;
@@ -65,9 +65,9 @@ this.alarms = alarms;
         try {
             if (conscience.nodes() > 1) {
                 look();
-} else {
-alarms.clear(ALARM);
-}
+            } else {
+                alarms.clear(ALARM);
+            }
         } catch (ExecutionException | ObjectStoreException | RuntimeException e) {
             LOG.debug("the folders of targets are looked at again soon", e);
         }
@@ -75,12 +75,12 @@ alarms.clear(ALARM);
 
     private void look() throws ExecutionException, InterruptedException, ObjectStoreException {
         List<TargetRecord> folders = records.list().stream().filter(TargetProviders::isFolder).toList();
-long lacks = count(folders);
+        long lacks = count(folders);
         if (lacks != toldBy(self)) {
             directory.texts().keep(LACKS + self, String.valueOf(lacks));
         }
         updateAlarm(folders);
-lacking = lacks > 0 ? lacking + 1 : 0;
+        lacking = lacks > 0 ? lacking + 1 : 0;
         resting = Math.max(0, resting - 1);
         if (lacking < SURE_AFTER || resting > 0 || !directory.leads()) {
             return;
@@ -97,19 +97,22 @@ lacking = lacks > 0 ? lacking + 1 : 0;
     }
 
     private void updateAlarm(List<TargetRecord> folders) {
-List<String> nodes = directory.members().stream().filter(member -> {
-NodeId node = GroupMember.nodeOf(member.name());
-return conscience.reaches(node) && toldBy(node) > 0;
-}).map(member -> GroupMember.addressOf(member).toString()).sorted().toList();
-if (nodes.isEmpty() || folders.isEmpty()) {
-alarms.clear(ALARM);
-} else {
-alarms.raise(ALARM, "the folder of target %s is not mounted on %d of %d nodes (%s), which cannot read or move its objects. Mount it there".formatted(
-folders.stream().map(TargetRecord::name).collect(Collectors.joining(" or ")), nodes.size(), conscience.nodes(), String.join(", ", nodes)));
-}
-}
+        List<String> nodes = directory.members().stream().filter(member -> {
+            NodeId node = GroupMember.nodeOf(member.name());
+            return conscience.reaches(node) && toldBy(node) > 0;
+        }).map(member -> GroupMember.addressOf(member).toString()).sorted().toList();
+        if (nodes.isEmpty() || folders.isEmpty()) {
+            alarms.clear(ALARM);
+        } else {
+            alarms.raise(ALARM,
+                    "the folder of target %s is not mounted on %d of %d nodes (%s), which cannot read or move its objects. Mount it there"
+                            .formatted(
+                                    folders.stream().map(TargetRecord::name).collect(Collectors.joining(" or ")),
+                                    nodes.size(), conscience.nodes(), String.join(", ", nodes)));
+        }
+    }
 
-private long toldBy(NodeId node) {
+    private long toldBy(NodeId node) {
         return directory.texts().find(LACKS + node).map(Long::parseLong).orElse(0L);
     }
 

@@ -106,7 +106,8 @@ public final class DirectoryChunkVolume implements ChunkVolume {
         VolumeIdentity identity = VolumeIdentityFile.read(root);
         owner.require(root, identity);
         try {
-            DirectoryChunkVolume volume = new DirectoryChunkVolume(root, new VolumeIdentity(owner.cluster(), owner.node(), identity.volume()), settings, disk);
+            DirectoryChunkVolume volume = new DirectoryChunkVolume(root,
+                    new VolumeIdentity(owner.cluster(), owner.node(), identity.volume()), settings, disk);
             if (volume.gate.isReadOnly()) {
                 volume.gate.readOnly("mounted read-only");
                 return volume;

@@ -1,6 +1,5 @@
 package io.spillway.cluster.chunk;
 
-import java.util.concurrent.atomic.AtomicReference;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -11,6 +10,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Pattern;
 
 import io.spillway.cluster.api.location.Location.ChunkId;
@@ -29,12 +29,12 @@ final class VolumeFolders {
     private final Path chunks;
     private final Path incoming;
     private final FolderSync[] syncs = new FolderSync[CHUNK_FOLDERS];
-private final AtomicReference<Remainder> remainder = new AtomicReference<>(Remainder.NONE);
+    private final AtomicReference<Remainder> remainder = new AtomicReference<>(Remainder.NONE);
 
-/** The sorted names that follow the last page in its folder, so that the next page need not read the folder again. */
-private record Remainder(int folder, String after, List<String> names) {
-static final Remainder NONE = new Remainder(-1, "", List.of());
-}
+    /** The sorted names that follow the last page in its folder, so that the next page need not read the folder again. */
+    private record Remainder(int folder, String after, List<String> names) {
+        static final Remainder NONE = new Remainder(-1, "", List.of());
+    }
 
     VolumeFolders(Path root, Disk disk) {
         chunks = root.resolve("chunks");
@@ -88,14 +88,16 @@ static final Remainder NONE = new Remainder(-1, "", List.of());
         List<StoredChunk> page = new ArrayList<>();
         String last = after.map(ChunkId::value).orElse("");
         Remainder known = remainder.getAndSet(Remainder.NONE);
-for (int i = after.map(VolumeFolders::folderOf).orElse(0); i < CHUNK_FOLDERS && page.size() < limit; i++) {
-            List<String> names = known.folder() == i && known.after().equals(last) ? known.names() : namesBehind(chunkFolder(i), last);
-for (int next = 0; next < names.size(); next++) {
-if (page.size() == limit) {
-remainder.set(new Remainder(i, page.getLast().id().value(), names.subList(next, names.size())));
-break;
-}
-stat(chunkFolder(i).resolve(names.get(next))).ifPresent(page::add);
+        for (int i = after.map(VolumeFolders::folderOf).orElse(0); i < CHUNK_FOLDERS && page.size() < limit; i++) {
+            List<String> names = known.folder() == i && known.after().equals(last)
+                    ? known.names()
+                    : namesBehind(chunkFolder(i), last);
+            for (int next = 0; next < names.size(); next++) {
+                if (page.size() == limit) {
+                    remainder.set(new Remainder(i, page.getLast().id().value(), names.subList(next, names.size())));
+                    break;
+                }
+                stat(chunkFolder(i).resolve(names.get(next))).ifPresent(page::add);
             }
         }
         return page;

@@ -1,7 +1,7 @@
 package io.spillway.cluster.chunk;
 
-import java.util.Set;
 import java.nio.file.Path;
+import java.util.Set;
 
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.name.NodeId;
@@ -9,9 +9,9 @@ import io.spillway.cluster.api.name.VolumeId;
 
 /** Whose volumes a node opens: its own and those that it has adopted from lost nodes, of its own cluster. */
 public record VolumeOwner(ClusterId cluster, NodeId node, Set<VolumeId> adopted) {
-public VolumeOwner(ClusterId cluster, NodeId node) {
-this(cluster, node, Set.of());
-}
+    public VolumeOwner(ClusterId cluster, NodeId node) {
+        this(cluster, node, Set.of());
+    }
 
     void require(Path root, VolumeIdentity identity) throws ChunkException.VolumeRefused {
         if (!identity.cluster().equals(cluster)) {

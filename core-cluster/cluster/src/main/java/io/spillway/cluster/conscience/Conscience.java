@@ -169,18 +169,20 @@ public final class Conscience {
     }
 
     /** A file with the node that has its volume now. Rows keep naming a lost node after another one has adopted its volume. */
-public ChunkReplica located(ChunkReplica file) {
-VolumeRecord record = volumes.get(file.volume());
-return record == null || record.volume.node().equals(file.node()) ? file : new ChunkReplica(file.chunk(), record.volume.node(), file.volume(), file.fragment());
-}
+    public ChunkReplica located(ChunkReplica file) {
+        VolumeRecord record = volumes.get(file.volume());
+        return record == null || record.volume.node().equals(file.node())
+                ? file
+                : new ChunkReplica(file.chunk(), record.volume.node(), file.volume(), file.fragment());
+    }
 
-public List<ChunkReplica> located(List<ChunkReplica> files) {
-return files.stream().map(this::located).toList();
-}
+    public List<ChunkReplica> located(List<ChunkReplica> files) {
+        return files.stream().map(this::located).toList();
+    }
 
-/** Whether a copy can be counted on: its node and volume are there, or were a moment ago. */
+    /** Whether a copy can be counted on: its node and volume are there, or were a moment ago. */
     public boolean isGood(ChunkReplica stored) {
-ChunkReplica replica = located(stored);
+        ChunkReplica replica = located(stored);
         OtherNode node = nodes.get(replica.node());
         return replica.isMade() && !isGone(replica.node()) && (node == null || !node.isAway)
                 && !(mark(replica.volume()).orElse(null) instanceof Mark.Lost) && !failed.contains(replica.volume())
@@ -189,7 +191,7 @@ ChunkReplica replica = located(stored);
 
     /** Whether a copy that is not good may be so again: its node is only away, or its disk has failed or is absent. */
     public boolean mayReturn(ChunkReplica stored) {
-ChunkReplica replica = located(stored);
+        ChunkReplica replica = located(stored);
         OtherNode node = nodes.get(replica.node());
         NodeFacts facts = node == null ? self : node.facts.orElse(NodeFacts.NOTHING);
         return replica.isMade() && !isGone(replica.node()) && !isLost(replica.volume())

@@ -85,10 +85,10 @@ public final class DataDirectory implements AutoCloseable {
         DirectoryLock lock = DirectoryLock.take(path.resolve(LOCK));
         try {
             Optional<NodeIdentity> identity = identityOf(path);
-// A killed process has left its addresses.
-RunFile.remove(path);
-return new DataDirectory(path, lock, identity);
-} catch (DataDirectoryException | IOException e) {
+            // A killed process has left its addresses.
+            RunFile.remove(path);
+            return new DataDirectory(path, lock, identity);
+        } catch (DataDirectoryException | IOException e) {
             lock.close();
             throw e;
         }
@@ -105,11 +105,11 @@ return new DataDirectory(path, lock, identity);
     }
 
     /** The other process that last claimed the folder, if it is still running. */
-public static Optional<Long> claimant(Path path) {
-return DirectoryLock.lastHolder(path.resolve(LOCK));
-}
+    public static Optional<Long> claimant(Path path) {
+        return DirectoryLock.lastHolder(path.resolve(LOCK));
+    }
 
-public Path path() {
+    public Path path() {
         return path;
     }
 

@@ -1,7 +1,5 @@
 package io.spillway.cluster.datadirectory;
 
-import java.util.Optional;
-import java.time.Instant;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -11,6 +9,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Instant;
+import java.util.Optional;
 
 import io.spillway.cluster.datadirectory.DataDirectory.DataDirectoryException;
 
@@ -42,17 +42,19 @@ final class DirectoryLock implements AutoCloseable {
     }
 
     /** It does not try the lock, which could fail a start. A process that began after the file was written only has the same id. */
-static Optional<Long> lastHolder(Path file) {
-try {
-Instant written = Files.getLastModifiedTime(file).toInstant();
-return ProcessHandle.of(Long.parseLong(Files.readString(file).strip())).filter(process -> !process.equals(ProcessHandle.current()))
-.filter(process -> process.info().startInstant().filter(written::isAfter).isPresent()).map(ProcessHandle::pid);
-} catch (IOException | NumberFormatException _) {
-return Optional.empty();
-}
-}
+    static Optional<Long> lastHolder(Path file) {
+        try {
+            Instant written = Files.getLastModifiedTime(file).toInstant();
+            return ProcessHandle.of(Long.parseLong(Files.readString(file).strip()))
+                    .filter(process -> !process.equals(ProcessHandle.current()))
+                    .filter(process -> process.info().startInstant().filter(written::isAfter).isPresent())
+                    .map(ProcessHandle::pid);
+        } catch (IOException | NumberFormatException _) {
+            return Optional.empty();
+        }
+    }
 
-private static boolean lock(FileChannel channel) throws IOException {
+    private static boolean lock(FileChannel channel) throws IOException {
         try {
             FileLock lock = channel.tryLock();
             return lock != null;

@@ -502,32 +502,31 @@ public sealed interface ContainerCommand extends Command {
      */
     record GoBack(ContainerRef container, long position) implements ContainerCommand {}
 
-/** Repeats at the primary what a former primary had not replicated. It weakens no version's lock. */
-record ApplyDivergent(ContainerRef container, DivergentChange change, DivergentChange.Scope scope,
-Graces graces) implements ContainerCommand {
-@Override
-public FormatLevel minimumLevel() {
-return FormatLevel.V24;
-}
-}
+    /** Repeats at the primary what a former primary had not replicated. It weakens no version's lock. */
+    record ApplyDivergent(ContainerRef container, DivergentChange change, DivergentChange.Scope scope,
+            Graces graces) implements ContainerCommand {
+        @Override
+        public FormatLevel minimumLevel() {
+            return FormatLevel.V24;
+        }
+    }
 
-/** Marks the locks of divergent changes as merged, or forgets the changes altogether. */
-record SettleDivergent(ContainerRef container, List<Long> ids,
-DivergentChange.Scope scope) implements ContainerCommand {
-@Override
-public FormatLevel minimumLevel() {
-return FormatLevel.V24;
-}
-}
+    /** Marks the locks of divergent changes as merged, or forgets the changes altogether. */
+    record SettleDivergent(ContainerRef container, List<Long> ids,
+            DivergentChange.Scope scope) implements ContainerCommand {
+        @Override
+        public FormatLevel minimumLevel() {
+            return FormatLevel.V24;
+        }
+    }
 
-/** Removes a page of expired operation outcomes from a container that gets too few writes to do so. */
-record TrimOperations(ContainerRef container) implements ContainerCommand {
-@Override
-public FormatLevel minimumLevel() {
-return FormatLevel.V24;
-}
-}
-
+    /** Removes a page of expired operation outcomes from a container that gets too few writes to do so. */
+    record TrimOperations(ContainerRef container) implements ContainerCommand {
+        @Override
+        public FormatLevel minimumLevel() {
+            return FormatLevel.V24;
+        }
+    }
 
     /**
      * Lets clients write here, and no longer at another site. Answers {@link Outcome.Stands}.

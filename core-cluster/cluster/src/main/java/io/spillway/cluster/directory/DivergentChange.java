@@ -1,9 +1,10 @@
 package io.spillway.cluster.directory;
 
 import java.time.Instant;
-import io.spillway.cluster.api.name.VersionId;
 import java.util.Optional;
+
 import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.name.VersionId;
 /**
  * A change of metadata that the former primary had not replicated at failover.
  *

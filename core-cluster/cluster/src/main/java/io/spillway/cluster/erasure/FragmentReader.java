@@ -36,7 +36,7 @@ public final class FragmentReader implements ChunkReader {
     private final ChunkDigest digest;
     private final BlockBuffers pool;
     private final Access access;
-private final Map<VolumeId, Integer> hanging;
+    private final Map<VolumeId, Integer> hanging;
     private final List<Source> sources = new ArrayList<>();
     /** The fragments whose cell of the current stripe is in memory. */
     private final BitSet loaded = new BitSet();
@@ -68,9 +68,10 @@ private final Map<VolumeId, Integer> hanging;
         this.digest = digest;
         this.pool = buffers.reading();
         this.access = access;
-this.hanging = buffers.hanging();
+        this.hanging = buffers.hanging();
         files.stream().filter(ChunkReplica::isMade)
-                .forEach(file -> sources.add(new Source(file, access.isOffline(file) || hanging.containsKey(file.volume()))));
+                .forEach(file -> sources
+                        .add(new Source(file, access.isOffline(file) || hanging.containsKey(file.volume()))));
     }
 
     @Override
@@ -119,7 +120,9 @@ this.hanging = buffers.hanging();
         IntStream.range(0, code.data()).filter(index -> lengthOf(index) == 0).forEach(loaded::set);
         for (boolean lastResort : List.of(false, true)) {
             for (Source source : lastResort
-                    ? sources.stream().sorted(Comparator.comparing(Source::seemsDown).thenComparing(one -> one.index == fragment)).toList()
+                    ? sources.stream()
+                            .sorted(Comparator.comparing(Source::seemsDown).thenComparing(one -> one.index == fragment))
+                            .toList()
                     : sources) {
                 if (source.suspect == lastResort && !loaded.get(source.index) && !loaded.get(fragment)
                         && loaded.cardinality() < code.data()) {
@@ -172,10 +175,10 @@ this.hanging = buffers.hanging();
         }
 
         boolean seemsDown() {
-return failure.isPresent() || access.isOffline(file);
-}
+            return failure.isPresent() || access.isOffline(file);
+        }
 
-/** Loads its cell of the current stripe. The end of the caller's range lets another node read ahead. */
+        /** Loads its cell of the current stripe. The end of the caller's range lets another node read ahead. */
         boolean load(long end) {
             if (cells.length == 1) {
                 loaded.clear();
@@ -216,7 +219,9 @@ return failure.isPresent() || access.isOffline(file);
         private void abandon(CompletableFuture<ChunkReader> fetch) {
             cells[index % cells.length] = pool.replaceAbandoned();
             hanging.merge(file.volume(), 1, Integer::sum);
-var _ = fetch.whenComplete((_, _) -> hanging.computeIfPresent(file.volume(), (_, reads) -> reads == 1 ? null : reads - 1)).thenAccept(ChunkReader::close);
+            var _ = fetch.whenComplete(
+                    (_, _) -> hanging.computeIfPresent(file.volume(), (_, reads) -> reads == 1 ? null : reads - 1))
+                    .thenAccept(ChunkReader::close);
         }
 
         private ChunkReader fetch(@Nullable ChunkReader known, int from, int length, int ahead, ByteBuffer cell) {

@@ -1,6 +1,7 @@
 package io.spillway.cluster.erasure;
 
 import java.time.Duration;
+
 import io.spillway.cluster.chunk.BlockBuffers;
 
 /**

@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("FutureReturnValueIgnored") // a failed write closes the channel, which ends the call
 final class IncomingCall implements NodeCall {
     /** For a body that stops coming. A fragment gets bytes once per stripe, which takes the slowest client over four minutes. */
-private static final Duration IDLE = Duration.ofMinutes(6);
-/** For a body that nobody reads. */
+    private static final Duration IDLE = Duration.ofMinutes(6);
+    /** For a body that nobody reads. */
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     private final ChannelHandlerContext context;

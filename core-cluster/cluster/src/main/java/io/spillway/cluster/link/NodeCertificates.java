@@ -1,17 +1,10 @@
 package io.spillway.cluster.link;
 
-import java.nio.charset.StandardCharsets;
-import java.util.HexFormat;
-import java.util.Set;
-import javax.crypto.spec.SecretKeySpec;
-import javax.net.ssl.SSLPeerUnverifiedException;
-import javax.net.ssl.SSLSession;
-import java.security.interfaces.ECPrivateKey;
-import javax.crypto.Mac;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -23,16 +16,23 @@ import java.security.PrivateKey;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.security.interfaces.ECPrivateKey;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
@@ -60,7 +60,7 @@ public final class NodeCertificates {
 
     private final Path file;
     private volatile Keys keys;
-private volatile Set<NodeId> revoked = Set.of();
+    private volatile Set<NodeId> revoked = Set.of();
 
     private record Keys(X509ExtendedKeyManager own, X509ExtendedTrustManager trusted, X509Certificate authority,
             X509Certificate node) {}
@@ -132,34 +132,36 @@ private volatile Set<NodeId> revoked = Set.of();
     }
 
     /** Sets the nodes whose certificates no longer count. */
-public void revoke(Set<NodeId> nodes) {
-revoked = Set.copyOf(nodes);
-}
+    public void revoke(Set<NodeId> nodes) {
+        revoked = Set.copyOf(nodes);
+    }
 
-public boolean isRevoked(NodeId node) {
-return revoked.contains(node);
-}
+    public boolean isRevoked(NodeId node) {
+        return revoked.contains(node);
+    }
 
-public boolean isRevoked(SSLSession session) {
-try {
-return !revoked.isEmpty() && nodeOf(session.getPeerCertificates()).filter(revoked::contains).isPresent();
-} catch (SSLPeerUnverifiedException _) {
-return true;
-}
-}
+    public boolean isRevoked(SSLSession session) {
+        try {
+            return !revoked.isEmpty() && nodeOf(session.getPeerCertificates()).filter(revoked::contains).isPresent();
+        } catch (SSLPeerUnverifiedException _) {
+            return true;
+        }
+    }
 
-/** A value that only holders of the authority's key can compute. Publishing it declares the authority retired. */
-public String retirementToken() throws IOException {
-try {
-Mac mac = Mac.getInstance("HmacSHA256");
-mac.init(new SecretKeySpec(((ECPrivateKey) load(file).getKey(AUTHORITY, PASSWORD.toCharArray())).getS().toByteArray(), mac.getAlgorithm()));
-return HexFormat.of().formatHex(mac.doFinal("retired".getBytes(StandardCharsets.US_ASCII)));
-} catch (GeneralSecurityException e) {
-throw unusable(file, e);
-}
-}
+    /** A value that only holders of the authority's key can compute. Publishing it declares the authority retired. */
+    public String retirementToken() throws IOException {
+        try {
+            Mac mac = Mac.getInstance("HmacSHA256");
+            mac.init(new SecretKeySpec(
+                    ((ECPrivateKey) load(file).getKey(AUTHORITY, PASSWORD.toCharArray())).getS().toByteArray(),
+                    mac.getAlgorithm()));
+            return HexFormat.of().formatHex(mac.doFinal("retired".getBytes(StandardCharsets.US_ASCII)));
+        } catch (GeneralSecurityException e) {
+            throw unusable(file, e);
+        }
+    }
 
-/** Until when this node's certificate is good. */
+    /** Until when this node's certificate is good. */
     public Instant expires() {
         return keys.node.getNotAfter().toInstant();
     }

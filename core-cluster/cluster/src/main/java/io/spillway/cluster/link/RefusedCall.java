@@ -10,7 +10,7 @@ public final class RefusedCall extends IOException {
     public static final int NOT_FOUND = 404;
     /** Something else stands in the way, such as that the node does not lead. */
     public static final int CONFLICT = 409;
-public static final int GONE = 410;
+    public static final int GONE = 410;
     public static final int FAILED = 500;
     public static final int BUSY = 503;
     public static final int NO_ROOM = 507;

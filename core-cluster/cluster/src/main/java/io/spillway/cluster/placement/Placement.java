@@ -116,11 +116,11 @@ public final class Placement {
         staying.addAll(rest.take(present.stream().filter(file -> !staying.contains(file)).toList()));
         if (coded) {
             // Repair finds a crowded node again later, but not a wrong slot or rack.
-Places crowded = new Places(policy);
-crowded.perNode = Integer.MAX_VALUE;
-rest.chosen.forEach(crowded::add);
-crowded.choose(excluded);
-fresh.addAll(crowded.volumesFrom(staying.size() + fresh.size()));
+            Places crowded = new Places(policy);
+            crowded.perNode = Integer.MAX_VALUE;
+            rest.chosen.forEach(crowded::add);
+            crowded.choose(excluded);
+            fresh.addAll(crowded.volumesFrom(staying.size() + fresh.size()));
         }
         return new Arrangement(List.copyOf(staying), List.copyOf(fresh));
     }

@@ -92,7 +92,7 @@ final class MetachunkWriter implements AutoCloseable {
         Optional<ErasureCode> code = policy.security().code();
         Set<VolumeId> avoided = new HashSet<>();
         boolean mayEncode = code.isPresent();
-// Each round avoids more volumes, until placement has too few.
+        // Each round avoids more volumes, until placement has too few.
         while (true) {
             List<ChunkVolume> volumes = mayEncode ? node.placement().choose(policy, avoided) : List.of();
             boolean coded = mayEncode && node.placement().isEnough(policy.security(), volumes);
@@ -100,10 +100,10 @@ final class MetachunkWriter implements AutoCloseable {
             boolean begun = false;
             try {
                 begun = metachunk.begin(coded ? volumes : node.placement().place(copies, avoided), avoided);
-} catch (ChunkException.TooManyReads _) {
-// Other writes hold all stripe buffers.
-mayEncode = false;
-} finally {
+            } catch (ChunkException.TooManyReads _) {
+                // Other writes hold all stripe buffers.
+                mayEncode = false;
+            } finally {
                 if (!begun) {
                     metachunk.close();
                 }
@@ -123,8 +123,8 @@ mayEncode = false;
     private boolean begin(List<ChunkVolume> volumes, Set<VolumeId> avoided) throws ChunkException.TooManyReads {
         if (security instanceof DataSecurity.Erasure(ErasureCode code)) {
             encoder = new StripeEncoder<>(code, node.settings().stripeBuffers(),
-                        (fragment, cell) -> send(output -> output.index == fragment, cell));
-            
+                    (fragment, cell) -> send(output -> output.index == fragment, cell));
+
         }
         volumes.forEach(volume -> outputs
                 .add(new Output(outputs.size(), volume, NewChunks.id(node.clock().millis(), node.random()))));

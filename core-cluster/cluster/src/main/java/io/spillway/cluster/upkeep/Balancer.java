@@ -156,7 +156,8 @@ public final class Balancer implements AutoCloseable {
         @Override
         public void visit(ContainerRef ref, Copies copies) throws InterruptedException {
             RepairGoal goal = planner.goal(copies, 1);
-            Optional<VolumeScore> fullest = goal.good().stream().filter(file -> conscience.isThisNode(conscience.located(file).node()))
+            Optional<VolumeScore> fullest = goal.good().stream()
+                    .filter(file -> conscience.isThisNode(conscience.located(file).node()))
                     .flatMap(file -> conscience.scoreOf(file.volume()).stream())
                     .max(Comparator.comparingDouble(volume -> utilisation(volume, 0)));
             if (fullest.isEmpty() || !planner.isMet(goal)) {

@@ -120,7 +120,8 @@ final class ChunkRepairer {
                         RepairGoal.digest(goal.copies()), old.provenance()));
                 // Balancing is the only caller that avoids volumes, and it must not cost redundancy.
                 plan = planner.plan(goal, Optional.of(name)).filter(next -> goal.avoided().isEmpty()
-                        || Redundancy.of(planner.conscience().located(next.files())).nodes() >= Redundancy.of(planner.conscience().located(goal.good())).nodes());
+                        || Redundancy.of(planner.conscience().located(next.files())).nodes() >= Redundancy
+                                .of(planner.conscience().located(goal.good())).nodes());
             }
         }
 
@@ -178,11 +179,12 @@ final class ChunkRepairer {
         job.count(Repair.MADE, taken == written.size() ? fresh(written).size() : taken);
         if (taken < written.size()) {
             // Some were deleted or moved meanwhile.
-directory.awaitCurrent();
-for (Task task : written) {
-List<Copies> now = directory.copies(container, task.goal.copies().owner(), task.goal.copies().index() - 1, 1);
-task.written = task.written.filter(files -> now.stream().map(Copies::replicas).anyMatch(files::equals));
-}
+            directory.awaitCurrent();
+            for (Task task : written) {
+                List<Copies> now = directory.copies(container, task.goal.copies().owner(),
+                        task.goal.copies().index() - 1, 1);
+                task.written = task.written.filter(files -> now.stream().map(Copies::replicas).anyMatch(files::equals));
+            }
         }
     }
 

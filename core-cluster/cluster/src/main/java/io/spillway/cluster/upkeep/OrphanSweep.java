@@ -41,26 +41,26 @@ public final class OrphanSweep {
     }
 
     enum Verdict {
-OWNED, ORPHAN,
-/** The directory cannot know the chunk's write or its outcome; an operator has to look. */
-UNEXPLAINED,
-/** The next pass must ask again. */
-UNDECIDED
-}
+        OWNED, ORPHAN,
+        /** The directory cannot know the chunk's write or its outcome; an operator has to look. */
+        UNEXPLAINED,
+        /** The next pass must ask again. */
+        UNDECIDED
+    }
 
-/** Only chunks sealed before this time may be examined. */
-Instant horizon() {
-return directory.passed().minus(age);
-}
+    /** Only chunks sealed before this time may be examined. */
+    Instant horizon() {
+        return directory.passed().minus(age);
+    }
 
-/** Deletes the chunk if it is an orphan. */
-Verdict examine(ChunkVolume volume, StoredChunk chunk) throws ChunkException, ObjectStoreException {
-Verdict verdict = judge(volume, chunk);
-if (verdict == Verdict.ORPHAN) {
-volume.delete(List.of(chunk.id()));
-}
-return verdict;
-}
+    /** Deletes the chunk if it is an orphan. */
+    Verdict examine(ChunkVolume volume, StoredChunk chunk) throws ChunkException, ObjectStoreException {
+        Verdict verdict = judge(volume, chunk);
+        if (verdict == Verdict.ORPHAN) {
+            volume.delete(List.of(chunk.id()));
+        }
+        return verdict;
+    }
 
     private Verdict judge(ChunkVolume volume, StoredChunk chunk) throws ChunkException, ObjectStoreException {
         ChunkOwner owner;
@@ -80,7 +80,7 @@ return verdict;
             state = directory.write(owner.reference(), owner.write());
         } catch (ObjectStoreException.Damaged _) {
             // The rest of the volume does not wait for that container's repair.
-return Verdict.UNDECIDED;
+            return Verdict.UNDECIDED;
         }
         if (state == WriteState.COMMITTED) {
             return Verdict.OWNED;

@@ -184,7 +184,7 @@ public final class Repair implements AutoCloseable {
         boolean fullScan = false;
         OptionalInt urgency = OptionalInt.of(0);
         Duration searched = Duration.ZERO;
-do {
+        do {
             try (RepairPass pass = new RepairPass(planner, repairer, job,
                     new RepairPass.Scope(state, urgency.getAsInt(),
                             TURN.plusSeconds(counted.count(READ) / ROWS_A_SECOND), fullScan))) {
@@ -193,7 +193,7 @@ do {
                     return;
                 }
                 urgency = pass.left();
-searched = fullScan ? searched : pass.searched();
+                searched = fullScan ? searched : pass.searched();
                 pass.failure().ifPresent(this::warn);
             }
             counted = job.state();
@@ -265,10 +265,11 @@ searched = fullScan ? searched : pass.searched();
 
     Replacement replace(ContainerRef container, Copies copies, ChunkReplica bad) throws InterruptedException {
         RepairGoal goal = planner.goal(copies, 1).without(bad);
-        boolean mayRecover = new Location.Local(copies.replicas()).survivesOn(file -> !file.equals(bad) && (conscience.isGood(file) || conscience.mayReturn(file)));
-if (goal.good().isEmpty()) {
-return mayRecover ? Replacement.NOT_NOW : Replacement.NO_GOOD_COPY;
-}
+        boolean mayRecover = new Location.Local(copies.replicas())
+                .survivesOn(file -> !file.equals(bad) && (conscience.isGood(file) || conscience.mayReturn(file)));
+        if (goal.good().isEmpty()) {
+            return mayRecover ? Replacement.NOT_NOW : Replacement.NO_GOOD_COPY;
+        }
         try {
             ChunkRepairer.Result result = repairer.repair(container, List.of(goal)).getFirst();
             if (result.failure().filter(ChunkException::isPermanent).isPresent()

@@ -171,8 +171,8 @@ final class RepairPass implements Job.Visitor, AutoCloseable {
         }
         RepairGoal goal = planner.goal(copies, least);
         if (planner.isMet(goal)) {
-// Its row overstates the redundancy if a volume has moved to another node.
-count(goal);
+            // Its row overstates the redundancy if a volume has moved to another node.
+            count(goal);
             return;
         }
         if (!goal.isReadable() || !isOurs(goal)) {

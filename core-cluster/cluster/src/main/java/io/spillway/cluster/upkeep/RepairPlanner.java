@@ -93,7 +93,7 @@ record RepairPlanner(DirectoryEngine directory, Conscience conscience, StoragePo
             return Need.MOVE;
         }
         boolean adopted = !conscience.located(holding.anyFile()).node().equals(holding.node());
-return adopted || policy.flatMap(StoragePolicy::spread).isPresent() ? Need.CHECK : Need.NOTHING;
+        return adopted || policy.flatMap(StoragePolicy::spread).isPresent() ? Need.CHECK : Need.NOTHING;
     }
 
     /**

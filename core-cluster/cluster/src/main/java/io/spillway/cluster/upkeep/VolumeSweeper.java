@@ -1,22 +1,23 @@
 package io.spillway.cluster.upkeep;
 
-import io.spillway.cluster.api.location.Location.ChunkId;
-import io.spillway.cluster.api.object.ObjectStoreException;
-import java.util.List;
-import io.spillway.cluster.chunk.ChunkVolume.StoredChunk;
-import java.util.stream.Stream;
-import org.slf4j.LoggerFactory;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
-import io.spillway.cluster.chunk.ChunkException;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
-import io.spillway.cluster.chunk.ChunkVolume;
-import io.spillway.cluster.api.registry.KeptTexts;
-import org.slf4j.Logger;
 import java.util.concurrent.Executors;
+import java.util.stream.Stream;
+
+import io.spillway.cluster.api.location.Location.ChunkId;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.registry.KeptTexts;
+import io.spillway.cluster.chunk.ChunkException;
+import io.spillway.cluster.chunk.ChunkVolume;
+import io.spillway.cluster.chunk.ChunkVolume.StoredChunk;
 import io.spillway.cluster.upkeep.OrphanSweep.Verdict;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 /**
  * Walks a node's volumes in parallel for the {@link OrphanSweep}. A pass examines only the chunks that have become old
  * enough since the previous one, and resumes at its cursor after a failure or a restart.

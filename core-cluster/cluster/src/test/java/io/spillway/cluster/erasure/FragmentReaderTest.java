@@ -64,7 +64,10 @@ class FragmentReaderTest {
                     encoder.write(ByteBuffer.wrap(body, at, Math.min(100_003, length - at)));
                 }
                 files = encoder.finish().stream()
-                        .map(fragment -> ChunkReplica.anyOn(new NodeId(new UUID(1, 1)), new VolumeId(new UUID(1, fragment.index()))).as(fragment)).toList();
+                        .map(fragment -> ChunkReplica
+                                .anyOn(new NodeId(new UUID(1, 1)), new VolumeId(new UUID(1, fragment.index())))
+                                .as(fragment))
+                        .toList();
             }
             assertThat(outputs).noneMatch(ByteBuffer::hasRemaining);
             stored = outputs.stream().map(ByteBuffer::array).toList();
@@ -182,11 +185,11 @@ class FragmentReaderTest {
         fragments.slow = 0b010;
         fragments.assertReads(0, 4 * CELL);
         assertThat(fragments.opened).contains(2);
-        
-fragments.opened.clear();
-fragments.assertReads(0, 4 * CELL);
-assertThat(fragments.opened).as("the next reader avoids it").doesNotContain(1);
-fragments.hanging.release();
+
+        fragments.opened.clear();
+        fragments.assertReads(0, 4 * CELL);
+        assertThat(fragments.opened).as("the next reader avoids it").doesNotContain(1);
+        fragments.hanging.release();
     }
 
     @Test

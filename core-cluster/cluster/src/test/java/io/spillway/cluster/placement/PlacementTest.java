@@ -224,11 +224,14 @@ class PlacementTest {
                 });
     }
 
-@Test
-void aMissingFragmentWaitsForAVolumeOfItsSlot() {
-Placement placement = over(empty);
+    @Test
+    void aMissingFragmentWaitsForAVolumeOfItsSlot() {
+        Placement placement = over(empty);
 
-assertThat(placement.arrange(StoragePolicy.parse("erasure(2+1)"), List.of(), List.of(), Set.of()).fresh()).hasSize(1);
-assertThat(placement.arrange(StoragePolicy.parse("erasure(2+1) on disk"), List.of(), List.of(), Set.of()).fresh()).isEmpty();
-}
+        assertThat(placement.arrange(StoragePolicy.parse("erasure(2+1)"), List.of(), List.of(), Set.of()).fresh())
+                .hasSize(1);
+        assertThat(
+                placement.arrange(StoragePolicy.parse("erasure(2+1) on disk"), List.of(), List.of(), Set.of()).fresh())
+                .isEmpty();
+    }
 }

@@ -1,8 +1,7 @@
 package io.spillway.cluster.upkeep;
 
-import java.io.UncheckedIOException;
 import java.io.IOException;
-import io.spillway.cluster.upkeep.VolumeSweeper.Findings;
+import java.io.UncheckedIOException;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -47,6 +46,7 @@ import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.Refusal;
 import io.spillway.cluster.directory.WriteId;
 import io.spillway.cluster.store.AccountAuthoriser;
+import io.spillway.cluster.upkeep.VolumeSweeper.Findings;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -216,42 +216,44 @@ class OrphanSweepTest {
         assertThat(chunks()).isEqualTo(before);
     }
 
-@Test
-void anOldChunkIsExaminedAgainOnlyByAFullPass() throws Exception {
-leave(new ContainerRef("0123456789abcdef".repeat(4)));
-OrphanSweep sweep = sweepAfter(Duration.ofDays(2));
-assertThat(sweeper().run(volume, sweep).examined()).isOne();
-assertThat(sweeper().run(volume, sweep).examined()).isZero();
-ahead.set(Duration.ofDays(100));
-passed.set(Duration.ofDays(100));
-assertThat(sweeper().run(volume, sweep).examined()).isOne();
-}
+    @Test
+    void anOldChunkIsExaminedAgainOnlyByAFullPass() throws Exception {
+        leave(new ContainerRef("0123456789abcdef".repeat(4)));
+        OrphanSweep sweep = sweepAfter(Duration.ofDays(2));
+        assertThat(sweeper().run(volume, sweep).examined()).isOne();
+        assertThat(sweeper().run(volume, sweep).examined()).isZero();
+        ahead.set(Duration.ofDays(100));
+        passed.set(Duration.ofDays(100));
+        assertThat(sweeper().run(volume, sweep).examined()).isOne();
+    }
 
-@Test
-void aFailingVolumeStopsNoOtherAndResumesAtItsCursor() throws Exception {
-node.store().put(CONTEXT, new PutRequest(CONTAINER, KEY, ObjectAttributes.NONE, Set.of(),
-Optional.of(NodeOnDisk.TWO), WriteCondition.ALWAYS), new Zeros(3 << 20));
-leave(container());
-ChunkVolume other = node.conscience().own().stream().filter(each -> !each.id().equals(volume.id())).findFirst().orElseThrow();
-OrphanSweep sweep = sweepAfter(Duration.ofDays(2));
-sweeper().run(List.of(failingAfterOneChunk(other), volume), sweep);
-assertThat(chunks()).hasSize(6).doesNotContain(CHUNK);
-assertThat(sweeper().run(other, sweep).examined()).isEqualTo(2);
-}
+    @Test
+    void aFailingVolumeStopsNoOtherAndResumesAtItsCursor() throws Exception {
+        node.store().put(CONTEXT, new PutRequest(CONTAINER, KEY, ObjectAttributes.NONE, Set.of(),
+                Optional.of(NodeOnDisk.TWO), WriteCondition.ALWAYS), new Zeros(3 << 20));
+        leave(container());
+        ChunkVolume other = node.conscience().own().stream().filter(each -> !each.id().equals(volume.id())).findFirst()
+                .orElseThrow();
+        OrphanSweep sweep = sweepAfter(Duration.ofDays(2));
+        sweeper().run(List.of(failingAfterOneChunk(other), volume), sweep);
+        assertThat(chunks()).hasSize(6).doesNotContain(CHUNK);
+        assertThat(sweeper().run(other, sweep).examined()).isEqualTo(2);
+    }
 
-private static ChunkVolume failingAfterOneChunk(ChunkVolume real) {
-return (ChunkVolume) Proxy.newProxyInstance(ChunkVolume.class.getClassLoader(), new Class<?>[]{ChunkVolume.class}, (_, method, arguments) -> {
-if (!method.getName().equals("list")) {
-return method.invoke(real, arguments);
-}
-if (arguments[0].equals(Optional.empty())) {
-return real.list(Optional.empty(), 1);
-}
-throw new UncheckedIOException(new IOException("the disk failed"));
-});
-}
+    private static ChunkVolume failingAfterOneChunk(ChunkVolume real) {
+        return (ChunkVolume) Proxy.newProxyInstance(ChunkVolume.class.getClassLoader(),
+                new Class<?>[]{ChunkVolume.class}, (_, method, arguments) -> {
+                    if (!method.getName().equals("list")) {
+                        return method.invoke(real, arguments);
+                    }
+                    if (arguments[0].equals(Optional.empty())) {
+                        return real.list(Optional.empty(), 1);
+                    }
+                    throw new UncheckedIOException(new IOException("the disk failed"));
+                });
+    }
 
-private VolumeSweeper sweeper() {
-return new VolumeSweeper(node.directory().texts());
-}
+    private VolumeSweeper sweeper() {
+        return new VolumeSweeper(node.directory().texts());
+    }
 }

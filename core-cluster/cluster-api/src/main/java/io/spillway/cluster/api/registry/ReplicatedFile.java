@@ -1,24 +1,25 @@
 package io.spillway.cluster.api.registry;
 
-import io.spillway.cluster.api.object.ObjectStoreException;
-import java.nio.charset.StandardCharsets;
-import java.util.stream.Stream;
-import java.nio.file.Path;
+import java.io.BufferedReader;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.io.Reader;
+import java.io.SequenceInputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Base64;
+import java.util.Enumeration;
 import java.util.Iterator;
 import java.util.Optional;
-import java.nio.file.Files;
-import java.io.ByteArrayInputStream;
-import java.util.Base64;
-import java.io.ByteArrayOutputStream;
-import java.io.InputStream;
-import java.io.Reader;
+import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
-import java.io.SequenceInputStream;
-import java.util.Enumeration;
-import java.io.BufferedReader;
-import java.io.InputStreamReader;
+
+import io.spillway.cluster.api.object.ObjectStoreException;
 
 /**
  * A text file of any size that every node can read, stored as pages of {@link KeptTexts}. It is replaced atomically, by

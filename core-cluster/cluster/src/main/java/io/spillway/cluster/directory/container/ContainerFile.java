@@ -216,23 +216,23 @@ public final class ContainerFile implements AutoCloseable {
     }
 
     /** Runs a read of all rows on one committed state, without taking a connection from clients. */
-public <T> T scan(Function<ContainerReads, T> reads) {
-return file.scan(() -> true, database -> {
-database.update("BEGIN");
-return reads.apply(new ContainerReads(database, versioning));
-});
-}
+    public <T> T scan(Function<ContainerReads, T> reads) {
+        return file.scan(() -> true, database -> {
+            database.update("BEGIN");
+            return reads.apply(new ContainerReads(database, versioning));
+        });
+    }
 
-/** The last entry that changed this file. Replicas with the same one have the same rows. */
-public long appliedIndex() {
-return file.read(Header::load).applied.index();
-}
+    /** The last entry that changed this file. Replicas with the same one have the same rows. */
+    public long appliedIndex() {
+        return file.read(Header::load).applied.index();
+    }
 
-public ContainerWork work() {
-return file.read(database -> work(database, Header.load(database), deadlines.isPresent()));
-}
+    public ContainerWork work() {
+        return file.read(database -> work(database, Header.load(database), deadlines.isPresent()));
+    }
 
-@Override
+    @Override
     public void close() {
         file.close();
     }

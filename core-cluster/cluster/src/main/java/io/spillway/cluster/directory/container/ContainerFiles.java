@@ -55,10 +55,10 @@ public final class ContainerFiles implements AutoCloseable {
     }
 
     public Path pathOf(ContainerRef ref) {
-return pathOf(folder, ref);
-}
+        return pathOf(folder, ref);
+    }
 
-public static Path pathOf(Path folder, ContainerRef ref) {
+    public static Path pathOf(Path folder, ContainerRef ref) {
         return folder.resolve(ref.value().substring(0, SPREAD)).resolve(ref.value() + ".db");
     }
 

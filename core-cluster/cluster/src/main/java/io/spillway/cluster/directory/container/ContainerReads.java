@@ -1,6 +1,5 @@
 package io.spillway.cluster.directory.container;
 
-import io.spillway.cluster.directory.DivergentChange;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -51,6 +50,7 @@ import io.spillway.cluster.directory.ContainerRows.Copies;
 import io.spillway.cluster.directory.ContainerRows.UploadEntry;
 import io.spillway.cluster.directory.ContainerRows.VersionPage;
 import io.spillway.cluster.directory.ContainerRows.WriteState;
+import io.spillway.cluster.directory.DivergentChange;
 import io.spillway.cluster.directory.Holding;
 import io.spillway.cluster.directory.Metachunk;
 import io.spillway.cluster.directory.ObjectVersion;
@@ -456,18 +456,18 @@ public final class ContainerReads {
     }
 
     public List<DivergentChange> divergentChanges(long after, int limit) {
-return DivergentTable.page(file, after, limit);
-}
+        return DivergentTable.page(file, after, limit);
+    }
 
-public DivergentChange.Count countDivergentChanges() {
-return DivergentTable.count(file);
-}
+    public DivergentChange.Count countDivergentChanges() {
+        return DivergentTable.count(file);
+    }
 
-public boolean needsOperationsTrimmed(Instant now) {
-return OperationTable.needsTrim(file, now.toEpochMilli());
-}
+    public boolean needsOperationsTrimmed(Instant now) {
+        return OperationTable.needsTrim(file, now.toEpochMilli());
+    }
 
-public long countLeftBehind() {
+    public long countLeftBehind() {
         return ExpiryBrake.countLeftBehind(file);
     }
 

@@ -1,20 +1,21 @@
 package io.spillway.cluster.directory.container;
 
-import io.spillway.cluster.api.name.VersionId;
-import java.util.Optional;
-import io.spillway.cluster.directory.Section;
-import io.spillway.cluster.directory.ContainerCommand;
-import io.spillway.cluster.directory.Refusal;
-import io.spillway.cluster.directory.ObjectHead;
-import io.spillway.cluster.directory.DivergentChange;
-import io.spillway.cluster.api.object.ObjectLock;
-import io.spillway.cluster.api.object.Containers.Versioning;
 import java.util.Map;
-import io.spillway.cluster.api.object.ObjectWriter.WriteCondition;
-import io.spillway.cluster.directory.Outcome;
-import io.spillway.cluster.api.change.Origin;
+import java.util.Optional;
+
 import io.spillway.cluster.api.change.ChangeLog.Change;
+import io.spillway.cluster.api.change.Origin;
+import io.spillway.cluster.api.name.VersionId;
+import io.spillway.cluster.api.object.Containers.Versioning;
+import io.spillway.cluster.api.object.ObjectLock;
+import io.spillway.cluster.api.object.ObjectWriter.WriteCondition;
+import io.spillway.cluster.directory.ContainerCommand;
 import io.spillway.cluster.directory.ContainerCommand.ApplyDivergent;
+import io.spillway.cluster.directory.DivergentChange;
+import io.spillway.cluster.directory.ObjectHead;
+import io.spillway.cluster.directory.Outcome;
+import io.spillway.cluster.directory.Refusal;
+import io.spillway.cluster.directory.Section;
 
 /** Applies a former primary's unreplicated metadata change at the primary, as a new change that is replicated. */
 final class DivergentReplay {
@@ -32,7 +33,8 @@ final class DivergentReplay {
             case ATTRIBUTES -> {
                 ObjectHead head = change.head().orElseThrow();
                 yield ObjectCommands.replaceAttributes(tx, new ContainerCommand.ReplaceAttributes(command.container(),
-                        head.key(), change.version(), head.attributes(), Optional.of(head.tags()), WriteCondition.ALWAYS));
+                        head.key(), change.version(), head.attributes(), Optional.of(head.tags()),
+                        WriteCondition.ALWAYS));
             }
             case DELETE -> delete(tx, command, version);
             case MARKER -> mark(tx, command);

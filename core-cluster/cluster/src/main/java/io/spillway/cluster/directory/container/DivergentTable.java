@@ -1,28 +1,29 @@
 package io.spillway.cluster.directory.container;
 
-import java.util.HashSet;
-import io.spillway.cluster.directory.ContainerCommand;
-import io.spillway.cluster.directory.command.Cbor;
-import io.spillway.cluster.directory.Outcome;
-import java.util.Optional;
-import io.spillway.cluster.api.name.VersionId;
-import java.util.LinkedHashMap;
-import io.spillway.cluster.api.format.FormatLevel;
-import io.spillway.cluster.directory.DivergentChange;
-import java.util.List;
-import java.util.Set;
-import io.spillway.cluster.api.object.ObjectLock;
 import java.sql.SQLException;
-import io.spillway.cluster.api.name.ObjectKey;
 import java.util.HashMap;
-import io.spillway.cluster.api.change.Origin;
-import io.spillway.cluster.directory.Section;
-import io.spillway.cluster.directory.ObjectHead;
-import io.spillway.cluster.directory.sqlite.Database;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
-import io.spillway.cluster.directory.DivergentChange.Kind;
+import java.util.Optional;
+import java.util.Set;
+
 import io.spillway.cluster.api.change.ChangeLog.Change;
 import io.spillway.cluster.api.change.ChangeLog.Slot;
+import io.spillway.cluster.api.change.Origin;
+import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.name.VersionId;
+import io.spillway.cluster.api.object.ObjectLock;
+import io.spillway.cluster.directory.ContainerCommand;
+import io.spillway.cluster.directory.DivergentChange;
+import io.spillway.cluster.directory.DivergentChange.Kind;
+import io.spillway.cluster.directory.ObjectHead;
+import io.spillway.cluster.directory.Outcome;
+import io.spillway.cluster.directory.Section;
+import io.spillway.cluster.directory.command.Cbor;
+import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.cluster.directory.sqlite.Row;
 
 /** The metadata changes that a former primary rolled back when it rejoined. A file below level 24 has none. */
@@ -43,22 +44,23 @@ final class DivergentTable {
             return;
         }
         Set<VersionId> created = new HashSet<>();
-Map<ObjectKey, VersionId> overwritten = new HashMap<>();
+        Map<ObjectKey, VersionId> overwritten = new HashMap<>();
         Map<Subject, Change> latest = new LinkedHashMap<>();
         for (Change change : changes) {
             VersionId version = change.slot().map(Slot::version).orElse(VersionId.NULL);
             Optional<Slot> unversioned = change.slot().filter(slot -> slot.publicId().isEmpty());
-unversioned.ifPresent(slot -> slot.former().filter(former -> !created.contains(former))
-.ifPresent(former -> overwritten.put(slot.key(), former)));
-// To overwrite an object and then delete it deletes the version that the primary has.
-VersionId affected = unversioned.filter(_ -> change.kind() == Change.Kind.DELETE)
-.map(slot -> overwritten.get(slot.key())).orElse(version);
-// Policies belong to each site, so their expiries are not replayed.
+            unversioned.ifPresent(slot -> slot.former().filter(former -> !created.contains(former))
+                    .ifPresent(former -> overwritten.put(slot.key(), former)));
+            // To overwrite an object and then delete it deletes the version that the primary has.
+            VersionId affected = unversioned.filter(_ -> change.kind() == Change.Kind.DELETE)
+                    .map(slot -> overwritten.get(slot.key())).orElse(version);
+            // Policies belong to each site, so their expiries are not replayed.
             if (!created.contains(affected) && change.origin().way() != Origin.Way.RULE) {
                 kindOf(change).ifPresent(kind -> latest.put(new Subject(kind, affected), change));
             }
             if (change.kind() == Change.Kind.MARKER || change.kind() == Change.Kind.PUT
-                    && rowOf(tx, change.slot().orElseThrow()).filter(row -> row.value().stamp() <= position).isEmpty()) {
+                    && rowOf(tx, change.slot().orElseThrow()).filter(row -> row.value().stamp() <= position)
+                            .isEmpty()) {
                 created.add(version);
             }
         }
@@ -82,7 +84,7 @@ VersionId affected = unversioned.filter(_ -> change.kind() == Change.Kind.DELETE
     }
 
     private static void keep(Transaction tx, long position, Subject subject, Change change) {
-Kind kind = subject.kind();
+        Kind kind = subject.kind();
         if (kind == Kind.SETTINGS) {
             Section.Settings settings = Sections.settings(tx.file(), tx.header());
             store(tx, new DivergentChange(nextId(tx), kind, position, change.time(), Optional.empty(), VersionId.NULL,

@@ -1,11 +1,11 @@
 package io.spillway.cluster.directory.container;
 
-import io.spillway.cluster.api.format.FormatLevel;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.Optional;
 import java.util.function.Supplier;
 
+import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.format.FormatTooNewException;
 import io.spillway.cluster.directory.Directory.OperationId;
 import io.spillway.cluster.directory.Outcome;
@@ -31,11 +31,11 @@ public final class OperationTable {
               id BLOB PRIMARY KEY, time INTEGER NOT NULL, outcome BLOB NOT NULL,
               crc INTEGER NOT NULL) STRICT, WITHOUT ROWID""";
     /** Far longer than a proposal is retried. */
-private static final Duration KEPT = Duration.ofHours(1);
-/** All members must forget the same rows, so a file below level 24 keeps the retention of format 23. */
-private static final Duration KEPT_AT_BASE = Duration.ofHours(24);
-/** Rows of one trim: they delay other writes by a few milliseconds. */
-private static final int TRIMMED_AT_ONCE = 2_000;
+    private static final Duration KEPT = Duration.ofHours(1);
+    /** All members must forget the same rows, so a file below level 24 keeps the retention of format 23. */
+    private static final Duration KEPT_AT_BASE = Duration.ofHours(24);
+    /** Rows of one trim: they delay other writes by a few milliseconds. */
+    private static final int TRIMMED_AT_ONCE = 2_000;
     /** More than one operation adds, so that the table shrinks back after a burst. */
     private static final int FORGOTTEN_AT_ONCE = 4;
 
@@ -111,29 +111,31 @@ private static final int TRIMMED_AT_ONCE = 2_000;
     }
 
     public static void forgetOld(Database file, FormatLevel level, long now, int added) {
-forget(file, now - (level.isAtLeast(FormatLevel.V24) ? KEPT : KEPT_AT_BASE).toMillis(), FORGOTTEN_AT_ONCE * added);
-}
+        forget(file, now - (level.isAtLeast(FormatLevel.V24) ? KEPT : KEPT_AT_BASE).toMillis(),
+                FORGOTTEN_AT_ONCE * added);
+    }
 
-/** Whether a trim would remove at least half a page. */
-static boolean needsTrim(Database file, long now) {
-return file.one("SELECT count(*) FROM (SELECT time FROM operation ORDER BY id LIMIT ?) WHERE time < ?",
-row -> row.number(1), TRIMMED_AT_ONCE, now - KEPT.toMillis()).orElse(0L) >= TRIMMED_AT_ONCE / 2;
-}
+    /** Whether a trim would remove at least half a page. */
+    static boolean needsTrim(Database file, long now) {
+        return file.one("SELECT count(*) FROM (SELECT time FROM operation ORDER BY id LIMIT ?) WHERE time < ?",
+                row -> row.number(1), TRIMMED_AT_ONCE, now - KEPT.toMillis()).orElse(0L) >= TRIMMED_AT_ONCE / 2;
+    }
 
-static Outcome trim(Transaction tx) {
-delete(tx.file(), tx.now() - KEPT.toMillis(), TRIMMED_AT_ONCE);
-return new Outcome.Done();
-}
+    static Outcome trim(Transaction tx) {
+        delete(tx.file(), tx.now() - KEPT.toMillis(), TRIMMED_AT_ONCE);
+        return new Outcome.Done();
+    }
 
-private static void forget(Database file, long kept, int limit) {
+    private static void forget(Database file, long kept, int limit) {
         if (file.one("SELECT time FROM operation ORDER BY id LIMIT 1", row -> row.number(1)).orElse(kept) < kept) {
             delete(file, kept, limit);
-}
-}
+        }
+    }
 
-private static void delete(Database file, long before, int limit) {
-file.update("DELETE FROM operation WHERE id IN (SELECT id FROM operation ORDER BY id LIMIT ?) AND time < ?", limit, before);
-}
+    private static void delete(Database file, long before, int limit) {
+        file.update("DELETE FROM operation WHERE id IN (SELECT id FROM operation ORDER BY id LIMIT ?) AND time < ?",
+                limit, before);
+    }
 
     private static byte[] raw(OperationId id) {
         return HexFormat.of().parseHex(id.value());

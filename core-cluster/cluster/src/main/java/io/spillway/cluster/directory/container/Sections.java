@@ -111,7 +111,8 @@ final class Sections {
         boolean anew = !ask.there().whole() && ask.there().seeded().isEmpty();
         if (gap || anew) {
             return Optional
-                    .of(section(header.lastChange, Optional.of(settings(file, header)), Optional.of(page(Optional.empty()))));
+                    .of(section(header.lastChange, Optional.of(settings(file, header)),
+                            Optional.of(page(Optional.empty()))));
         }
         List<Change> changes = ChangeTable.behind(file, from, ROWS);
         long to = changes.size() < ROWS ? header.lastChange : changes.getLast().position();
@@ -139,10 +140,10 @@ final class Sections {
         // Nothing has happened between the last change and now.
         Instant complete = Instant.ofEpochMilli(to == header.lastChange ? header.time : ChangeTable.timeOf(file, to));
         List<Epoch> epochs = ChangeTable.allEpochs(file);
-// A former primary may have changed its settings alone.
-boolean rejoins = !ask.there().epochs().equals(epochs) && DivergentTable.exists(file);
-return new Section(epochs, ask.there().position(), to, complete, stretch,
-rejoins ? Optional.of(settings(file, header)) : settings, items);
+        // A former primary may have changed its settings alone.
+        boolean rejoins = !ask.there().epochs().equals(epochs) && DivergentTable.exists(file);
+        return new Section(epochs, ask.there().position(), to, complete, stretch,
+                rejoins ? Optional.of(settings(file, header)) : settings, items);
     }
 
     /** Lists slots behind a mark, as many as there is room for, and those that the other site is to keep as they are. */

@@ -169,8 +169,8 @@ final class StreamCommands {
         Optional<VersionRow> same = held.filter(row -> row.version().equals(version.version()));
         Optional<String> missing = Optional.empty();
         if (same.isEmpty()) {
-Optional<VersionRow> replaced = unlessRescued(held);
-if (replaced.filter(this::isLocked).isPresent()) {
+            Optional<VersionRow> replaced = unlessRescued(held);
+            if (replaced.filter(this::isLocked).isPresent()) {
                 return false;
             }
             if (ExpiredTable.find(tx.file(), version.key(), version.version()).isEmpty()) {
@@ -183,7 +183,7 @@ if (replaced.filter(this::isLocked).isPresent()) {
             }
             boolean _ = remove(replaced);
             same = ExpiredTable.takeBack(tx, version.key(), version.version());
-same.ifPresent(row -> DivergentTable.keepLock(tx, row, version.head().lock()));
+            same.ifPresent(row -> DivergentTable.keepLock(tx, row, version.head().lock()));
         }
         if (same.isPresent() && !standsAsThere(version, same.get())) {
             missing = misfit(version);
@@ -294,16 +294,16 @@ same.ifPresent(row -> DivergentTable.keepLock(tx, row, version.head().lock()));
     }
 
     private Optional<VersionRow> unlessRescued(Optional<VersionRow> held) {
-if (held.isPresent() && DivergentTable.rescue(tx, held.get())) {
-changed.add(held.get().key());
-return Optional.empty();
-}
-return held;
-}
+        if (held.isPresent() && DivergentTable.rescue(tx, held.get())) {
+            changed.add(held.get().key());
+            return Optional.empty();
+        }
+        return held;
+    }
 
-/** Answers false if the version has to stay. */
-private boolean remove(Optional<VersionRow> slot) {
-Optional<VersionRow> held = unlessRescued(slot);
+    /** Answers false if the version has to stay. */
+    private boolean remove(Optional<VersionRow> slot) {
+        Optional<VersionRow> held = unlessRescued(slot);
         if (held.filter(this::isLocked).isPresent()) {
             return false;
         }
@@ -408,8 +408,8 @@ Optional<VersionRow> held = unlessRescued(slot);
                             + " are no longer known, so what they left behind cannot be told"));
         }
         List<Change> changes = ChangeTable.behind(tx.file(), to, Integer.MAX_VALUE);
-DivergentTable.keep(tx, to, changes);
-Set<Place> places = to == 0 ? all(tx) : placesOf(changes);
+        DivergentTable.keep(tx, to, changes);
+        Set<Place> places = to == 0 ? all(tx) : placesOf(changes);
         List<VersionRow> behind = new ArrayList<>();
         for (Place place : places) {
             if (to > 0) {

@@ -117,21 +117,21 @@ record VersionLock(ObjectLock terms, long ends) {
     }
 
     /** Returns the weakest lock that honours both: any legal hold, the stricter mode and the later date. */
-VersionLock strengthened(Transaction tx, ObjectLock other) {
-Optional<Retention> theirs = other.retention().filter(given -> given.until().toEpochMilli() > tx.clock());
-Optional<Retention> retention = theirs
-.map(given -> binding(tx, Bypass.NONE).map(own -> stronger(own, given)).orElse(given))
-.or(terms::retention);
-return new VersionLock(new ObjectLock(retention, other.hold().filter(LegalHold.ON::equals).or(terms::hold)),
-Math.max(ends, ends(tx, theirs)));
-}
+    VersionLock strengthened(Transaction tx, ObjectLock other) {
+        Optional<Retention> theirs = other.retention().filter(given -> given.until().toEpochMilli() > tx.clock());
+        Optional<Retention> retention = theirs
+                .map(given -> binding(tx, Bypass.NONE).map(own -> stronger(own, given)).orElse(given))
+                .or(terms::retention);
+        return new VersionLock(new ObjectLock(retention, other.hold().filter(LegalHold.ON::equals).or(terms::hold)),
+                Math.max(ends, ends(tx, theirs)));
+    }
 
-private static Retention stronger(Retention one, Retention other) {
-return new Retention(one.mode() == Mode.COMPLIANCE ? one.mode() : other.mode(),
-one.until().isAfter(other.until()) ? one.until() : other.until());
-}
+    private static Retention stronger(Retention one, Retention other) {
+        return new Retention(one.mode() == Mode.COMPLIANCE ? one.mode() : other.mode(),
+                one.until().isAfter(other.until()) ? one.until() : other.until());
+    }
 
-private static long ends(Transaction tx, Optional<Retention> retention) {
+    private static long ends(Transaction tx, Optional<Retention> retention) {
         return retention.map(given -> tx.passed() + given.until().toEpochMilli() - tx.clock()).orElse(Long.MIN_VALUE);
     }
 

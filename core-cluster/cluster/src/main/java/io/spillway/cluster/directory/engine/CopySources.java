@@ -1,134 +1,140 @@
 package io.spillway.cluster.directory.engine;
 
-import java.nio.file.Path;
-import io.spillway.cluster.link.RefusedCall;
-import java.util.function.BooleanSupplier;
 import java.io.IOException;
-import java.net.ConnectException;
-import java.util.List;
-import org.slf4j.LoggerFactory;
-import io.spillway.cluster.link.NodeClient;
-import java.nio.charset.StandardCharsets;
-import io.spillway.cluster.link.NodeAddress;
 import java.io.InterruptedIOException;
-import java.util.OptionalLong;
+import java.net.ConnectException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
-import org.slf4j.Logger;
 import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.function.BooleanSupplier;
+
+import io.spillway.cluster.link.NodeAddress;
+import io.spillway.cluster.link.NodeClient;
+import io.spillway.cluster.link.RefusedCall;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 /**
  * The members from which this node copies files. All of them keep their log under a lease, which is renewed while the
  * copy advances, so that it survives a change of leader. Used by one thread.
  */
 final class CopySources {
-private static final Logger LOG = LoggerFactory.getLogger(CopySources.class);
-private static final Duration TIMEOUT = Duration.ofMinutes(1);
-private static final Duration LEASE_TIMEOUT = Duration.ofSeconds(3);
-private static final Duration RENEW_EVERY = DirectoryService.LEASE.dividedBy(10);
-private static final Duration RETRY_PAUSE = Duration.ofSeconds(2);
+    private static final Logger LOG = LoggerFactory.getLogger(CopySources.class);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+    private static final Duration LEASE_TIMEOUT = Duration.ofSeconds(3);
+    private static final Duration RENEW_EVERY = DirectoryService.LEASE.dividedBy(10);
+    private static final Duration RETRY_PAUSE = Duration.ofSeconds(2);
 
-/** Failures in a row without progress; an election or the restart of a node takes fewer. */
-private static final int ATTEMPTS = 30;
+    /** Failures in a row without progress; an election or the restart of a node takes fewer. */
+    private static final int ATTEMPTS = 30;
 
-private final OtherMembers others;
-private final BooleanSupplier wanted;
+    private final OtherMembers others;
+    private final BooleanSupplier wanted;
 
-/** The last one that sent a file comes first. */
-private final LinkedHashSet<NodeAddress> members;
-private OptionalLong leasedAt = OptionalLong.empty();
-private int failures;
+    /** The last one that sent a file comes first. */
+    private final LinkedHashSet<NodeAddress> members;
+    private OptionalLong leasedAt = OptionalLong.empty();
+    private int failures;
 
-/** @param wanted asked as bytes arrive; false ends the transfer */
-CopySources(OtherMembers others, List<NodeAddress> members, BooleanSupplier wanted) {
-this.others = others;
-this.wanted = wanted;
-this.members = new LinkedHashSet<>(members);
-this.members.remove(others.self().address());
-}
+    /** @param wanted asked as bytes arrive; false ends the transfer */
+    CopySources(OtherMembers others, List<NodeAddress> members, BooleanSupplier wanted) {
+        this.others = others;
+        this.wanted = wanted;
+        this.members = new LinkedHashSet<>(members);
+        this.members.remove(others.self().address());
+    }
 
-interface Step {
-void run() throws IOException;
-}
+    interface Step {
+        void run() throws IOException;
+    }
 
-/** Repeats a step until it succeeds, or has failed too often since the last {@link #progressed}. */
-void retry(String what, Step step) throws IOException {
-while (true) {
-try {
-step.run();
-return;
-} catch (IOException e) {
-if (++failures >= ATTEMPTS || isRefusal(e, RefusedCall.FORBIDDEN) || !wanted.getAsBoolean() || !DirectoryGroup.pause(RETRY_PAUSE)) {
-throw new IOException(what + " failed: " + e.getMessage() + ". Check the other nodes, then repeat the command; it resumes", e);
-}
-LOG.warn("{} failed; retrying: {}", what, e.getMessage());
-}
-}
-}
+    /** Repeats a step until it succeeds, or has failed too often since the last {@link #progressed}. */
+    void retry(String what, Step step) throws IOException {
+        while (true) {
+            try {
+                step.run();
+                return;
+            } catch (IOException e) {
+                if (++failures >= ATTEMPTS || isRefusal(e, RefusedCall.FORBIDDEN) || !wanted.getAsBoolean()
+                        || !DirectoryGroup.pause(RETRY_PAUSE)) {
+                    throw new IOException(what + " failed: " + e.getMessage()
+                            + ". Check the other nodes, then repeat the command; it resumes", e);
+                }
+                LOG.warn("{} failed; retrying: {}", what, e.getMessage());
+            }
+        }
+    }
 
-void progressed() {
-failures = 0;
-}
+    void progressed() {
+        failures = 0;
+    }
 
-/** Takes or renews the lease, and learns of new members. */
-void lease() {
-leasedAt = OptionalLong.of(System.nanoTime());
-tellAll(DirectoryService.HOLD);
-}
+    /** Takes or renews the lease, and learns of new members. */
+    void lease() {
+        leasedAt = OptionalLong.of(System.nanoTime());
+        tellAll(DirectoryService.HOLD);
+    }
 
-String holder() {
-return others.self().name();
-}
+    String holder() {
+        return others.self().name();
+    }
 
-void release() {
-tellAll(DirectoryService.RELEASE);
-}
+    void release() {
+        tellAll(DirectoryService.RELEASE);
+    }
 
-private void tellAll(String path) {
-for (NodeAddress member : List.copyOf(members)) {
-try {
-new String(others.client(member).call("GET", path + "?name=" + holder(), new byte[0], LEASE_TIMEOUT), StandardCharsets.UTF_8)
-.lines().map(NodeAddress::parse).filter(address -> !address.equals(others.self().address())).forEach(members::add);
-} catch (IOException e) {
-LOG.debug("{} does not answer {}", member, path, e);
-}
-}
-}
+    private void tellAll(String path) {
+        for (NodeAddress member : List.copyOf(members)) {
+            try {
+                new String(others.client(member).call("GET", path + "?name=" + holder(), new byte[0], LEASE_TIMEOUT),
+                        StandardCharsets.UTF_8)
+                        .lines().map(NodeAddress::parse).filter(address -> !address.equals(others.self().address()))
+                        .forEach(members::add);
+            } catch (IOException e) {
+                LOG.debug("{} does not answer {}", member, path, e);
+            }
+        }
+    }
 
-NodeClient.Answer askLeader(String path) throws IOException {
-return others.askLeader(List.copyOf(members), path, TIMEOUT);
-}
+    NodeClient.Answer askLeader(String path) throws IOException {
+        return others.askLeader(List.copyOf(members), path, TIMEOUT);
+    }
 
-/**
- * Fetches a file from any member that has it intact.
- *
- * @param applied the entry that the file must have reached
- * @param have the last entry that changed the file which is there already
- * @throws RefusedCall with GONE if the leader has no usable file either, with NOT_FOUND if it runs format 23
- */
-void fetch(String name, long applied, OptionalLong have, Path file) throws IOException {
-String path = DirectoryService.SNAPSHOT + "?file=" + name + "&applied=" + applied + (have.isPresent() ? "&have=" + have.getAsLong() : "");
-IOException failure = new ConnectException("there is no other node");
-for (NodeAddress member : List.copyOf(members)) {
-try (NodeClient.Answer answer = others.client(member).open("GET", path, new byte[0], TIMEOUT)) {
-FileTransfer.receive(name, answer.body(), file, this::advanced);
-members.addFirst(member);
-return;
-} catch (IOException e) {
-failure = OtherMembers.moreTelling(failure, e);
-}
-}
-throw failure;
-}
+    /**
+     * Fetches a file from any member that has it intact.
+     *
+     * @param applied the entry that the file must have reached
+     * @param have the last entry that changed the file which is there already
+     * @throws RefusedCall with GONE if the leader has no usable file either, with NOT_FOUND if it runs format 23
+     */
+    void fetch(String name, long applied, OptionalLong have, Path file) throws IOException {
+        String path = DirectoryService.SNAPSHOT + "?file=" + name + "&applied=" + applied
+                + (have.isPresent() ? "&have=" + have.getAsLong() : "");
+        IOException failure = new ConnectException("there is no other node");
+        for (NodeAddress member : List.copyOf(members)) {
+            try (NodeClient.Answer answer = others.client(member).open("GET", path, new byte[0], TIMEOUT)) {
+                FileTransfer.receive(name, answer.body(), file, this::advanced);
+                members.addFirst(member);
+                return;
+            } catch (IOException e) {
+                failure = OtherMembers.moreTelling(failure, e);
+            }
+        }
+        throw failure;
+    }
 
-private void advanced() throws IOException {
-if (!wanted.getAsBoolean()) {
-throw new InterruptedIOException("this node is stopping");
-}
-if (leasedAt.isPresent() && System.nanoTime() - leasedAt.getAsLong() > RENEW_EVERY.toNanos()) {
-lease();
-}
-}
+    private void advanced() throws IOException {
+        if (!wanted.getAsBoolean()) {
+            throw new InterruptedIOException("this node is stopping");
+        }
+        if (leasedAt.isPresent() && System.nanoTime() - leasedAt.getAsLong() > RENEW_EVERY.toNanos()) {
+            lease();
+        }
+    }
 
-static boolean isRefusal(IOException failure, int status) {
-return failure instanceof RefusedCall refused && refused.status() == status;
-}
+    static boolean isRefusal(IOException failure, int status) {
+        return failure instanceof RefusedCall refused && refused.status() == status;
+    }
 }

@@ -137,7 +137,7 @@ public final class DirectoryEngine implements Directory, AutoCloseable {
     public static void copy(Path folder, GroupMember joining, List<NodeAddress> members) throws IOException {
         try (OtherMembers others = new OtherMembers(joining)) {
             CopySources sources = new CopySources(others, members, () -> true);
-sources.retry("Copying the metadata", () -> new DirectoryCopy(sources, folder).run());
+            sources.retry("Copying the metadata", () -> new DirectoryCopy(sources, folder).run());
         }
     }
 
@@ -246,8 +246,8 @@ sources.retry("Copying the metadata", () -> new DirectoryCopy(sources, folder).r
     }
 
     /** Changes the members, unless they are no longer the expected ones. Only the leader can. */
-public void change(List<ReplicatedLog.Peer> expected, List<ReplicatedLog.Peer> members) throws IOException {
-group.log().change(expected, members);
+    public void change(List<ReplicatedLog.Peer> expected, List<ReplicatedLog.Peer> members) throws IOException {
+        group.log().change(expected, members);
     }
 
     @Override

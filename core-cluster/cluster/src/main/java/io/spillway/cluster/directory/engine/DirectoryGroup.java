@@ -62,7 +62,7 @@ final class DirectoryGroup implements AutoCloseable {
     private static final Duration ATTEMPT = Duration.ofSeconds(3);
     private static final Duration CATCHING_UP = Duration.ofSeconds(5);
     private static final Duration START_LIMIT = Duration.ofMinutes(10);
-    
+
     /** More than there are ever changes between two copies. */
     private static final long MANY = 1L << 40;
     private static final Duration BETWEEN_REPAIRS = Duration.ofSeconds(1);
@@ -124,13 +124,13 @@ final class DirectoryGroup implements AutoCloseable {
         GroupFiles files = files(settings, clock);
         try {
             if (others.isPresent()) {
-// A member can be replaced without loss, so it does not serve from a file that may fail later.
-boolean _ = files.namespace().logged().read(file -> {
-file.requireIntegrity();
-return true;
-});
-}
-GroupApplier applier = new GroupApplier(files, room, repairs);
+                // A member can be replaced without loss, so it does not serve from a file that may fail later.
+                boolean _ = files.namespace().logged().read(file -> {
+                    file.requireIntegrity();
+                    return true;
+                });
+            }
+            GroupApplier applier = new GroupApplier(files, room, repairs);
             ReplicatedLog log = ReplicatedLog.open(settings.folder().resolve("raft"), settings.log(), applier,
                     others.<Membership>map(all -> all.self().membership()).orElseGet(Membership.Alone::new),
                     this::fallenBehind);
@@ -170,14 +170,14 @@ GroupApplier applier = new GroupApplier(files, room, repairs);
     }
 
     ReplicatedLog log() {
-return running.log;
-}
+        return running.log;
+    }
 
-Flusher flusher() {
-return running.flusher;
-}
+    Flusher flusher() {
+        return running.flusher;
+    }
 
-DirectoryRoom room() {
+    DirectoryRoom room() {
         return room;
     }
 
@@ -370,22 +370,23 @@ DirectoryRoom room() {
     void awaitOthers() throws IOException {
         long end = System.nanoTime() + START_LIMIT.toNanos();
         while (true) {
-long before = appliedIndex();
-try {
-awaitCurrent();
-discardUnfinishedCopy();
-return;
-} catch (ObjectStoreException.Unavailable e) {
-if (closed.get() || Thread.currentThread().isInterrupted()) {
-throw new IOException("this node was stopped while it waited for a quorum", e);
-}
-if (copying.get() || appliedIndex() > before) {
-end = System.nanoTime() + START_LIMIT.toNanos();
-continue;
-}
+            long before = appliedIndex();
+            try {
+                awaitCurrent();
+                discardUnfinishedCopy();
+                return;
+            } catch (ObjectStoreException.Unavailable e) {
+                if (closed.get() || Thread.currentThread().isInterrupted()) {
+                    throw new IOException("this node was stopped while it waited for a quorum", e);
+                }
+                if (copying.get() || appliedIndex() > before) {
+                    end = System.nanoTime() + START_LIMIT.toNanos();
+                    continue;
+                }
                 if (System.nanoTime() - end > 0) {
                     throw new IOException("this node has not reached a quorum of the nodes in "
-                            + START_LIMIT.toMinutes() + " minutes; start them. If most are lost for good, run: spillway cluster recover", e);
+                            + START_LIMIT.toMinutes()
+                            + " minutes; start them. If most are lost for good, run: spillway cluster recover", e);
                 }
                 if (others.isPresent() && others.get().isRemoved(running.log)) {
                     throw new IOException(
@@ -393,7 +394,8 @@ continue;
                                     + " empty its data directory and join again; \"spillway cluster invite\" on another node tells how",
                             e);
                 }
-                LOG.info("waiting for a quorum of the nodes ({}). If most are lost for good, stop this node and run: spillway cluster recover",
+                LOG.info(
+                        "waiting for a quorum of the nodes ({}). If most are lost for good, stop this node and run: spillway cluster recover",
                         Optional.ofNullable(e.getCause()).map(Throwable::getCause).map(Throwable::toString)
                                 .orElse("no answer yet"));
             }
@@ -401,10 +403,10 @@ continue;
     }
 
     private synchronized void discardUnfinishedCopy() throws IOException {
-DirectoryCopy.delete(DirectoryCopy.staging(settings.folder()));
-}
+        DirectoryCopy.delete(DirectoryCopy.staging(settings.folder()));
+    }
 
-/** Waits until an entry has been applied here. */
+    /** Waits until an entry has been applied here. */
     boolean awaitApplied(long index, Duration patience) {
         try {
             running.applier.awaitBehind(index - 1, patience);
@@ -463,7 +465,7 @@ DirectoryCopy.delete(DirectoryCopy.staging(settings.folder()));
         while (!closed.get()) {
             try {
                 CopySources sources = sources(knownMembers());
-new DirectoryCopy(sources, settings.folder()).run();
+                new DirectoryCopy(sources, settings.folder()).run();
                 // From here on it may fall behind anew.
                 copying.set(false);
                 running = start();
@@ -474,10 +476,10 @@ new DirectoryCopy(sources, settings.folder()).run();
                     running.files.close();
                 }
                 LOG.info("the metadata copy is complete; this node resumes");
-if (isCurrent()) {
-// Otherwise the lease expires; the others keep their log while this member advances.
-sources.release();
-}
+                if (isCurrent()) {
+                    // Otherwise the lease expires; the others keep their log while this member advances.
+                    sources.release();
+                }
                 return;
             } catch (IOException | RuntimeException e) {
                 LOG.warn("the metadata cannot be copied now; retrying: {}", e.getMessage());
@@ -495,29 +497,30 @@ sources.release();
     }
 
     private CopySources sources(List<NodeAddress> members) {
-return new CopySources(others.orElseThrow(), members, () -> !closed.get());
-}
+        return new CopySources(others.orElseThrow(), members, () -> !closed.get());
+    }
 
-/** As {@link DirectoryEngine#join}. */
-void join(GroupMember joining, List<NodeAddress> members, String replaced) throws IOException {
-joined = members;
-CopySources sources = sources(members);
-sources.retry("Joining the cluster", () -> {
-long before = appliedIndex();
-sources.lease();
-try {
-sources.askLeader(DirectoryService.JOIN + "?name=" + joining.name() + "&address=" + joining.address() + "&replaces=" + replaced).close();
-} finally {
-if (copying.get() || appliedIndex() > before) {
-sources.progressed();
-}
-}
-});
-awaitOthers();
-sources.release();
-}
+    /** As {@link DirectoryEngine#join}. */
+    void join(GroupMember joining, List<NodeAddress> members, String replaced) throws IOException {
+        joined = members;
+        CopySources sources = sources(members);
+        sources.retry("Joining the cluster", () -> {
+            long before = appliedIndex();
+            sources.lease();
+            try {
+                sources.askLeader(DirectoryService.JOIN + "?name=" + joining.name() + "&address=" + joining.address()
+                        + "&replaces=" + replaced).close();
+            } finally {
+                if (copying.get() || appliedIndex() > before) {
+                    sources.progressed();
+                }
+            }
+        });
+        awaitOthers();
+        sources.release();
+    }
 
-/** Answers false if the thread is to end. */
+    /** Answers false if the thread is to end. */
     static boolean pause(Duration time) {
         try {
             Thread.sleep(time);

@@ -1,24 +1,24 @@
 package io.spillway.cluster.directory.engine;
 
-import java.nio.file.Path;
-import java.nio.ByteBuffer;
-import java.nio.file.Files;
-import io.spillway.cluster.directory.sqlite.DamagedFileException;
-import io.spillway.cluster.directory.raft.LogPosition;
-import java.util.UUID;
-import java.util.stream.Collectors;
-import io.spillway.cluster.directory.container.ContainerFile;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
+import java.util.stream.Collectors;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.change.Origin;
 import io.spillway.cluster.directory.command.CommandCodec;
 import io.spillway.cluster.directory.command.Operation;
+import io.spillway.cluster.directory.container.ContainerFile;
+import io.spillway.cluster.directory.raft.LogPosition;
 import io.spillway.cluster.directory.raft.ReplicatedLog.Peer;
+import io.spillway.cluster.directory.sqlite.DamagedFileException;
 import io.spillway.cluster.link.NodeAddress;
 import io.spillway.cluster.link.NodeCall;
 import io.spillway.cluster.link.RefusedCall;
@@ -33,16 +33,16 @@ public final class DirectoryService implements NodeCall.Service {
     static final String FILE = PATH + "file";
     static final String JOIN = PATH + "join";
     public static final String MEMBER = PATH + "member";
-static final String HOLD = PATH + "hold";
-static final String RELEASE = PATH + "release";
-static final String POSITION = PATH + "position";
-static final String SNAPSHOT = PATH + "snapshot";
+    static final String HOLD = PATH + "hold";
+    static final String RELEASE = PATH + "release";
+    static final String POSITION = PATH + "position";
+    static final String SNAPSHOT = PATH + "snapshot";
 
-/** How long the log stays for a copy that has stopped: time to restart its node. */
-static final Duration LEASE = Duration.ofMinutes(10);
+    /** How long the log stays for a copy that has stopped: time to restart its node. */
+    static final Duration LEASE = Duration.ofMinutes(10);
 
-/** For holders on this node, which end their lease themselves. */
-static final Duration UNTIL_RELEASED = Duration.ofDays(365);
+    /** For holders on this node, which end their lease themselves. */
+    static final Duration UNTIL_RELEASED = Duration.ofDays(365);
     /** A copy of an operation, and more, fits. */
     private static final int LARGEST = 4 << 20;
 
@@ -57,25 +57,26 @@ static final Duration UNTIL_RELEASED = Duration.ofDays(365);
     @Override
     public void serve(NodeCall call) throws IOException {
         switch (call.path()) {
-case HOLD -> {
-LogPosition _ = group.flusher().hold(holder(call), LEASE);
-call.answer(200, group.members().stream().map(member -> GroupMember.addressOf(member) + "\n").collect(Collectors.joining()).getBytes(StandardCharsets.UTF_8));
-}
-case RELEASE -> {
-group.flusher().release(holder(call));
-call.answer(200, new byte[0]);
-}
-case SNAPSHOT -> snapshot(call);
-default -> serveAsLeader(call);
-}
-}
+            case HOLD -> {
+                LogPosition _ = group.flusher().hold(holder(call), LEASE);
+                call.answer(200, group.members().stream().map(member -> GroupMember.addressOf(member) + "\n")
+                        .collect(Collectors.joining()).getBytes(StandardCharsets.UTF_8));
+            }
+            case RELEASE -> {
+                group.flusher().release(holder(call));
+                call.answer(200, new byte[0]);
+            }
+            case SNAPSHOT -> snapshot(call);
+            default -> serveAsLeader(call);
+        }
+    }
 
-private static String holder(NodeCall call) {
-return call.parameter("name").orElse("");
-}
+    private static String holder(NodeCall call) {
+        return call.parameter("name").orElse("");
+    }
 
-private void serveAsLeader(NodeCall call) throws IOException {
-if (!group.leads()) {
+    private void serveAsLeader(NodeCall call) throws IOException {
+        if (!group.leads()) {
             throw new RefusedCall(RefusedCall.CONFLICT, "this node is not the leader");
         }
         switch (call.path()) {
@@ -88,10 +89,11 @@ if (!group.leads()) {
             }
             case CONTAINER -> call.answer(200, CommandCodec.encode(containers.begin(operation(call).command())));
             case POSITION -> {
-LogPosition applied = group.flusher().hold(holder(call), LEASE);
-call.answer(200, ByteBuffer.allocate(3 * Long.BYTES).putLong(applied.term()).putLong(applied.index()).putLong(group.log().durable().index()).array());
-}
-case COPY -> copy(call);
+                LogPosition applied = group.flusher().hold(holder(call), LEASE);
+                call.answer(200, ByteBuffer.allocate(3 * Long.BYTES).putLong(applied.term()).putLong(applied.index())
+                        .putLong(group.log().durable().index()).array());
+            }
+            case COPY -> copy(call);
             case FILE -> file(call);
             case JOIN -> join(call);
             case MEMBER -> call.answer(200, Boolean.toString(group.members().stream()
@@ -115,70 +117,76 @@ case COPY -> copy(call);
     }
 
     private void snapshot(NodeCall call) throws IOException {
-requireApplied(call);
-String name = call.parameter("file").orElse("");
-Path folder = group.settings().folder();
-GroupFiles files = group.files();
-FileTransfer.Snapshot snapshot;
-switch (name) {
-case FileTransfer.INDEX -> snapshot = files.index().logged()::copyTo;
-case FileTransfer.NAMESPACE -> snapshot = files.namespace().logged()::copyTo;
-case FileTransfer.RESTORED -> {
-if (!Files.exists(folder.resolve(name))) {
-throw lacks(name);
-}
-snapshot = (copy, _) -> Files.copy(folder.resolve(name), copy);
-}
-default -> {
-ContainerRef ref = new ContainerRef(name);
-if (Long.toString(appliedIndex(files, ref)).equals(call.parameter("have").orElse(""))) {
-call.answer(200, FileTransfer.unchanged());
-return;
-}
-snapshot = files.snapshot(ref);
-}
-}
-FileTransfer.send(name, (copy, wanted) -> snapshot.writeTo(copy, () -> wanted.getAsBoolean() && group.room().refusalOfGrowth().isEmpty()), folder, call.answer());
-}
+        requireApplied(call);
+        String name = call.parameter("file").orElse("");
+        Path folder = group.settings().folder();
+        GroupFiles files = group.files();
+        FileTransfer.Snapshot snapshot;
+        switch (name) {
+            case FileTransfer.INDEX -> snapshot = files.index().logged()::copyTo;
+            case FileTransfer.NAMESPACE -> snapshot = files.namespace().logged()::copyTo;
+            case FileTransfer.RESTORED -> {
+                if (!Files.exists(folder.resolve(name))) {
+                    throw lacks(name);
+                }
+                snapshot = (copy, _) -> Files.copy(folder.resolve(name), copy);
+            }
+            default -> {
+                ContainerRef ref = new ContainerRef(name);
+                if (Long.toString(appliedIndex(files, ref)).equals(call.parameter("have").orElse(""))) {
+                    call.answer(200, FileTransfer.unchanged());
+                    return;
+                }
+                snapshot = files.snapshot(ref);
+            }
+        }
+        FileTransfer.send(name,
+                (copy, wanted) -> snapshot.writeTo(copy,
+                        () -> wanted.getAsBoolean() && group.room().refusalOfGrowth().isEmpty()),
+                folder, call.answer());
+    }
 
-private long appliedIndex(GroupFiles files, ContainerRef ref) throws RefusedCall {
-// Opening a file that this member has yet to create would quarantine it.
-if (!files.containers().exists(ref)) {
-throw lacks(ref.value());
-}
-try {
-return files.containers().use(ref, ContainerFile::appliedIndex);
-} catch (DamagedFileException _) {
-throw lacks(ref.value());
-}
-}
+    private long appliedIndex(GroupFiles files, ContainerRef ref) throws RefusedCall {
+        // Opening a file that this member has yet to create would quarantine it.
+        if (!files.containers().exists(ref)) {
+            throw lacks(ref.value());
+        }
+        try {
+            return files.containers().use(ref, ContainerFile::appliedIndex);
+        } catch (DamagedFileException _) {
+            throw lacks(ref.value());
+        }
+    }
 
-/** A follower may only be behind. */
-private RefusedCall lacks(String name) {
-return new RefusedCall(group.leads() ? RefusedCall.GONE : RefusedCall.CONFLICT, "the other node has no intact file " + name);
-}
+    /** A follower may only be behind. */
+    private RefusedCall lacks(String name) {
+        return new RefusedCall(group.leads() ? RefusedCall.GONE : RefusedCall.CONFLICT,
+                "the other node has no intact file " + name);
+    }
 
-private void requireApplied(NodeCall call) throws RefusedCall {
-long applied = Long.parseLong(call.parameter("applied").orElse("0"));
-if (group.appliedIndex() < applied && !group.awaitApplied(applied, patience(call))) {
-throw new RefusedCall(RefusedCall.BUSY, "this node has not applied entry " + applied + " yet");
-}
-}
+    private void requireApplied(NodeCall call) throws RefusedCall {
+        long applied = Long.parseLong(call.parameter("applied").orElse("0"));
+        if (group.appliedIndex() < applied && !group.awaitApplied(applied, patience(call))) {
+            throw new RefusedCall(RefusedCall.BUSY, "this node has not applied entry " + applied + " yet");
+        }
+    }
 
-private void copy(NodeCall call) throws IOException {
-String holder = UUID.randomUUID().toString();
-Flusher flusher = group.flusher();
-try {
-Format23Copy.send(group.settings().folder(), group.files(), flusher.hold(holder, UNTIL_RELEASED), call.answer());
-} finally {
-LogPosition _ = flusher.hold(holder, LEASE);
-}
-}
+    private void copy(NodeCall call) throws IOException {
+        String holder = UUID.randomUUID().toString();
+        Flusher flusher = group.flusher();
+        try {
+            Format23Copy.send(group.settings().folder(), group.files(), flusher.hold(holder, UNTIL_RELEASED),
+                    call.answer());
+        } finally {
+            LogPosition _ = flusher.hold(holder, LEASE);
+        }
+    }
 
-private void file(NodeCall call) throws IOException {
-requireApplied(call);
-Format23Copy.sendOne(group.settings().folder(), group.files().snapshot(new ContainerRef(call.parameter("ref").orElse(""))), call.answer());
-}
+    private void file(NodeCall call) throws IOException {
+        requireApplied(call);
+        Format23Copy.sendOne(group.settings().folder(),
+                group.files().snapshot(new ContainerRef(call.parameter("ref").orElse(""))), call.answer());
+    }
 
     /**
      * Adds a member that has a copy of the directory, in place of another one if that is named. Joins run one at a time, because Raft
@@ -189,14 +197,14 @@ Format23Copy.sendOne(group.settings().folder(), group.files().snapshot(new Conta
         NodeAddress address = NodeAddress.parse(call.parameter("address").orElse(""));
         String replaced = call.parameter("replaces").orElse("");
         List<Peer> before = group.members();
-List<Peer> members = new ArrayList<>(before);
+        List<Peer> members = new ArrayList<>(before);
         members.removeIf(member -> member.name().equals(replaced) || member.name().equals(name));
         members.add(new Peer(name, address.log().toString(), -1));
         try {
-group.log().change(before, members);
-} catch (IOException e) {
-throw new RefusedCall(RefusedCall.FAILED, String.valueOf(e.getMessage()));
-}
+            group.log().change(before, members);
+        } catch (IOException e) {
+            throw new RefusedCall(RefusedCall.FAILED, String.valueOf(e.getMessage()));
+        }
         call.answer(200, "joined".getBytes(StandardCharsets.UTF_8));
     }
 }

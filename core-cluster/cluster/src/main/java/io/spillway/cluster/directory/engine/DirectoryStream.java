@@ -1,6 +1,5 @@
 package io.spillway.cluster.directory.engine;
 
-import io.spillway.cluster.directory.DivergentChange;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -35,6 +34,7 @@ import io.spillway.cluster.directory.ContainerCommand.StopWriting;
 import io.spillway.cluster.directory.ContainerCommand.TakeLate;
 import io.spillway.cluster.directory.ContainerCommand.TakeSection;
 import io.spillway.cluster.directory.ContainerRows.WriteState;
+import io.spillway.cluster.directory.DivergentChange;
 import io.spillway.cluster.directory.ObjectVersion;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.Section;
@@ -212,23 +212,25 @@ public final class DirectoryStream {
     }
 
     /** The metadata changes that were rolled back here, in the order of their ids. */
-public List<DivergentChange> divergentChanges(ContainerRef container, long after, int limit) throws ObjectStoreException {
-return group.read(container, reads -> reads.divergentChanges(after, limit));
-}
+    public List<DivergentChange> divergentChanges(ContainerRef container, long after, int limit)
+            throws ObjectStoreException {
+        return group.read(container, reads -> reads.divergentChanges(after, limit));
+    }
 
-public DivergentChange.Count countDivergentChanges(ContainerRef container) throws ObjectStoreException {
-return group.read(container, ContainerReads::countDivergentChanges);
-}
+    public DivergentChange.Count countDivergentChanges(ContainerRef container) throws ObjectStoreException {
+        return group.read(container, ContainerReads::countDivergentChanges);
+    }
 
-public Outcome applyDivergent(ContainerRef container, DivergentChange change, DivergentChange.Scope scope) {
-return propose(new ContainerCommand.ApplyDivergent(container, change, scope, group.settings().graces()));
-}
+    public Outcome applyDivergent(ContainerRef container, DivergentChange change, DivergentChange.Scope scope) {
+        return propose(new ContainerCommand.ApplyDivergent(container, change, scope, group.settings().graces()));
+    }
 
-public void settleDivergent(ContainerRef container, List<Long> ids, DivergentChange.Scope scope) throws ObjectStoreException {
-Outcome.Applied _ = propose(new ContainerCommand.SettleDivergent(container, ids, scope)).applied();
-}
+    public void settleDivergent(ContainerRef container, List<Long> ids, DivergentChange.Scope scope)
+            throws ObjectStoreException {
+        Outcome.Applied _ = propose(new ContainerCommand.SettleDivergent(container, ids, scope)).applied();
+    }
 
-public long countLeftBehind(ContainerRef container) throws ObjectStoreException {
+    public long countLeftBehind(ContainerRef container) throws ObjectStoreException {
         return group.read(container, ContainerReads::countLeftBehind);
     }
 

@@ -1,11 +1,11 @@
 package io.spillway.cluster.directory.engine;
 
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.Map;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
@@ -40,7 +40,7 @@ final class Flusher implements AutoCloseable {
     private final ReentrantLock oneAtATime = new ReentrantLock();
     private final Semaphore hurry = new Semaphore(0);
     /** When each lease on the log expires, by holder: one for each copy in progress. */
-private final Map<String, Long> leases = new ConcurrentHashMap<>();
+    private final Map<String, Long> leases = new ConcurrentHashMap<>();
     private final Thread thread;
     private volatile boolean stopped;
 
@@ -104,14 +104,14 @@ private final Map<String, Long> leases = new ConcurrentHashMap<>();
     }
 
     void release(String holder) {
-leases.remove(holder);
-}
+        leases.remove(holder);
+    }
 
-/** The log goes all the same where it would fill disk or heap: then a copy starts over, and no write fails. */
-private boolean isHeld() throws IOException {
-leases.values().removeIf(until -> until - System.nanoTime() < 0);
-return !leases.isEmpty() && log.mayGrow();
-}
+    /** The log goes all the same where it would fill disk or heap: then a copy starts over, and no write fails. */
+    private boolean isHeld() throws IOException {
+        leases.values().removeIf(until -> until - System.nanoTime() < 0);
+        return !leases.isEmpty() && log.mayGrow();
+    }
 
     /** Begins the next round now, since somebody waits for the room that it gives back. */
     void hurry() {

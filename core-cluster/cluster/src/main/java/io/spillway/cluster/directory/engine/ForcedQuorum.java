@@ -1,143 +1,151 @@
 package io.spillway.cluster.directory.engine;
 
-import io.spillway.cluster.api.name.VolumeId;
-import io.spillway.cluster.directory.SealedSite;
-import io.spillway.cluster.directory.raft.ReplicatedLog.Peer;
-import io.spillway.cluster.api.change.Origin;
-import io.spillway.cluster.directory.NamespaceCommand;
-import io.spillway.cluster.api.name.HexId;
-import java.util.HashMap;
 import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.atomic.LongAccumulator;
+import java.util.random.RandomGenerator;
+
+import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.change.Origin;
+import io.spillway.cluster.api.location.Location;
+import io.spillway.cluster.api.name.HexId;
+import io.spillway.cluster.api.name.VolumeId;
+import io.spillway.cluster.directory.ContainerRows.Copies;
+import io.spillway.cluster.directory.Directory.OperationId;
+import io.spillway.cluster.directory.NamespaceCommand;
+import io.spillway.cluster.directory.SealedSite;
+import io.spillway.cluster.directory.command.CommandCodec;
+import io.spillway.cluster.directory.container.ContainerFile;
+import io.spillway.cluster.directory.container.ContainerReads;
 import io.spillway.cluster.directory.namespace.NamespaceFile;
 import io.spillway.cluster.directory.raft.LogEntries;
-import java.util.ArrayList;
-import io.spillway.cluster.directory.command.CommandCodec;
-import java.util.random.RandomGenerator;
-import io.spillway.cluster.api.change.ContainerRef;
-import java.nio.file.Path;
-import io.spillway.cluster.directory.ContainerRows.Copies;
-import java.time.Instant;
-import java.time.Clock;
-import io.spillway.cluster.api.location.Location;
-import io.spillway.cluster.directory.container.ContainerReads;
-import io.spillway.cluster.directory.raft.ReplicatedLog;
-import io.spillway.cluster.directory.sqlite.DamagedFileException;
-import java.util.List;
-import io.spillway.cluster.directory.container.ContainerFile;
-import java.util.Set;
-import java.util.Map;
-import io.spillway.cluster.directory.Directory.OperationId;
 import io.spillway.cluster.directory.raft.LogPosition;
-import java.util.concurrent.atomic.LongAccumulator;
+import io.spillway.cluster.directory.raft.ReplicatedLog;
+import io.spillway.cluster.directory.raft.ReplicatedLog.Peer;
+import io.spillway.cluster.directory.sqlite.DamagedFileException;
 
 /** Makes a stopped member the only member of its Raft group. After a crash, it can be run again. */
 public final class ForcedQuorum {
-private static final int PAGE = 1000;
+    private static final int PAGE = 1000;
 
-private final DirectorySettings settings;
-private final Path raft;
-private final Clock clock;
+    private final DirectorySettings settings;
+    private final Path raft;
+    private final Clock clock;
 
-public ForcedQuorum(Path directory, Clock clock) {
-this.settings = DirectorySettings.in(directory);
-this.raft = directory.resolve("raft");
-this.clock = clock;
-}
+    public ForcedQuorum(Path directory, Clock clock) {
+        this.settings = DirectorySettings.in(directory);
+        this.raft = directory.resolve("raft");
+        this.clock = clock;
+    }
 
-/**
- * What the survivor has.
- *
- * @param lastChange the time of its newest operation
- * @param unreadable versions and parts that need volumes of other nodes
- * @param damagedBuckets whose files cannot be read
- * @param paired whether there is a second site
- */
-public record Survey(Instant lastChange, long unreadable, int damagedBuckets, boolean paired) {}
+    /**
+     * What the survivor has.
+     *
+     * @param lastChange the time of its newest operation
+     * @param unreadable versions and parts that need volumes of other nodes
+     * @param damagedBuckets whose files cannot be read
+     * @param paired whether there is a second site
+     */
+    public record Survey(Instant lastChange, long unreadable, int damagedBuckets, boolean paired) {}
 
-public List<Peer> members() throws IOException {
-return ReplicatedLog.members(raft);
-}
+    public List<Peer> members() throws IOException {
+        return ReplicatedLog.members(raft);
+    }
 
-/** Reads the log and the location of every chunk, and changes no row. */
-public Survey survey(Set<VolumeId> volumes) throws IOException {
-DirectoryCopy.finish(settings.folder());
-try (GroupFiles files = GroupFiles.open(settings, clock)) {
-LongAccumulator time = new LongAccumulator(Math::max, files.index().time());
-LogEntries.recover(raft, (operation, _) -> time.accumulate(CommandCodec.decodeOperation(operation).time().toEpochMilli()));
-long unreadable = 0;
-int damaged = 0;
-for (ContainerRef ref : files.index().made()) {
-try {
-unreadable += files.containers().use(ref, file -> file.read(reads -> unreadable(reads, volumes)));
-} catch (DamagedFileException _) {
-damaged++;
-}
-}
-return new Survey(Instant.ofEpochMilli(time.get()), unreadable, damaged, files.namespace().site().isPresent());
-}
-}
+    /** Reads the log and the location of every chunk, and changes no row. */
+    public Survey survey(Set<VolumeId> volumes) throws IOException {
+        DirectoryCopy.finish(settings.folder());
+        try (GroupFiles files = GroupFiles.open(settings, clock)) {
+            LongAccumulator time = new LongAccumulator(Math::max, files.index().time());
+            LogEntries.recover(raft,
+                    (operation, _) -> time.accumulate(CommandCodec.decodeOperation(operation).time().toEpochMilli()));
+            long unreadable = 0;
+            int damaged = 0;
+            for (ContainerRef ref : files.index().made()) {
+                try {
+                    unreadable += files.containers().use(ref, file -> file.read(reads -> unreadable(reads, volumes)));
+                } catch (DamagedFileException _) {
+                    damaged++;
+                }
+            }
+            return new Survey(Instant.ofEpochMilli(time.get()), unreadable, damaged,
+                    files.namespace().site().isPresent());
+        }
+    }
 
-private static long unreadable(ContainerReads reads, Set<VolumeId> volumes) {
-long count = 0;
-String counted = "";
-List<Copies> page = reads.copies("", -1, PAGE);
-while (!page.isEmpty()) {
-for (Copies row : page) {
-if (!row.isRemote() && !row.owner().equals(counted) && !new Location.Local(row.replicas()).survivesOn(file -> volumes.contains(file.volume()))) {
-counted = row.owner();
-count++;
-}
-}
-page = reads.copies(page.getLast().owner(), page.getLast().index(), PAGE);
-}
-return count;
-}
+    private static long unreadable(ContainerReads reads, Set<VolumeId> volumes) {
+        long count = 0;
+        String counted = "";
+        List<Copies> page = reads.copies("", -1, PAGE);
+        while (!page.isEmpty()) {
+            for (Copies row : page) {
+                if (!row.isRemote() && !row.owner().equals(counted)
+                        && !new Location.Local(row.replicas()).survivesOn(file -> volumes.contains(file.volume()))) {
+                    counted = row.owner();
+                    count++;
+                }
+            }
+            page = reads.copies(page.getLast().owner(), page.getLast().index(), PAGE);
+        }
+        return count;
+    }
 
-/** Applies every entry in the member's log, since any may have been acknowledged, and begins a new log after them. */
-public void force(GroupMember self, RandomGenerator random) throws IOException {
-long term = LogEntries.durable(raft).term();
-LogPosition end;
-try (GroupFiles files = GroupFiles.open(settings, clock)) {
-GroupApplier applier = new GroupApplier(files, new DirectoryRoom(settings), _ -> false);
-replay(applier, term);
-end = new LogPosition(term, Math.max(applier.applied().index(), newestIndex(files)) + 1);
-GroupTime time = new GroupTime(clock, System::nanoTime, applier::time, files.index().passed());
-// The other site may have changes that this member lacks, at positions that will now be used again.
-List<byte[]> _ = applier.apply(end, files.namespace().site().stream().map(site -> CommandCodec.encode(
-time.operation(new OperationId(HexId.inOrderOfTime(clock.millis(), random)), Origin.APPLIANCE, new NamespaceCommand.PutSite(site.in(SealedSite.Role.RESTORED))).at(files.namespace().level()))).toList());
-files.index().noteTime(applier.time(), time.passed(), end.index());
-files.index().logged().flush();
-files.namespace().logged().flush();
-}
+    /** Applies every entry in the member's log, since any may have been acknowledged, and begins a new log after them. */
+    public void force(GroupMember self, RandomGenerator random) throws IOException {
+        long term = LogEntries.durable(raft).term();
+        LogPosition end;
+        try (GroupFiles files = GroupFiles.open(settings, clock)) {
+            GroupApplier applier = new GroupApplier(files, new DirectoryRoom(settings), _ -> false);
+            replay(applier, term);
+            end = new LogPosition(term, Math.max(applier.applied().index(), newestIndex(files)) + 1);
+            GroupTime time = new GroupTime(clock, System::nanoTime, applier::time, files.index().passed());
+            // The other site may have changes that this member lacks, at positions that will now be used again.
+            List<byte[]> _ = applier.apply(end, files.namespace().site().stream().map(site -> CommandCodec.encode(
+                    time.operation(new OperationId(HexId.inOrderOfTime(clock.millis(), random)), Origin.APPLIANCE,
+                            new NamespaceCommand.PutSite(site.in(SealedSite.Role.RESTORED)))
+                            .at(files.namespace().level())))
+                    .toList());
+            files.index().noteTime(applier.time(), time.passed(), end.index());
+            files.index().logged().flush();
+            files.namespace().logged().flush();
+        }
 
-ReplicatedLog.found(raft, end, self.membership());
-}
+        ReplicatedLog.found(raft, end, self.membership());
+    }
 
-private void replay(GroupApplier applier, long term) throws IOException {
-Map<Long, List<byte[]>> pending = new HashMap<>();
-Runnable apply = () -> {
-pending.forEach((index, operations) -> applier.apply(new LogPosition(term, index), operations));
-pending.clear();
-};
-LogEntries.recover(raft, (operation, index) -> {
-if (!pending.containsKey(index)) {
-apply.run();
-}
-pending.computeIfAbsent(index, _ -> new ArrayList<>()).add(operation);
-});
-apply.run();
-}
+    private void replay(GroupApplier applier, long term) throws IOException {
+        Map<Long, List<byte[]>> pending = new HashMap<>();
+        Runnable apply = () -> {
+            pending.forEach((index, operations) -> applier.apply(new LogPosition(term, index), operations));
+            pending.clear();
+        };
+        LogEntries.recover(raft, (operation, index) -> {
+            if (!pending.containsKey(index)) {
+                apply.run();
+            }
+            pending.computeIfAbsent(index, _ -> new ArrayList<>()).add(operation);
+        });
+        apply.run();
+    }
 
-/** A file that was copied from another member can be ahead of the log, and would skip new entries up to its own. */
-private long newestIndex(GroupFiles files) throws IOException {
-long newest = Math.max(LogEntries.durable(raft).index(), NamespaceFile.appliedIndexOf(files.namespace().logged().path()));
-for (ContainerRef ref : files.containers().refs()) {
-try {
-newest = Math.max(newest, files.containers().use(ref, ContainerFile::appliedIndex));
-} catch (DamagedFileException _) {
-// The survey has reported it, and it takes no more entries.
-}
-}
-return newest;
-}
+    /** A file that was copied from another member can be ahead of the log, and would skip new entries up to its own. */
+    private long newestIndex(GroupFiles files) throws IOException {
+        long newest = Math.max(LogEntries.durable(raft).index(),
+                NamespaceFile.appliedIndexOf(files.namespace().logged().path()));
+        for (ContainerRef ref : files.containers().refs()) {
+            try {
+                newest = Math.max(newest, files.containers().use(ref, ContainerFile::appliedIndex));
+            } catch (DamagedFileException _) {
+                // The survey has reported it, and it takes no more entries.
+            }
+        }
+        return newest;
+    }
 }

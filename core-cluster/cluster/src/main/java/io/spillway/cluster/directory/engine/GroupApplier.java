@@ -1,6 +1,5 @@
 package io.spillway.cluster.directory.engine;
 
-import io.spillway.cluster.api.format.FormatTooNewException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -17,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 
 import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.format.FormatTooNewException;
 import io.spillway.cluster.api.location.Location;
 import io.spillway.cluster.api.location.Location.ChunkReplica;
 import io.spillway.cluster.directory.Command;
@@ -126,18 +126,20 @@ final class GroupApplier implements BatchApplier {
     void fence(RuntimeException cause) {
         fence = cause;
         LOG.error("{}; no more metadata is written until the next start", reason(cause), cause);
-}
+    }
 
-private static String reason(RuntimeException cause) {
-return cause instanceof FormatTooNewException ? String.valueOf(cause.getMessage()) : "the metadata disk has failed";
+    private static String reason(RuntimeException cause) {
+        return cause instanceof FormatTooNewException
+                ? String.valueOf(cause.getMessage())
+                : "the metadata disk has failed";
     }
 
     @Override
-public boolean hasSpareSpace() {
-return room.forBytes();
-}
+    public boolean hasSpareSpace() {
+        return room.forBytes();
+    }
 
-@Override
+    @Override
     public boolean canGoOn() {
         return fence == null && room.forLog();
     }
@@ -163,17 +165,17 @@ return room.forBytes();
     }
 
     /** Brings a replacement for a container's file up to an entry, and returns it closed. */
-interface Repair {
-Path catchUp(long applied) throws IOException;
-}
+    interface Repair {
+        Path catchUp(long applied) throws IOException;
+    }
 
-/** Puts another file in the place of a damaged one. No entry is applied meanwhile, so none is missing in it. */
-void repair(ContainerRef ref, Repair repair) throws IOException {
-applying.lock();
-try {
-files.containers().replace(ref, repair.catchUp(applied.index()));
-files.index().update(applied, Map.of(ref, files.containers().use(ref, ContainerFile::work)));
-held.remove(ref);
+    /** Puts another file in the place of a damaged one. No entry is applied meanwhile, so none is missing in it. */
+    void repair(ContainerRef ref, Repair repair) throws IOException {
+        applying.lock();
+        try {
+            files.containers().replace(ref, repair.catchUp(applied.index()));
+            files.index().update(applied, Map.of(ref, files.containers().use(ref, ContainerFile::work)));
+            held.remove(ref);
         } finally {
             applying.unlock();
         }
@@ -297,8 +299,8 @@ held.remove(ref);
             return result.outcomes();
         } catch (DamagedFileException e) {
             if (!held.containsKey(ref)) {
-LOG.error("bucket {} refuses {} operations: {}", ref, operations.size(), e.getMessage());
-}
+                LOG.error("bucket {} refuses {} operations: {}", ref, operations.size(), e.getMessage());
+            }
             boolean elsewhere = damages.isElsewhere(ref);
             if (replaying || elsewhere) {
                 // What follows must not be applied over the gap.

@@ -1,11 +1,11 @@
 package io.spillway.cluster.directory.engine;
 
-import io.spillway.cluster.api.change.ContainerRef;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
 
+import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.directory.container.ContainerFiles;
 import io.spillway.cluster.directory.group.WorkIndex;
 import io.spillway.cluster.directory.namespace.NamespaceFile;
@@ -33,13 +33,13 @@ record GroupFiles(ContainerFiles containers, WorkIndex index, NamespaceFile name
     }
 
     FileTransfer.Snapshot snapshot(ContainerRef ref) {
-return (copy, wanted) -> containers.use(ref, file -> {
-file.logged().copyTo(copy, wanted);
-return true;
-});
-}
+        return (copy, wanted) -> containers.use(ref, file -> {
+            file.logged().copyTo(copy, wanted);
+            return true;
+        });
+    }
 
-@Override
+    @Override
     public void close() {
         containers.close();
         index.close();

@@ -41,6 +41,7 @@ public record GroupMember(String name, NodeAddress address, NodeCertificates cer
 
     Member membership() {
         NodeAddress log = address.log();
-        return new Member(name, log.host(), log.port(), certificates.keyManager(), certificates.trustManager(), certificates::isRevoked);
+        return new Member(name, log.host(), log.port(), certificates.keyManager(), certificates.trustManager(),
+                certificates::isRevoked);
     }
 }

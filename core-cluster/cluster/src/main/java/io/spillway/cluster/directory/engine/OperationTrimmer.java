@@ -1,15 +1,16 @@
 package io.spillway.cluster.directory.engine;
 
 import java.time.Instant;
-import org.slf4j.Logger;
-import java.util.Optional;
-import io.spillway.cluster.directory.ContainerCommand;
 import java.util.List;
-import io.spillway.cluster.api.format.FormatLevel;
-import io.spillway.cluster.directory.Outcome;
-import org.slf4j.LoggerFactory;
+import java.util.Optional;
+
 import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.directory.ContainerCommand;
+import io.spillway.cluster.directory.Outcome;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 /** Removes expired operation outcomes from idle containers. Busy ones remove theirs with each write. */
 final class OperationTrimmer {
     private static final Logger LOG = LoggerFactory.getLogger(OperationTrimmer.class);

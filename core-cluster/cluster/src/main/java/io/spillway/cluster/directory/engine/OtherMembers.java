@@ -1,7 +1,7 @@
 package io.spillway.cluster.directory.engine;
 
-import java.net.ConnectException;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -98,19 +98,20 @@ final class OtherMembers implements AutoCloseable {
     }
 
     /** Prefers the leader's refusal to a failed transfer, and that to a member that is down, busy or not the leader. */
-static IOException moreTelling(IOException earlier, IOException later) {
-return weight(later) >= weight(earlier) ? later : earlier;
-}
+    static IOException moreTelling(IOException earlier, IOException later) {
+        return weight(later) >= weight(earlier) ? later : earlier;
+    }
 
-private static int weight(IOException failure) {
-return switch (failure) {
-case RefusedCall refused -> refused.status() == RefusedCall.CONFLICT || refused.status() == RefusedCall.BUSY ? 1 : 3;
-case ConnectException _ -> 0;
-default -> 2;
-};
-}
+    private static int weight(IOException failure) {
+        return switch (failure) {
+            case RefusedCall refused ->
+                refused.status() == RefusedCall.CONFLICT || refused.status() == RefusedCall.BUSY ? 1 : 3;
+            case ConnectException _ -> 0;
+            default -> 2;
+        };
+    }
 
-/** Whether the others have taken this one out, or had another one take its place. */
+    /** Whether the others have taken this one out, or had another one take its place. */
     boolean isRemoved(ReplicatedLog log) {
         try (NodeClient.Answer answer = askLeader(log.peers().stream().map(GroupMember::addressOf).toList(),
                 DirectoryService.MEMBER + "?name=" + self.name(), MARGIN)) {

@@ -150,11 +150,11 @@ public final class WorkIndex implements AutoCloseable {
     }
 
     /** All containers that should have a file, in order. */
-public List<ContainerRef> made() {
-return refs("dropped = 0", Optional.empty(), Integer.MAX_VALUE);
-}
+    public List<ContainerRef> made() {
+        return refs("dropped = 0", Optional.empty(), Integer.MAX_VALUE);
+    }
 
-public List<ContainerRef> withOpenIntents(Optional<ContainerRef> after, int limit) {
+    public List<ContainerRef> withOpenIntents(Optional<ContainerRef> after, int limit) {
         return refs("open_intents > 0", after, limit);
     }
 

@@ -94,7 +94,7 @@ public final class NamespaceFile implements AutoCloseable {
     /** Writes a consistent copy, synced, to a path where nothing is. Writers and readers go on. */
     public void copyTo(Path copy) {
         file.copyTo(copy, () -> true);
-Database.sync(copy);
+        Database.sync(copy);
         Database.syncFolderOf(copy);
     }
 

@@ -20,8 +20,8 @@ public interface BatchApplier {
         return false;
     }
 
-/** Whether the disk has space for entries that only other members need. */
-default boolean hasSpareSpace() {
-return true;
-}
+    /** Whether the disk has space for entries that only other members need. */
+    default boolean hasSpareSpace() {
+        return true;
+    }
 }

@@ -32,7 +32,7 @@ public final class LogEntries {
      */
     public static long recover(Path log, ObjLongConsumer<byte[]> operations) throws IOException {
         LogPosition durable = durable(log);
-new LogFolder(log).finish();
+        new LogFolder(log).finish();
         Path folder = new LogFolder(log).current();
         LogTail.mend(folder, LARGEST_ENTRY, durable, log.resolve(LogTail.GIVE_UP));
         long next = durable.index() + 1;
@@ -60,11 +60,11 @@ new LogFolder(log).finish();
     }
 
     /** Up to where the directory's files hold everything. */
-public static LogPosition durable(Path log) throws IOException {
-return new DurablePosition(log).load().orElse(LogPosition.START);
-}
+    public static LogPosition durable(Path log) throws IOException {
+        return new DurablePosition(log).load().orElse(LogPosition.START);
+    }
 
-private static List<LogSegmentPath> segments(Path folder) throws IOException {
+    private static List<LogSegmentPath> segments(Path folder) throws IOException {
         if (!Files.isDirectory(folder)) {
             return List.of();
         }

@@ -67,17 +67,17 @@ final class LogFolder {
     }
 
     /** Makes a change of members durable before its entry is purged. Ratis only logs a failed write, and syncs no folder. */
-void syncMembers(LogEntryProto change) throws IOException {
-Path file = current().resolve(MEMBERS);
-if (!Files.exists(file) || LogEntryProto.parseFrom(Files.readAllBytes(file)).getIndex() < change.getIndex()) {
-Path next = Files.write(current().resolve(MEMBERS + ".new"), change.toByteArray());
-Folder.sync(next);
-Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
-}
-Folder.sync(current());
-}
+    void syncMembers(LogEntryProto change) throws IOException {
+        Path file = current().resolve(MEMBERS);
+        if (!Files.exists(file) || LogEntryProto.parseFrom(Files.readAllBytes(file)).getIndex() < change.getIndex()) {
+            Path next = Files.write(current().resolve(MEMBERS + ".new"), change.toByteArray());
+            Folder.sync(next);
+            Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
+        }
+        Folder.sync(current());
+    }
 
-/** Whether it holds what it should: its segments, or nothing yet. */
+    /** Whether it holds what it should: its segments, or nothing yet. */
     boolean isWhole() throws IOException {
         return isBegun() && (hasSegments() || Files.exists(folder.resolve(BEHIND_FILES)));
     }

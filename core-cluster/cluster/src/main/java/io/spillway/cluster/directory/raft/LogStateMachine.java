@@ -1,7 +1,5 @@
 package io.spillway.cluster.directory.raft;
 
-import java.util.concurrent.atomic.AtomicReference;
-import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.DirectoryStream;
@@ -11,9 +9,11 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 
 import io.spillway.cluster.directory.sqlite.VolumeExhaustedException;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftGroupId;
@@ -42,8 +42,8 @@ final class LogStateMachine extends BaseStateMachine {
     private final CompletableFuture<Void> ready = new CompletableFuture<>();
     private final Object publishing = new Object();
 
-/** The last change of members that was applied, until it is known to be on disk. */
-private final AtomicReference<@Nullable LogEntryProto> unsyncedMembers = new AtomicReference<>();
+    /** The last change of members that was applied, until it is known to be on disk. */
+    private final AtomicReference<@Nullable LogEntryProto> unsyncedMembers = new AtomicReference<>();
     private volatile @Nullable LogPosition durable;
     /** What Ratis was last told; it asks for a new snapshot only when this lies behind what has been applied. */
     private volatile @Nullable LogPosition published;
@@ -110,11 +110,11 @@ private final AtomicReference<@Nullable LogEntryProto> unsyncedMembers = new Ato
         synchronized (publishing) {
             if (reached.compareTo(durable()) > 0) {
                 LogEntryProto members = unsyncedMembers.get();
-if (members != null) {
-folder.syncMembers(members);
-unsyncedMembers.compareAndSet(members, null);
-}
-durableFile.store(reached);
+                if (members != null) {
+                    folder.syncMembers(members);
+                    unsyncedMembers.compareAndSet(members, null);
+                }
+                durableFile.store(reached);
                 durable = reached;
             }
         }
@@ -221,11 +221,12 @@ durableFile.store(reached);
     }
 
     @Override
-public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto members) {
-unsyncedMembers.set(LogEntryProto.newBuilder().setTerm(term).setIndex(index).setConfigurationEntry(members).build());
-}
+    public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto members) {
+        unsyncedMembers
+                .set(LogEntryProto.newBuilder().setTerm(term).setIndex(index).setConfigurationEntry(members).build());
+    }
 
-@Override
+    @Override
     public void notifyLeaderReady() {
         leads = true;
         ready.complete(null);

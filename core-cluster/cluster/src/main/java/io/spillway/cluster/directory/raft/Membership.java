@@ -31,7 +31,8 @@ public sealed interface Membership {
      * @param trusted knows the others
      * @param revoked tells the connections of removed nodes
      */
-    record Member(String name, String host, int port, X509ExtendedKeyManager own, X509ExtendedTrustManager trusted, Predicate<SSLSession> revoked)
+    record Member(String name, String host, int port, X509ExtendedKeyManager own, X509ExtendedTrustManager trusted,
+            Predicate<SSLSession> revoked)
             implements
                 Membership {
         @Override

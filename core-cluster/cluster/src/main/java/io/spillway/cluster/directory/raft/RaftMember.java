@@ -1,6 +1,5 @@
 package io.spillway.cluster.directory.raft;
 
-import org.apache.ratis.util.LifeCycle;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -24,6 +23,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,13 +39,13 @@ final class RaftMember implements AutoCloseable {
 
     private final Membership membership;
     private final LogFolder folder;
-    
+
     private final RaftServer server;
     private final LogStateMachine machine;
 
     private RaftMember(Membership membership, LogFolder folder, RaftServer server,
             LogStateMachine machine) {
-        
+
         this.membership = membership;
         this.folder = folder;
         this.server = server;
@@ -82,7 +82,7 @@ final class RaftMember implements AutoCloseable {
                 .setParameters(parameters(membership, folder))
                 .setOption(folder.isBegun() ? RaftStorage.StartupOption.RECOVER : RaftStorage.StartupOption.FORMAT)
                 .build();
-        RaftMember member = new RaftMember(membership, folder,  server, machine);
+        RaftMember member = new RaftMember(membership, folder, server, machine);
         try {
             server.start();
             if (membership instanceof Membership.Alone) {
@@ -167,7 +167,8 @@ final class RaftMember implements AutoCloseable {
             QUIET.setLevel(Level.WARNING);
             GrpcConfigKeys.TLS.setConf(parameters, new GrpcTlsConfig(member.own(), member.trusted(), true));
             GrpcConfigKeys.Server.setServicesCustomizer(parameters,
-                    (builder, _) -> builder.intercept(new VoteSync(folder.current())).intercept(new RevocationCheck(member.revoked())));
+                    (builder, _) -> builder.intercept(new VoteSync(folder.current()))
+                            .intercept(new RevocationCheck(member.revoked())));
         }
         return parameters;
     }
@@ -230,18 +231,19 @@ final class RaftMember implements AutoCloseable {
     }
 
     /**
- * Whether the group has admitted this member, and Ratis has not activated it. That lasts if the leader's appender was
- * restarted during the join: the new one marks every request as initializing. Opening the log again ends it.
- */
-boolean awaitsActivation() {
-try {
-return division().getInfo().getLifeCycleState() == LifeCycle.State.STARTING && folder.members().stream().anyMatch(peer -> peer.name().equals(id().toString()));
-} catch (IOException _) {
-return false;
-}
-}
+    * Whether the group has admitted this member, and Ratis has not activated it. That lasts if the leader's appender was
+    * restarted during the join: the new one marks every request as initializing. Opening the log again ends it.
+    */
+    boolean awaitsActivation() {
+        try {
+            return division().getInfo().getLifeCycleState() == LifeCycle.State.STARTING
+                    && folder.members().stream().anyMatch(peer -> peer.name().equals(id().toString()));
+        } catch (IOException _) {
+            return false;
+        }
+    }
 
-/** Whether it writes entries now. */
+    /** Whether it writes entries now. */
     boolean leads() {
         try {
             return machine.leads() && division().getInfo().isLeader();
@@ -281,12 +283,12 @@ return false;
     }
 
     /** The size of the log on disk. */
-long bytes() throws IOException {
+    long bytes() throws IOException {
         long sum = 0;
         try (DirectoryStream<Path> segments = Files.newDirectoryStream(folder.current(), "log_*")) {
             for (Path segment : segments) {
                 // Zero for a segment that Ratis has just renamed or purged.
-sum += segment.toFile().length();
+                sum += segment.toFile().length();
             }
         }
         return sum;

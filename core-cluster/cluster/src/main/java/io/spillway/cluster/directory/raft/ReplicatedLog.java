@@ -1,8 +1,5 @@
 package io.spillway.cluster.directory.raft;
 
-import org.apache.ratis.proto.RaftProtos.LogEntryProto;
-import org.apache.ratis.server.raftlog.RaftLog;
-import java.util.function.BiConsumer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,8 +14,10 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientReply;
@@ -28,6 +27,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.protocol.SnapshotManagementRequest;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.RaftLogBase;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
@@ -60,10 +60,10 @@ public final class ReplicatedLog implements AutoCloseable {
     private static final Duration WAKE_PAUSE = Duration.ofMillis(5);
 
     /** Ratis keeps about 150 bytes of heap for each entry; the log may take a quarter of the heap. */
-private static final long MOST_ENTRIES = Runtime.getRuntime().maxMemory() / 4 / 150;
+    private static final long MOST_ENTRIES = Runtime.getRuntime().maxMemory() / 4 / 150;
 
-private final Path directory;
-private final LogRetention retention;
+    private final Path directory;
+    private final LogRetention retention;
     private final ReplicatedLogSettings settings;
     private final BatchApplier applier;
     private final ClientId client = ClientId.randomId();
@@ -80,7 +80,7 @@ private final LogRetention retention;
             Runnable fallenBehind) throws IOException {
         this.directory = directory;
         this.settings = settings;
-this.retention = new LogRetention(settings, System::nanoTime);
+        this.retention = new LogRetention(settings, System::nanoTime);
         this.applier = applier;
         this.membership = membership;
         this.fallenBehind = fallenBehind;
@@ -122,7 +122,7 @@ this.retention = new LogRetention(settings, System::nanoTime);
      */
     public static void found(Path directory, LogPosition durable, Membership.Member only) throws IOException {
         new DurablePosition(directory).store(durable);
-new LogFolder(directory).beginBehind(durable, Optional.of(only.peer()));
+        new LogFolder(directory).beginBehind(durable, Optional.of(only.peer()));
     }
 
     /** Whether the log in this directory belongs to one node without others. */
@@ -153,15 +153,17 @@ new LogFolder(directory).beginBehind(durable, Optional.of(only.peer()));
 
     /** Alone, the next proposal opens a log that has stopped. Here nobody may propose, and the others must not wait for this member. */
     private void watch() {
-boolean wasInactive = false;
+        boolean wasInactive = false;
         while (true) {
             try {
                 Thread.sleep(WATCH_EVERY);
                 RaftMember last = member;
                 boolean inactive = last.awaitsActivation();
-Throwable fault = inactive && wasInactive ? new IllegalStateException("the leader has not activated this member") : last.stopped();
-wasInactive = inactive;
-synchronized (this) {
+                Throwable fault = inactive && wasInactive
+                        ? new IllegalStateException("the leader has not activated this member")
+                        : last.stopped();
+                wasInactive = inactive;
+                synchronized (this) {
                     if (closed) {
                         return;
                     }
@@ -207,7 +209,8 @@ synchronized (this) {
     public synchronized void durableUpTo(LogPosition position) throws IOException {
         RaftMember running = member;
         running.machine().publishDurable(position);
-        running.machine().keepBehind(retention.purgeable(running.machine().durable().index(), peers(), running.bytes(), mayGrow()));
+        running.machine().keepBehind(
+                retention.purgeable(running.machine().durable().index(), peers(), running.bytes(), mayGrow()));
         RaftClientReply reply = running.server()
                 .snapshotManagement(SnapshotManagementRequest.newCreate(client, running.id(), LogFolder.GROUP,
                         calls.incrementAndGet(), PURGE_LIMIT.toMillis(), 1));
@@ -217,27 +220,28 @@ synchronized (this) {
     }
 
     /** Whether disk and heap allow the log to be kept for another member. */
-public boolean mayGrow() throws IOException {
-RaftLog log = member.division().getRaftLog();
-return applier.hasSpareSpace() && appliedIndex() - log.getStartIndex() < MOST_ENTRIES;
-}
+    public boolean mayGrow() throws IOException {
+        RaftLog log = member.division().getRaftLog();
+        return applier.hasSpareSpace() && appliedIndex() - log.getStartIndex() < MOST_ENTRIES;
+    }
 
-/**
- * Reads an applied entry again; one without operations is skipped.
- *
- * @throws IOException if it has been purged
- */
-public void read(long index, BiConsumer<LogPosition, List<byte[]>> operations) throws IOException {
-LogEntryProto entry = member.division().getRaftLog().get(index);
-if (entry == null) {
-throw new IOException("the Raft log no longer has entry " + index);
-}
-if (entry.hasStateMachineLogEntry()) {
-operations.accept(new LogPosition(entry.getTerm(), index), Frame.split(entry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer()));
-}
-}
+    /**
+     * Reads an applied entry again; one without operations is skipped.
+     *
+     * @throws IOException if it has been purged
+     */
+    public void read(long index, BiConsumer<LogPosition, List<byte[]>> operations) throws IOException {
+        LogEntryProto entry = member.division().getRaftLog().get(index);
+        if (entry == null) {
+            throw new IOException("the Raft log no longer has entry " + index);
+        }
+        if (entry.hasStateMachineLogEntry()) {
+            operations.accept(new LogPosition(entry.getTerm(), index),
+                    Frame.split(entry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer()));
+        }
+    }
 
-/** Where the last start began to replay, or what {@link #durableUpTo} was told since. */
+    /** Where the last start began to replay, or what {@link #durableUpTo} was told since. */
     public LogPosition durable() {
         return member.machine().durable();
     }
@@ -445,9 +449,11 @@ operations.accept(new LogPosition(entry.getTerm(), index), Frame.split(entry.get
      * @throws IOException if the members are not the expected ones, the group has not agreed, or a new member has not caught up
      */
     public void change(List<Peer> expected, List<Peer> members) throws IOException {
-RaftMember leading = member;
-var change = SetConfigurationRequest.Arguments.newBuilder().setMode(SetConfigurationRequest.Mode.COMPARE_AND_SET)
-.setServersInCurrentConf(raftPeers(expected)).setListenersInCurrentConf(List.of()).setServersInNewConf(raftPeers(members)).build();
+        RaftMember leading = member;
+        var change = SetConfigurationRequest.Arguments.newBuilder()
+                .setMode(SetConfigurationRequest.Mode.COMPARE_AND_SET)
+                .setServersInCurrentConf(raftPeers(expected)).setListenersInCurrentConf(List.of())
+                .setServersInNewConf(raftPeers(members)).build();
         try {
             RaftClientReply reply = leading.server()
                     .setConfigurationAsync(new SetConfigurationRequest(client, leading.id(), LogFolder.GROUP,
@@ -465,10 +471,11 @@ var change = SetConfigurationRequest.Arguments.newBuilder().setMode(SetConfigura
     }
 
     private static List<RaftPeer> raftPeers(List<Peer> members) {
-return members.stream().map(peer -> RaftPeer.newBuilder().setId(peer.name()).setAddress(peer.address()).build()).toList();
-}
+        return members.stream().map(peer -> RaftPeer.newBuilder().setId(peer.name()).setAddress(peer.address()).build())
+                .toList();
+    }
 
-/** Has another member lead that suits, if one can; called when this one had better not. */
+    /** Has another member lead that suits, if one can; called when this one had better not. */
     public void handOver(Predicate<Peer> suits) {
         RaftMember leading = member;
         if (membership instanceof Membership.Alone || !leading.leads()) {

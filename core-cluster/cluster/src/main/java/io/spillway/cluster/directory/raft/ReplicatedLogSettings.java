@@ -18,7 +18,8 @@ import java.time.Duration;
 public record ReplicatedLogSettings(int maxEntryBytes, int maxBatch, int maxWaiting, int segmentBytes,
         long keptForOthers, Duration keptFor, Duration retryFor) {
     /** For machines with little memory: off-heap buffers of Ratis follow the entry's limit. */
-    public static final ReplicatedLogSettings SMALL = new ReplicatedLogSettings(256 << 10, 512, 2048, 1 << 20, 64 << 20, Duration.ofMinutes(10),
+    public static final ReplicatedLogSettings SMALL = new ReplicatedLogSettings(256 << 10, 512, 2048, 1 << 20, 64 << 20,
+            Duration.ofMinutes(10),
             Duration.ofSeconds(10));
     public static final ReplicatedLogSettings NORMAL = new ReplicatedLogSettings(1 << 20, 1024, 8192, 4 << 20,
             256 << 20, Duration.ofMinutes(10),

@@ -1,10 +1,10 @@
 package io.spillway.cluster.directory.rebuild;
 
-import java.nio.file.StandardCopyOption;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.Properties;
@@ -45,10 +45,10 @@ public record RestoredMark(Instant at, Set<VolumeId> lost) {
             return Optional.empty();
         }
         return Optional.of(parse(Files.readString(file), file.toString()));
-}
+    }
 
-static RestoredMark parse(String text, String file) throws IOException {
-Properties fields = new Properties();
+    static RestoredMark parse(String text, String file) throws IOException {
+        Properties fields = new Properties();
         fields.load(new StringReader(text));
         if (!FORMAT.equals(fields.getProperty("format"))) {
             throw new IOException(file + " has format " + fields.getProperty("format") + "; this release knows "
@@ -66,14 +66,14 @@ Properties fields = new Properties();
     public void write(Path directory) throws IOException {
         Path file = directory.resolve(NAME + ".new");
         Files.writeString(file, text());
-Database.sync(file);
-Files.move(file, directory.resolve(NAME), StandardCopyOption.ATOMIC_MOVE);
-Database.sync(directory);
-}
+        Database.sync(file);
+        Files.move(file, directory.resolve(NAME), StandardCopyOption.ATOMIC_MOVE);
+        Database.sync(directory);
+    }
 
-String text() {
-return "format=" + FORMAT + "\nat=" + at + "\nlost="
-+ lost.stream().map(VolumeId::toString).sorted().collect(Collectors.joining(",")) + "\n";
+    String text() {
+        return "format=" + FORMAT + "\nat=" + at + "\nlost="
+                + lost.stream().map(VolumeId::toString).sorted().collect(Collectors.joining(",")) + "\n";
     }
 
     /** Where a directory is made until it is whole. */

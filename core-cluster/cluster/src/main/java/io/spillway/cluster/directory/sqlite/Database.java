@@ -1,7 +1,5 @@
 package io.spillway.cluster.directory.sqlite;
 
-import java.util.function.BooleanSupplier;
-import org.sqlite.ProgressHandler;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -19,10 +17,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 import io.spillway.cluster.api.format.FormatTooNewException;
 import org.jspecify.annotations.Nullable;
+import org.sqlite.ProgressHandler;
 import org.sqlite.SQLiteConfig;
 import org.sqlite.SQLiteConnection;
 import org.sqlite.SQLiteOpenMode;
@@ -40,10 +40,10 @@ public final class Database implements AutoCloseable {
     /** A writer of the same file holds its lock for one transaction; readers of WAL do not wait at all. */
     private static final int BUSY_MILLIS = 10_000;
     /** The flusher checkpoints long before 32 MiB. No checkpoint passes an open reader: see {@link LoggedFile#scan}. */
-static final int AUTOCHECKPOINT_PAGES = 8192;
+    static final int AUTOCHECKPOINT_PAGES = 8192;
 
-/** Instructions of SQLite's virtual machine: some milliseconds. */
-private static final int STEPS_BETWEEN_CHECKS = 20_000;
+    /** Instructions of SQLite's virtual machine: some milliseconds. */
+    private static final int STEPS_BETWEEN_CHECKS = 20_000;
 
     /**
      * What a write-ahead log that has begun anew keeps of its length: about what a busy file writes between two flushes,
@@ -173,20 +173,20 @@ private static final int STEPS_BETWEEN_CHECKS = 20_000;
     }
 
     /** Aborts statements, as a full disk would, once the condition is false. */
-void runWhile(BooleanSupplier condition) {
-try {
-ProgressHandler.setHandler(connection, STEPS_BETWEEN_CHECKS, new ProgressHandler() {
-@Override
-protected int progress() {
-return condition.getAsBoolean() ? 0 : 1;
-}
-});
-} catch (SQLException e) {
-throw SqliteErrors.sorted(file, e);
-}
-}
+    void runWhile(BooleanSupplier condition) {
+        try {
+            ProgressHandler.setHandler(connection, STEPS_BETWEEN_CHECKS, new ProgressHandler() {
+                @Override
+                protected int progress() {
+                    return condition.getAsBoolean() ? 0 : 1;
+                }
+            });
+        } catch (SQLException e) {
+            throw SqliteErrors.sorted(file, e);
+        }
+    }
 
-public Path file() {
+    public Path file() {
         return file;
     }
 

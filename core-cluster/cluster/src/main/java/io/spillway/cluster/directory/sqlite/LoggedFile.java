@@ -1,6 +1,5 @@
 package io.spillway.cluster.directory.sqlite;
 
-import java.util.function.BooleanSupplier;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,6 +9,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 import org.jspecify.annotations.Nullable;
@@ -47,8 +47,8 @@ public final class LoggedFile implements AutoCloseable {
     private boolean folderSynced;
     private volatile boolean shrinking;
 
-/** Guarded by the writer's lock. */
-private int scans;
+    /** Guarded by the writer's lock. */
+    private int scans;
     /** A sync that failed once is not tried again: a second one may succeed although pages are lost. */
     private @Nullable VolumeFailedException failure;
 
@@ -161,8 +161,8 @@ private int scans;
             positions.unlock();
         }
         if (write(database -> scans == 0 && checkpoint(database, "NOOP") >= CHECKPOINT_PAGES)) {
-checkpoint();
-}
+            checkpoint();
+        }
     }
 
     /**
@@ -222,59 +222,59 @@ checkpoint();
     }
 
     /** Most of it beside the writer, the rest while the writer waits, so that the next commit starts at the front. */
-private void checkpoint() {
-try (Database beside = Database.open(path, format)) {
-long left = checkpoint(beside, "PASSIVE");
-if (left < Database.AUTOCHECKPOINT_PAGES) {
-long _ = write(database -> checkpoint(database, "PASSIVE"));
-}
-} catch (VolumeExhaustedException _) {
-// The log stays, which is as good as the file, and is moved when there is room.
-}
-}
+    private void checkpoint() {
+        try (Database beside = Database.open(path, format)) {
+            long left = checkpoint(beside, "PASSIVE");
+            if (left < Database.AUTOCHECKPOINT_PAGES) {
+                long _ = write(database -> checkpoint(database, "PASSIVE"));
+            }
+        } catch (VolumeExhaustedException _) {
+            // The log stays, which is as good as the file, and is moved when there is room.
+        }
+    }
 
-/** Returns the pages that are still only in the WAL. PASSIVE waits for nobody, and NOOP only counts. */
-private static long checkpoint(Database database, String mode) {
-return database.one("PRAGMA wal_checkpoint(" + mode + ")", row -> row.number(2) - row.number(3)).orElse(0L);
-}
+    /** Returns the pages that are still only in the WAL. PASSIVE waits for nobody, and NOOP only counts. */
+    private static long checkpoint(Database database, String mode) {
+        return database.one("PRAGMA wal_checkpoint(" + mode + ")", row -> row.number(2) - row.number(3)).orElse(0L);
+    }
 
-/**
- * Runs a read of the whole file on a connection of its own. The WAL grows meanwhile, because no checkpoint passes a
- * reader. The calling thread checkpoints that backlog afterwards, so that the writer does not.
- *
- * @param proceed asked every few milliseconds
- * @throws VolumeExhaustedException if {@code proceed} says no, or the WAL has grown by more than the disk has left
- */
-public <T> T scan(BooleanSupplier proceed, Function<Database, T> work) {
-File wal = Database.walOf(path).toFile();
-long before = wal.length();
-countScans(1);
-try (Database beside = Database.open(path, format)) {
-beside.runWhile(() -> wal.length() - before <= wal.getUsableSpace() && proceed.getAsBoolean());
-return work.apply(beside);
-} finally {
-try {
-if (write(database -> checkpoint(database, "NOOP")) >= CHECKPOINT_PAGES) {
-checkpoint();
-}
-} finally {
-countScans(-1);
-}
-}
-}
+    /**
+     * Runs a read of the whole file on a connection of its own. The WAL grows meanwhile, because no checkpoint passes a
+     * reader. The calling thread checkpoints that backlog afterwards, so that the writer does not.
+     *
+     * @param proceed asked every few milliseconds
+     * @throws VolumeExhaustedException if {@code proceed} says no, or the WAL has grown by more than the disk has left
+     */
+    public <T> T scan(BooleanSupplier proceed, Function<Database, T> work) {
+        File wal = Database.walOf(path).toFile();
+        long before = wal.length();
+        countScans(1);
+        try (Database beside = Database.open(path, format)) {
+            beside.runWhile(() -> wal.length() - before <= wal.getUsableSpace() && proceed.getAsBoolean());
+            return work.apply(beside);
+        } finally {
+            try {
+                if (write(database -> checkpoint(database, "NOOP")) >= CHECKPOINT_PAGES) {
+                    checkpoint();
+                }
+            } finally {
+                countScans(-1);
+            }
+        }
+    }
 
-private void countScans(int change) {
-boolean _ = write(database -> {
-scans += change;
-database.execute("PRAGMA wal_autocheckpoint=" + (scans > 0 ? 0 : Database.AUTOCHECKPOINT_PAGES));
-return true;
-});
-}
+    private void countScans(int change) {
+        boolean _ = write(database -> {
+            scans += change;
+            database.execute("PRAGMA wal_autocheckpoint=" + (scans > 0 ? 0 : Database.AUTOCHECKPOINT_PAGES));
+            return true;
+        });
+    }
 
-/** Writes a consistent copy, not synced, to a new or empty file. It is a {@link #scan}. */
-public void copyTo(Path copy, BooleanSupplier proceed) {
-int _ = scan(proceed, beside -> beside.update("VACUUM INTO ?", copy.toString()));
-}
+    /** Writes a consistent copy, not synced, to a new or empty file. It is a {@link #scan}. */
+    public void copyTo(Path copy, BooleanSupplier proceed) {
+        int _ = scan(proceed, beside -> beside.update("VACUUM INTO ?", copy.toString()));
+    }
 
     /** Counts a user, so that the file is not closed under it. */
     public void use() {

@@ -207,7 +207,8 @@ class ContainerCreationTest {
     void aProposalThatTheLogNeverTookIsRefusedAndNotUnknown() throws Exception {
         directory.close();
         DirectorySettings settings = DirectorySettings.in(folder);
-        ReplicatedLogSettings one = new ReplicatedLogSettings(8192, 1, 1, 1 << 20, 0, Duration.ZERO, Duration.ofSeconds(10));
+        ReplicatedLogSettings one = new ReplicatedLogSettings(8192, 1, 1, 1 << 20, 0, Duration.ZERO,
+                Duration.ofSeconds(10));
         directory = DirectoryEngine.open(new DirectorySettings(folder, settings.openFiles(), one,
                 settings.flushEvery(), settings.graces(), settings.site(), settings.accountLimits(),
                 settings.reserve()), Clock.systemUTC(), random);

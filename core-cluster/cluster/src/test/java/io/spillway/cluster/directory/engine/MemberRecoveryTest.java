@@ -1,228 +1,233 @@
 package io.spillway.cluster.directory.engine;
 
-import io.spillway.cluster.directory.raft.ReplicatedLog.Peer;
-import java.util.Set;
-import org.junit.jupiter.api.io.TempDir;
-import java.util.Random;
-import io.spillway.cluster.directory.container.ContainerFiles;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.Timeout;
-import io.spillway.cluster.api.name.ObjectKey;
-import java.nio.file.Path;
-import io.spillway.cluster.api.change.ContainerRef;
-import org.junit.jupiter.api.BeforeEach;
-import java.util.Optional;
-import org.junit.jupiter.api.Test;
-import java.util.List;
-import static org.assertj.core.api.Assertions.assertThat;
-import java.util.Comparator;
-import java.util.stream.IntStream;
-import java.nio.file.StandardCopyOption;
-import java.util.concurrent.Future;
-import java.util.concurrent.Executors;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.util.concurrent.ExecutorService;
-import io.spillway.cluster.api.view.DirectoryRows;
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.api.AfterEach;
-import java.time.Clock;
-import io.spillway.cluster.link.RefusedCall;
-import io.spillway.cluster.api.name.AccountName;
-import java.util.concurrent.CompletableFuture;
-import java.nio.file.Files;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Clock;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
-import io.spillway.cluster.directory.sqlite.DamagedFileException;
-import io.spillway.cluster.directory.raft.ReplicatedLog;
+import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.view.DirectoryRows;
 import io.spillway.cluster.directory.Outcome;
+import io.spillway.cluster.directory.container.ContainerFiles;
 import io.spillway.cluster.directory.engine.NodesTogether.Node;
+import io.spillway.cluster.directory.raft.ReplicatedLog;
+import io.spillway.cluster.directory.raft.ReplicatedLog.Peer;
+import io.spillway.cluster.directory.sqlite.DamagedFileException;
+import io.spillway.cluster.link.RefusedCall;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Copies of the directory between real members, and what remains when members are lost. */
 @Timeout(300)
 class MemberRecoveryTest {
-@TempDir
-Path folder;
+    @TempDir
+    Path folder;
 
-private final Writes writes = new Writes(new Random(1));
-private NodesTogether nodes;
-private Node a;
+    private final Writes writes = new Writes(new Random(1));
+    private NodesTogether nodes;
+    private Node a;
 
-@BeforeEach
-void found() throws Exception {
-nodes = new NodesTogether(folder, 0);
-a = nodes.found("a");
-nodes.found(a);
-nodes.leader();
-}
+    @BeforeEach
+    void found() throws Exception {
+        nodes = new NodesTogether(folder, 0);
+        a = nodes.found("a");
+        nodes.found(a);
+        nodes.leader();
+    }
 
-@AfterEach
-void close() throws IOException {
-nodes.close();
-}
+    @AfterEach
+    void close() throws IOException {
+        nodes.close();
+    }
 
-private List<ContainerRef> buckets(int count) {
-return IntStream.range(0, count).mapToObj(i -> ((Outcome.Created) a.engine().createContainer(AccountName.DEFAULT, new ContainerName("bucket-" + i), Optional.empty())).container().ref())
-.sorted(Comparator.comparing(ContainerRef::value)).toList();
-}
+    private List<ContainerRef> buckets(int count) {
+        return IntStream.range(0, count)
+                .mapToObj(i -> ((Outcome.Created) a.engine().createContainer(AccountName.DEFAULT,
+                        new ContainerName("bucket-" + i), Optional.empty())).container().ref())
+                .sorted(Comparator.comparing(ContainerRef::value)).toList();
+    }
 
-private void put(Node node, ContainerRef bucket, String key) {
-assertThat(node.engine().propose(writes.inline(bucket, key, 4000))).isInstanceOf(Outcome.Written.class);
-}
+    private void put(Node node, ContainerRef bucket, String key) {
+        assertThat(node.engine().propose(writes.inline(bucket, key, 4000))).isInstanceOf(Outcome.Written.class);
+    }
 
-private void assertEqual(Node other) throws Exception {
-a.engine().awaitOthers();
-other.engine().awaitOthers();
-assertThat(DirectoryRows.of(other.path())).isEqualTo(DirectoryRows.of(a.path()));
-}
+    private void assertEqual(Node other) throws Exception {
+        a.engine().awaitOthers();
+        other.engine().awaitOthers();
+        assertThat(DirectoryRows.of(other.path())).isEqualTo(DirectoryRows.of(a.path()));
+    }
 
-private static Path file(Path directory, ContainerRef bucket) {
-return ContainerFiles.pathOf(directory.resolve("containers"), bucket);
-}
+    private static Path file(Path directory, ContainerRef bucket) {
+        return ContainerFiles.pathOf(directory.resolve("containers"), bucket);
+    }
 
-@Test
-@Tag("faults")
-void twoNodesJoinAtOnceUnderLoad() throws Exception {
-List<ContainerRef> buckets = buckets(20);
-List<Node> joining = List.of(nodes.new Node("b"), nodes.new Node("c"));
-try (ExecutorService threads = Executors.newCachedThreadPool()) {
-List<Future<Node>> joins = joining.stream().map(node -> threads.submit(() -> {
-node.join(node.member().name(), "");
-return node;
-})).toList();
-for (int i = 0; !joins.stream().allMatch(Future::isDone); i++) {
-put(a, buckets.get(i % buckets.size()), "key-" + i);
-}
-for (Future<Node> join : joins) {
-assertEqual(join.get());
-}
-}
-assertThat(a.engine().members()).hasSize(3);
-}
+    @Test
+    @Tag("faults")
+    void twoNodesJoinAtOnceUnderLoad() throws Exception {
+        List<ContainerRef> buckets = buckets(20);
+        List<Node> joining = List.of(nodes.new Node("b"), nodes.new Node("c"));
+        try (ExecutorService threads = Executors.newCachedThreadPool()) {
+            List<Future<Node>> joins = joining.stream().map(node -> threads.submit(() -> {
+                node.join(node.member().name(), "");
+                return node;
+            })).toList();
+            for (int i = 0; !joins.stream().allMatch(Future::isDone); i++) {
+                put(a, buckets.get(i % buckets.size()), "key-" + i);
+            }
+            for (Future<Node> join : joins) {
+                assertEqual(join.get());
+            }
+        }
+        assertThat(a.engine().members()).hasSize(3);
+    }
 
-@ParameterizedTest
-@ValueSource(booleans = {true, false})
-void anInterruptedCopyKeepsItsCompleteFiles(boolean leaseHolds) throws Exception {
-List<ContainerRef> buckets = buckets(3);
-Node b = nodes.new Node("b");
-a.observe(call -> {
-if (call.parameter("file").equals(Optional.of(buckets.get(2).value()))) {
-throw new RefusedCall(RefusedCall.FORBIDDEN, "interrupted");
-}
-});
-assertThatThrownBy(() -> b.join("b", "")).hasMessageContaining("repeat the command");
-Path idle = Files.createLink(folder.resolve("idle"), file(DirectoryCopy.staging(b.path()), buckets.get(0)));
-Path busy = Files.createLink(folder.resolve("busy"), file(DirectoryCopy.staging(b.path()), buckets.get(1)));
-if (!leaseHolds) {
-a.engine().group().flusher().release("b");
-}
-for (int i = 0; i < 100; i++) {
-put(a, buckets.get(1), "key-" + i);
-}
-a.engine().flush();
-a.observe(_ -> {});
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void anInterruptedCopyKeepsItsCompleteFiles(boolean leaseHolds) throws Exception {
+        List<ContainerRef> buckets = buckets(3);
+        Node b = nodes.new Node("b");
+        a.observe(call -> {
+            if (call.parameter("file").equals(Optional.of(buckets.get(2).value()))) {
+                throw new RefusedCall(RefusedCall.FORBIDDEN, "interrupted");
+            }
+        });
+        assertThatThrownBy(() -> b.join("b", "")).hasMessageContaining("repeat the command");
+        Path idle = Files.createLink(folder.resolve("idle"), file(DirectoryCopy.staging(b.path()), buckets.get(0)));
+        Path busy = Files.createLink(folder.resolve("busy"), file(DirectoryCopy.staging(b.path()), buckets.get(1)));
+        if (!leaseHolds) {
+            a.engine().group().flusher().release("b");
+        }
+        for (int i = 0; i < 100; i++) {
+            put(a, buckets.get(1), "key-" + i);
+        }
+        a.engine().flush();
+        a.observe(_ -> {});
 
-b.join("b", "");
+        b.join("b", "");
 
-assertEqual(b);
-assertThat(Files.isSameFile(idle, file(b.path(), buckets.get(0)))).isTrue();
-assertThat(Files.isSameFile(busy, file(b.path(), buckets.get(1)))).isEqualTo(leaseHolds);
-}
+        assertEqual(b);
+        assertThat(Files.isSameFile(idle, file(b.path(), buckets.get(0)))).isTrue();
+        assertThat(Files.isSameFile(busy, file(b.path(), buckets.get(1)))).isEqualTo(leaseHolds);
+    }
 
-@Test
-@Tag("faults")
-void otherBucketsGoOnWhileOneIsReplaced() throws Exception {
-List<ContainerRef> buckets = buckets(2);
-ContainerRef damaged = buckets.get(0);
-Node b = nodes.join("b");
-CompletableFuture<Boolean> taken = new CompletableFuture<>();
-CompletableFuture<Boolean> deliver = new CompletableFuture<>();
-DirectoryService real = a.engine().service();
-a.serveWith(call -> {
-if (!call.path().equals(DirectoryService.SNAPSHOT)) {
-real.serve(call);
-return;
-}
-FileTransfer.send(damaged.value(), (copy, wanted) -> {
-a.engine().group().files().snapshot(damaged).writeTo(copy, wanted);
-taken.complete(true);
-deliver.join();
-}, a.path(), call.answer());
-});
-b.engine().group().files().containers().quarantine(damaged, new DamagedFileException("damaged"));
-put(a, damaged, "first");
-taken.get();
-try {
-for (int i = 0; i < 200; i++) {
-put(a, buckets.get(i % 2), "key-" + i);
-}
-b.engine().awaitCurrent();
-assertThat(b.engine().current(buckets.get(1), new ObjectKey("key-199"))).isPresent();
-} finally {
-deliver.complete(true);
-}
-while (!b.engine().damages().isEmpty()) {
-Thread.sleep(20);
-}
-assertEqual(b);
-}
+    @Test
+    @Tag("faults")
+    void otherBucketsGoOnWhileOneIsReplaced() throws Exception {
+        List<ContainerRef> buckets = buckets(2);
+        ContainerRef damaged = buckets.get(0);
+        Node b = nodes.join("b");
+        CompletableFuture<Boolean> taken = new CompletableFuture<>();
+        CompletableFuture<Boolean> deliver = new CompletableFuture<>();
+        DirectoryService real = a.engine().service();
+        a.serveWith(call -> {
+            if (!call.path().equals(DirectoryService.SNAPSHOT)) {
+                real.serve(call);
+                return;
+            }
+            FileTransfer.send(damaged.value(), (copy, wanted) -> {
+                a.engine().group().files().snapshot(damaged).writeTo(copy, wanted);
+                taken.complete(true);
+                deliver.join();
+            }, a.path(), call.answer());
+        });
+        b.engine().group().files().containers().quarantine(damaged, new DamagedFileException("damaged"));
+        put(a, damaged, "first");
+        taken.get();
+        try {
+            for (int i = 0; i < 200; i++) {
+                put(a, buckets.get(i % 2), "key-" + i);
+            }
+            b.engine().awaitCurrent();
+            assertThat(b.engine().current(buckets.get(1), new ObjectKey("key-199"))).isPresent();
+        } finally {
+            deliver.complete(true);
+        }
+        while (!b.engine().damages().isEmpty()) {
+            Thread.sleep(20);
+        }
+        assertEqual(b);
+    }
 
-@Test
-void aChangeOfMembersFromAnOutdatedListIsRefused() throws Exception {
-List<Peer> outdated = a.engine().members();
-nodes.join("b");
+    @Test
+    void aChangeOfMembersFromAnOutdatedListIsRefused() throws Exception {
+        List<Peer> outdated = a.engine().members();
+        nodes.join("b");
 
-assertThatThrownBy(() -> nodes.leader().engine().change(outdated, outdated)).isInstanceOf(IOException.class);
-assertThat(a.engine().members()).hasSize(2);
-}
+        assertThatThrownBy(() -> nodes.leader().engine().change(outdated, outdated)).isInstanceOf(IOException.class);
+        assertThat(a.engine().members()).hasSize(2);
+    }
 
-@Test
-@Tag("faults")
-void membersThatRatisFailedToWriteAreStoredBeforeThePurge() throws Exception {
-try (Stream<Path> files = Files.walk(a.path().resolve("raft"))) {
-Files.createDirectories(files.filter(file -> file.endsWith("current")).findAny().orElseThrow().resolve("raft-meta.conf.tmp/obstacle"));
-}
-nodes.join("b");
-put(a, buckets(1).getFirst(), "key");
-a.engine().flush();
+    @Test
+    @Tag("faults")
+    void membersThatRatisFailedToWriteAreStoredBeforeThePurge() throws Exception {
+        try (Stream<Path> files = Files.walk(a.path().resolve("raft"))) {
+            Files.createDirectories(files.filter(file -> file.endsWith("current")).findAny().orElseThrow()
+                    .resolve("raft-meta.conf.tmp/obstacle"));
+        }
+        nodes.join("b");
+        put(a, buckets(1).getFirst(), "key");
+        a.engine().flush();
 
-assertThat(ReplicatedLog.members(a.path().resolve("raft"))).hasSize(2);
-}
+        assertThat(ReplicatedLog.members(a.path().resolve("raft"))).hasSize(2);
+    }
 
-@Test
-@Tag("faults")
-void raftRefusesARevokedNodeOnOpenConnections() throws Exception {
-Node b = nodes.join("b");
-assertThat(b.engine().isCurrent()).isTrue();
+    @Test
+    @Tag("faults")
+    void raftRefusesARevokedNodeOnOpenConnections() throws Exception {
+        Node b = nodes.join("b");
+        assertThat(b.engine().isCurrent()).isTrue();
 
-a.member().certificates().revoke(Set.of(b.id()));
+        a.member().certificates().revoke(Set.of(b.id()));
 
-assertThat(b.engine().isCurrent()).isFalse();
-}
+        assertThat(b.engine().isCurrent()).isFalse();
+    }
 
-@Test
-@Tag("faults")
-void aSurvivorWithAFileAheadOfItsLogSkipsNoNewWrite() throws Exception {
-ContainerRef bucket = buckets(1).getFirst();
-Node b = nodes.join("b");
-nodes.join("c");
-b.close();
-for (int i = 0; i < 30; i++) {
-put(a, bucket, "key-" + i);
-}
-nodes.close();
-Files.copy(file(a.path(), bucket), file(b.path(), bucket), StandardCopyOption.REPLACE_EXISTING);
+    @Test
+    @Tag("faults")
+    void aSurvivorWithAFileAheadOfItsLogSkipsNoNewWrite() throws Exception {
+        ContainerRef bucket = buckets(1).getFirst();
+        Node b = nodes.join("b");
+        nodes.join("c");
+        b.close();
+        for (int i = 0; i < 30; i++) {
+            put(a, bucket, "key-" + i);
+        }
+        nodes.close();
+        Files.copy(file(a.path(), bucket), file(b.path(), bucket), StandardCopyOption.REPLACE_EXISTING);
 
-for (int run = 0; run < 2; run++) {
-new ForcedQuorum(b.path(), Clock.systemUTC()).force(b.member(), new Random(run));
-}
-b.open();
-b.engine().awaitOthers();
-long before = b.engine().group().appliedIndex();
-put(b, bucket, "new");
+        for (int run = 0; run < 2; run++) {
+            new ForcedQuorum(b.path(), Clock.systemUTC()).force(b.member(), new Random(run));
+        }
+        b.open();
+        b.engine().awaitOthers();
+        long before = b.engine().group().appliedIndex();
+        put(b, bucket, "new");
 
-assertThat(b.engine().appliedIndex()).isLessThan(before + 5);
-assertThat(b.engine().current(bucket, new ObjectKey("new"))).isPresent();
-}
+        assertThat(b.engine().appliedIndex()).isLessThan(before + 5);
+        assertThat(b.engine().current(bucket, new ObjectKey("new"))).isPresent();
+    }
 }

@@ -44,7 +44,8 @@ final class NodesTogether implements AutoCloseable {
     /** @param keptForOthers bytes of the log */
     NodesTogether(Path folder, long keptForOthers) {
         this.folder = folder;
-        this.log = new ReplicatedLogSettings(256 << 10, 512, 2048, 256 << 10, keptForOthers, Duration.ZERO, Duration.ofSeconds(10));
+        this.log = new ReplicatedLogSettings(256 << 10, 512, 2048, 256 << 10, keptForOthers, Duration.ZERO,
+                Duration.ofSeconds(10));
     }
 
     final class Node {
@@ -78,27 +79,27 @@ final class NodesTogether implements AutoCloseable {
         }
 
         GroupMember member() {
-return member;
-}
+            return member;
+        }
 
-NodeId id() {
-return id;
-}
+        NodeId id() {
+            return id;
+        }
 
-void serveWith(NodeCall.Service other) {
-service.set(other);
-}
+        void serveWith(NodeCall.Service other) {
+            service.set(other);
+        }
 
-/** Shows each call to an observer first, which may delay or refuse it. */
-void observe(NodeCall.Service observer) {
-NodeCall.Service real = engine.service();
-service.set(call -> {
-observer.serve(call);
-real.serve(call);
-});
-}
+        /** Shows each call to an observer first, which may delay or refuse it. */
+        void observe(NodeCall.Service observer) {
+            NodeCall.Service real = engine.service();
+            service.set(call -> {
+                observer.serve(call);
+                real.serve(call);
+            });
+        }
 
-Path path() {
+        Path path() {
             return path;
         }
 

@@ -187,7 +187,7 @@ class ThreeDirectoriesTest {
      * @param written gets the keys
      */
     private Node leaveBehind(ContainerRef bucket, List<String> written) throws Exception {
-        
+
         Node leader = nodes.leader();
         Node away = leader == c ? b : c;
         away.engine().awaitOthers();

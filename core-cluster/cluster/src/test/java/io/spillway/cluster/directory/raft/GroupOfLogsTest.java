@@ -80,7 +80,8 @@ class GroupOfLogsTest {
 
         Node(String name) throws IOException {
             try (ServerSocket free = new ServerSocket(0)) {
-                member = new Member(name, HOST, free.getLocalPort(), trusted.keyManager(), trusted.trustManager(), trusted::isRevoked);
+                member = new Member(name, HOST, free.getLocalPort(), trusted.keyManager(), trusted.trustManager(),
+                        trusted::isRevoked);
             }
             nodes.put(name, this);
         }

@@ -1,6 +1,5 @@
 package io.spillway.cluster.directory.sqlite;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -10,6 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 class LoggedFileTest {
     private static final FileFormat FORMAT = new FileFormat("test file", 0x54657374, 1,
@@ -84,29 +84,32 @@ class LoggedFileTest {
         assertThat(Files.size(path)).isEqualTo(full);
     }
 
-private static long pagesOnlyInWal(LoggedFile file) {
-return file.write(database -> database.one("PRAGMA wal_checkpoint(NOOP)", row -> row.number(2) - row.number(3))).orElseThrow();
-}
+    private static long pagesOnlyInWal(LoggedFile file) {
+        return file.write(database -> database.one("PRAGMA wal_checkpoint(NOOP)", row -> row.number(2) - row.number(3)))
+                .orElseThrow();
+    }
 
-@Test
-void aWalThatWasOnceLongIsNotCheckpointedAtEachFlush() {
-try (LoggedFile file = LoggedFile.open(path, FORMAT)) {
-file.write(database -> database.update("UPDATE kept SET bytes=randomblob(4096) WHERE id<2000"));
-file.flush();
-assertThat(pagesOnlyInWal(file)).isZero();
+    @Test
+    void aWalThatWasOnceLongIsNotCheckpointedAtEachFlush() {
+        try (LoggedFile file = LoggedFile.open(path, FORMAT)) {
+            file.write(database -> database.update("UPDATE kept SET bytes=randomblob(4096) WHERE id<2000"));
+            file.flush();
+            assertThat(pagesOnlyInWal(file)).isZero();
 
-remove(file, "id=1");
-assertThat(pagesOnlyInWal(file)).isPositive();
-}
-}
+            remove(file, "id=1");
+            assertThat(pagesOnlyInWal(file)).isPositive();
+        }
+    }
 
-@Test
-void aScanCheckpointsItsBacklogAndCanBeAborted() {
-try (LoggedFile file = LoggedFile.open(path, FORMAT)) {
-file.scan(() -> true, reader -> reader.one("SELECT id FROM kept", _ -> file.write(database -> database.update("UPDATE kept SET bytes=randomblob(4096)"))));
-assertThat(pagesOnlyInWal(file)).isZero();
+    @Test
+    void aScanCheckpointsItsBacklogAndCanBeAborted() {
+        try (LoggedFile file = LoggedFile.open(path, FORMAT)) {
+            file.scan(() -> true, reader -> reader.one("SELECT id FROM kept",
+                    _ -> file.write(database -> database.update("UPDATE kept SET bytes=randomblob(4096)"))));
+            assertThat(pagesOnlyInWal(file)).isZero();
 
-assertThatThrownBy(() -> file.copyTo(folder.resolve("copy"), () -> false)).isInstanceOf(VolumeExhaustedException.class);
-}
-}
+            assertThatThrownBy(() -> file.copyTo(folder.resolve("copy"), () -> false))
+                    .isInstanceOf(VolumeExhaustedException.class);
+        }
+    }
 }
