@@ -7,6 +7,7 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -17,6 +18,7 @@ import java.util.stream.IntStream;
 
 import io.spillway.cluster.api.location.ErasureCode;
 import io.spillway.cluster.api.location.Location.ChunkReplica;
+import io.spillway.cluster.api.name.VolumeId;
 import io.spillway.cluster.api.object.ObjectContent.FileStretch;
 import io.spillway.cluster.chunk.BlockBuffers;
 import io.spillway.cluster.chunk.ChunkDescription.ChunkDigest;

@@ -1,7 +1,10 @@
 package io.spillway.cluster.erasure;
 
 import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
+import io.spillway.cluster.api.name.VolumeId;
 import io.spillway.cluster.chunk.BlockBuffers;
 
 /**
