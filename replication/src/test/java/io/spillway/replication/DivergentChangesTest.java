@@ -109,7 +109,8 @@ class DivergentChangesTest extends TwoSites {
         rejoin(keys.length);
         a.stop();
         a.open();
-        await("b reaches a again", () -> a.pair().status().orElseThrow().heard().isPresent());
+        b.put(BUCKET, "after the restart", text("b"));
+        awaitEqual(b, a, BUCKET);
         VerificationReport _ = a.pair().failBack();
         for (String key : keys) {
             assertThat(stat(a, key).lock().hold()).contains(LegalHold.ON);

@@ -150,7 +150,8 @@ class LostClusterIT {
         ApplianceProcess survivor = start(nodes.launch(0).with(peers()));
         try (Bucket bucket = nodes.bucket(0, "data")) {
             assertThat(bucket.read("last")).isPresent();
-            bucket.put("new", new byte[10]);
+            bucket.createAnother("new");
+            assertThatThrownBy(() -> bucket.put("new", new byte[10])).hasMessageContaining("needs 2 writable volumes");
         }
         assertThatThrownBy(() -> nodes.restart(1)).hasMessageContaining("the cluster was recovered");
 
