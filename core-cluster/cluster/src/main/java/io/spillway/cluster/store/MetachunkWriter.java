@@ -1,7 +1,6 @@
 package io.spillway.cluster.store;
 
 import java.nio.ByteBuffer;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
