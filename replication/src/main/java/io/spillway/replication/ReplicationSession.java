@@ -12,6 +12,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 
 import io.spillway.cluster.api.change.ContainerRef;
@@ -62,8 +63,6 @@ final class ReplicationSession implements AutoCloseable {
     private static final Duration REST = Duration.ofMillis(500);
     /** The first change after a rest is seldom alone. */
     private static final Duration GATHERING = Duration.ofMillis(20);
-    /** So many messages wait at a site that cannot call, while others are carried out. */
-    private static final int LISTENERS = 4;
 
     private final SiteContext members;
     private final SealedSites sites;
@@ -81,6 +80,7 @@ final class ReplicationSession implements AutoCloseable {
     private final RetainedCopies copies;
     private final Link link;
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+    private final AtomicLong polledRequests = new AtomicLong();
     private volatile @Nullable String problem;
     private Instant lastBeat = Instant.EPOCH;
     private Message.Age accountsAsOf = new Message.Age(0, 0);
@@ -112,7 +112,7 @@ final class ReplicationSession implements AutoCloseable {
         threads.execute(alarms::watch);
         threads.execute(leftBehind.changes()::mergeLocks);
         if (dialled.isPresent()) {
-            for (int i = 0; i < LISTENERS; i++) {
+            for (int i = 0; i < LongPollLink.POLLERS; i++) {
                 threads.execute(this::listen);
             }
         }
@@ -228,10 +228,14 @@ final class ReplicationSession implements AutoCloseable {
                     // If the last call has failed, the other site may still wait for the answer that it brought.
                     ByteBuffer[] last = MessageFormat
                             .encode(System.nanoTime() - awaited < 0 ? reply : Optional.empty());
+                    long before = polledRequests.get();
                     Optional<Numbered<Said>> heard = MessageFormat
                             .decodeNumbered(dialled.orElseThrow().call(LISTEN, ANSWER, last), Said.class);
                     roles.hearNow();
-                    if (heard.isEmpty()) {
+                    if (heard.isPresent()) {
+                        polledRequests.incrementAndGet();
+                    } else if (polledRequests.get() == before) {
+                        // A primary would have sent a heartbeat to one of the pollers.
                         roles.hearFollower();
                     }
                     reply = Optional.empty();

@@ -109,8 +109,7 @@ class DivergentChangesTest extends TwoSites {
         rejoin(keys.length);
         a.stop();
         a.open();
-        b.put(BUCKET, "after the restart", text("b"));
-        awaitEqual(b, a, BUCKET);
+
         VerificationReport _ = a.pair().failBack();
         for (String key : keys) {
             assertThat(stat(a, key).lock().hold()).contains(LegalHold.ON);

@@ -54,7 +54,13 @@ public final class Training {
     /** Ends without a cache: one of half a training can crash each start from it. */
     private static void giveUp(String reason) {
         System.err.println(NO_CACHE + reason);
-        Runtime.getRuntime().halt(0);
+        try {
+            // Even Runtime.halt writes the cache.
+            int _ = new ProcessBuilder("sh", "-c", "kill -9 $PPID").start().waitFor();
+        } catch (IOException | InterruptedException e) {
+            System.err.println("the training could not be killed: " + e);
+        }
+        Runtime.getRuntime().halt(1);
     }
 
     private static void endInTime() {

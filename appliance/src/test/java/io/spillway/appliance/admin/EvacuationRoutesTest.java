@@ -259,11 +259,12 @@ class EvacuationRoutesTest {
 
         assertThat(SpillwayCommand.run(new PrintWriter(said), new PrintWriter(said), words.toArray(String[]::new)))
                 .isNotIn(0, 4);
-        assertThat(said.toString()).contains("is not encrypted", "--trust-plain-backups").doesNotContain("would bring");
+        assertThat(said.toString()).contains("is not encrypted", "--trust-plain-backups")
+                .doesNotContain("would recover");
 
         words.add("--trust-plain-backups");
         int _ = SpillwayCommand.run(new PrintWriter(said), new PrintWriter(said), words.toArray(String[]::new));
-        assertThat(said.toString()).contains("would bring", "raw");
+        assertThat(said.toString()).contains("would recover", "raw");
     }
 
     @Test

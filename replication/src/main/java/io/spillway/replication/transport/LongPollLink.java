@@ -3,10 +3,12 @@ package io.spillway.replication.transport;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -30,7 +32,15 @@ public final class LongPollLink implements Link, AutoCloseable {
     /** Whether this site is stopping is looked up so often. */
     private static final Duration LOOK = Duration.ofMillis(250);
 
+    /** The other site runs this many pollers in every release. Each one either polls or works on a request. */
+    public static final int POLLERS = 4;
+
     private final AtomicLong numbers;
+    /** The serial numbers of the waiting polls. */
+    private final NavigableSet<Long> polls = new ConcurrentSkipListSet<>();
+    private final AtomicLong lastPoll = new AtomicLong();
+    /** For each unanswered request that a poll has taken, the last poll that had arrived by then. */
+    private final Map<Long, Long> delivered = new ConcurrentHashMap<>();
     /** Each belongs to a thread that waits for the answer. */
     private final BlockingQueue<Numbered<Said>> spoken = new LinkedBlockingQueue<>();
     private final Map<Long, CompletableFuture<Answered>> unanswered = new ConcurrentHashMap<>();
@@ -61,6 +71,7 @@ public final class LongPollLink implements Link, AutoCloseable {
         } finally {
             boolean _ = spoken.remove(words);
             unanswered.remove(number);
+            delivered.remove(number);
         }
     }
 
@@ -76,17 +87,38 @@ public final class LongPollLink implements Link, AutoCloseable {
                 waiting.complete(reply.message());
             }
         });
+        long poll = register();
         try {
             long end = System.nanoTime() + HOLD.toNanos();
             Optional<Numbered<Said>> next = Optional.empty();
-            while (next.isEmpty() && !closed && System.nanoTime() < end) {
+            while (next.isEmpty() && !closed && polls.contains(poll) && System.nanoTime() < end) {
                 next = Optional.ofNullable(spoken.poll(LOOK.toMillis(), TimeUnit.MILLISECONDS));
             }
+            next.ifPresent(request -> delivered.put(request.number(), lastPoll.get()));
             return next;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted, since the appliance stops", e);
+        } finally {
+            polls.remove(poll);
         }
+    }
+
+    /** Polls outlive a site that restarts. This retires them, and fails the requests that they took instead of awaiting the timeout. */
+    private synchronized long register() {
+        long poll = lastPoll.incrementAndGet();
+        polls.add(poll);
+        if (polls.size() > POLLERS) {
+            var _ = polls.pollFirst();
+        }
+        delivered.forEach((number, before) -> {
+            if (polls.tailSet(before, false).size() == POLLERS) {
+                delivered.remove(number);
+                Optional.ofNullable(unanswered.get(number))
+                        .ifPresent(answer -> answer.completeExceptionally(new IOException("the request was lost")));
+            }
+        });
+        return poll;
     }
 
     /** Nobody is held any longer. */
