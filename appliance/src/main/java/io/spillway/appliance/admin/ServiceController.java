@@ -125,7 +125,8 @@ class ServiceController {
         if (found.size() != 1) {
             throw refused(
                     (found.isEmpty() ? "there is no node or volume " : "more than one node or volume begins with ")
-                            + name + "; \"spillway services\" lists them");
+                            + name
+                            + "; \"spillway services\" lists them. A volume that is not mounted needs its full ID");
         }
         return found.getFirst();
     }

@@ -116,7 +116,7 @@ final class ClusterCommand {
 
     private static String text(@Nullable RepairAnswer repair) {
         if (repair == null) {
-            return "The copies of objects are being counted, and missing ones made.";
+            return "Replicas are not counted yet. Repair runs once there are several volumes.";
         }
         return "Copies at " + repair.time() + ", on one node only: "
                 + (repair.single() == 0

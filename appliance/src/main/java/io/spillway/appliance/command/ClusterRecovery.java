@@ -15,6 +15,7 @@ import io.spillway.appliance.node.AdoptedVolumes;
 import io.spillway.appliance.node.NativeLibraries;
 import io.spillway.appliance.node.NodeFolders;
 import io.spillway.appliance.node.StartException;
+import io.spillway.cluster.chunk.DirectoryChunkVolume;
 import io.spillway.cluster.chunk.VolumeOwner.VolumeIdentity;
 import io.spillway.cluster.datadirectory.DataDirectory;
 import io.spillway.cluster.datadirectory.DataDirectory.DataDirectoryException;
@@ -60,6 +61,8 @@ record ClusterRecovery(NodeConfiguration node, Confirmation confirmation, PrintW
             }
         }
         out.printf("Volumes found: %d of %d configured%n", volumes.size(), node.volumes().size());
+        node.volumes().stream().filter(folder -> !DirectoryChunkVolume.isAt(folder))
+                .forEach(folder -> out.println("No volume at: " + folder));
         return volumes;
     }
 

@@ -166,7 +166,8 @@ final class LeftBehindCommand {
 
     private static String text(Decided decided, String done) {
         if (decided.objects() == 0 && decided.kept().isEmpty()) {
-            return "no such object was left behind; see what was with: spillway site left-behind list%n".formatted();
+            return "no such object was left behind (--as skips metadata changes); see: spillway site left-behind list%n"
+                    .formatted();
         }
         StringBuilder text = new StringBuilder(
                 "%s: %,d, with %s%n".formatted(done, decided.objects(), new DataSize(decided.bytes())));

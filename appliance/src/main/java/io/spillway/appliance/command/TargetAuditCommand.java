@@ -25,7 +25,8 @@ import picocli.CommandLine.Spec;
         "Checks a target for missing and orphaned objects. Deletes no objects; only aborts unknown incomplete uploads.",
         "Verifies the least recently verified objects, within tier.audit-requests and tier.audit-bytes."
                 + " Audits also run automatically, every tier.audit-every.",
-        "The exit code is 4 if the audit finds a problem or is incomplete."}, footer = {"%nExamples:",
+        "The exit code is 4 if the audit finds damage that it cannot repair, or is incomplete."}, footer = {
+                "%nExamples:",
                 "  spillway target audit archive", "  spillway target audit archive --json"})
 final class TargetAuditCommand implements Callable<Integer> {
     /** It ends by itself: at the end, or when its budget is used up. */

@@ -76,12 +76,11 @@ public record StoreConfiguration(StoragePolicies storagePolicies, DataSize metac
         if (named.isEmpty()) {
             return new StoragePolicies(policies, usual.standard(), usual.together());
         }
-        StoragePolicyName standard = new StoragePolicyName(named.get());
-        if (!policies.containsKey(standard)) {
+        if (policies.keySet().stream().noneMatch(name -> name.value().equals(named.get()))) {
             throw new IllegalArgumentException("%s is %s, which is none of %s (%s); define it there or name another"
-                    .formatted(Keys.DEFAULT_STORAGE_POLICY.name(), standard, Keys.STORAGE_POLICIES.name(),
+                    .formatted(Keys.DEFAULT_STORAGE_POLICY.name(), named.get(), Keys.STORAGE_POLICIES.name(),
                             policies.keySet()));
         }
-        return new StoragePolicies(policies, standard);
+        return new StoragePolicies(policies, new StoragePolicyName(named.get()));
     }
 }

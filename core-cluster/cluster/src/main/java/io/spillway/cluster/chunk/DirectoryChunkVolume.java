@@ -224,6 +224,8 @@ public final class DirectoryChunkVolume implements ChunkVolume {
             // Where a disk was unmounted, the folder is still there.
             long total = Files.getFileStore(root.resolve(VolumeIdentityFile.NAME)).getTotalSpace();
             return new VolumeStatus(id, gate.state(), total, Math.max(0, disk.freeBytes(root) - settings.reserve()));
+        } catch (NoSuchFileException _) {
+            return new VolumeStatus(id, new VolumeStatus.State.Fenced("it is no longer mounted at " + root), 0, 0);
         } catch (IOException e) {
             return new VolumeStatus(id, new VolumeStatus.State.Fenced("its file system does not answer: " + e), 0, 0);
         }

@@ -64,6 +64,7 @@ public final class Placement {
                     + (apart ? ", each on another node" : "") + "; of " + conscience.volumes().size() + " there are "
                     + takers + ", and " + places.chosen.size()
                     + " of them qualify. Free space on them, repair them, or add volumes"
+                    + (policy.slots().isEmpty() ? "" : "; the setting slots says which volumes are in a slot")
                     + (policy.spread().isPresent() ? "; cluster.location says where a node is" : ""));
         }
         return places.volumesFrom(0);

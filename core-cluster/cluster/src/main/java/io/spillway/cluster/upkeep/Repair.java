@@ -50,6 +50,8 @@ public final class Repair implements AutoCloseable {
     public static final String SINGLE_BYTES = "single-bytes";
     /** Metachunks with too few files left to be read. */
     public static final String LOST = "lost";
+    /** Metachunks that cannot be read until a disk or node returns. They also count as waiting. */
+    public static final String UNAVAILABLE = "unavailable";
     /** The bytes of all metachunks with chunk files, and of those files. */
     static final String OBJECT_BYTES = "object-bytes";
     static final String STORED_BYTES = "stored-bytes";

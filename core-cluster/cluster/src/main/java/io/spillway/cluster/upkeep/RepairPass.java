@@ -197,6 +197,7 @@ final class RepairPass implements Job.Visitor, AutoCloseable {
             job.count(Repair.LOST, 1);
         } else if (!row.isRemote() && row.replicas().stream().anyMatch(conscience::mayReturn)) {
             job.count(Repair.WAITING, 1);
+            job.count(Repair.UNAVAILABLE, 1);
         }
     }
 

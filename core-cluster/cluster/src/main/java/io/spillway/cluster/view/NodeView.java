@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 
 import io.spillway.cluster.api.account.AccountUsage;
 import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.Authoriser;
 import io.spillway.cluster.api.object.Authoriser.Action;
@@ -19,6 +20,7 @@ import io.spillway.cluster.api.object.ObjectReader.VersionListing;
 import io.spillway.cluster.api.object.ObjectRef;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.object.RequestContext;
+import io.spillway.cluster.api.text.Plural;
 import io.spillway.cluster.api.view.ClusterView;
 import io.spillway.cluster.api.view.ClusterView.ClusterStatus;
 import io.spillway.cluster.api.view.ClusterView.ObjectPlacement;
@@ -72,9 +74,17 @@ public final class NodeView implements ClusterView {
                         .map(this::report).sorted(Comparator.comparing(volume -> volume.volume().value())).toList(),
                 conscience.nodeScores().stream()
                         .map(node -> new NodeReport(node.node(), node.writing(), node.reading(), node.isSilent(),
-                                troubles(node.facts())))
+                                Stream.concat(troubles(node.facts()).stream(), emptySlots(node.node())).toList()))
                         .sorted(Comparator.comparing(node -> node.node().toString())).toList(),
                 standstill.isEmpty(), damages(standstill), repair.tolerance());
+    }
+
+    private Stream<String> emptySlots(NodeId node) {
+        return policies.find(policies.standard(conscience.nodes())).stream()
+                .filter(policy -> conscience.isThisNode(node) && conscience.isComplete() && !policy.slots().isEmpty()
+                        && conscience.scores().stream().noneMatch(volume -> policy.allows(volume.slots())))
+                .map(policy -> "writes fail, because no volume is in a slot of the default storage policy " + policy
+                        + ". Correct \"slots\" or \"storage-policies\"");
     }
 
     private List<String> troubles(NodeFacts node) {
@@ -100,6 +110,12 @@ public final class NodeView implements ClusterView {
                                 "%,d parts of objects were lost with a node or volume"
                                         .formatted(pass.count(Repair.LOST))
                                         + ". \"spillway lost\" names them; put them again, or delete them",
+                                pass.begun(), 1)),
+                repair.counted().filter(pass -> pass.count(Repair.UNAVAILABLE) > 0).stream()
+                        .map(pass -> new DamageReport("unavailable objects", Plural
+                                .count(pass.count(Repair.UNAVAILABLE), "chunk")
+                                + " cannot be read or rebuilt until a failed disk or node returns. If a disk is lost for good, run"
+                                + " \"spillway services lost VOLUME\"; then \"spillway lost\" names the objects",
                                 pass.begun(), 1)),
                 directory.damages().entrySet().stream()
                         .map(met -> report("bucket " + nameOf(met.getKey()), met.getValue())))
@@ -139,7 +155,7 @@ public final class NodeView implements ClusterView {
             case VolumeStatus.State.Serving _ -> "in service";
             case VolumeStatus.State.ReadOnly(String reason) -> "read-only: " + reason;
             case VolumeStatus.State.Fenced(String reason) -> "fenced: " + reason
-                    + ". After a minute, its replicas are rebuilt from other volumes. Repair the disk and restart, or"
+                    + ". After a minute, its chunks are rebuilt on other volumes where possible. Repair the disk and restart, or"
                     + " if it is lost: spillway services lost " + volume.volume().id();
         };
     }

@@ -2,6 +2,7 @@ package io.spillway.cluster.upkeep;
 
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
@@ -216,5 +217,18 @@ class ErasureRepairTest extends ManyVolumes {
             assertThat(backups.recorded(bucket).getFirst().complete()).isEqualTo(complete);
             backups.record(bucket, backup, sequence);
         }
+    }
+
+    @Test
+    void anObjectOnTooManyUnmountedDisksIsUnavailableAndNotLost() throws Exception {
+        open(3);
+        put("key", "narrow", SIZE);
+        for (int away = 0; away < 2; away++) {
+            node.close();
+            Files.move(folder.resolve(volumes.get(away).toString()), folder.resolve("unmounted-" + away));
+            open(3);
+            assertThat(repair().count(Repair.UNAVAILABLE)).isEqualTo(away);
+        }
+        assertThat(lost()).isEmpty();
     }
 }

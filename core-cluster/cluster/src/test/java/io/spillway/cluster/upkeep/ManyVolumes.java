@@ -95,7 +95,9 @@ abstract class ManyVolumes {
                 new ClusterNode.Surroundings(new AccountAuthoriser(), RemoteChunks.NONE, Clock.systemUTC(),
                         new SecureRandom()));
         node.repair().close();
-        node.store().createContainer(CONTEXT, BUCKET, Optional.empty());
+        if (bucket == null) {
+            node.store().createContainer(CONTEXT, BUCKET, Optional.empty());
+        }
         bucket = node.directory().findContainer(BUCKET).orElseThrow().ref();
     }
 
