@@ -12,19 +12,23 @@ import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 /**
- * Takes files out of Linux's page cache, for which Java has no call. Writing past the cache would do the same, but a hard disk would then
+ * Starts writeback and takes files out of Linux's page cache, for which Java has no calls. Writing past the cache would do the same, but a hard disk would then
  * seek for every block.
  */
 public final class CachedPages {
     /** O_RDONLY and O_CLOEXEC. */
     private static final int TO_READ = 0x80000;
     private static final int DONT_NEED = 4;
+    /** SYNC_FILE_RANGE_WRITE. It does not wait, so it leaves write errors for the final fsync to report. */
+    private static final int START_WRITEBACK = 2;
     private static final Optional<CachedPages> SYSTEM = System.getProperty("os.name").equals("Linux")
             && ADDRESS.byteSize() == Long.BYTES ? Optional.of(new CachedPages()) : Optional.empty();
 
     private final MethodHandle open = function("open", FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_INT),
             Linker.Option.firstVariadicArg(2));
     private final MethodHandle advise = function("posix_fadvise",
+            FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_LONG, JAVA_LONG, JAVA_INT));
+    private final MethodHandle syncRange = function("sync_file_range",
             FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_LONG, JAVA_LONG, JAVA_INT));
     private final MethodHandle close = function("close", FunctionDescriptor.of(JAVA_INT, JAVA_INT));
 
@@ -38,14 +42,19 @@ public final class CachedPages {
 
     /** Drops what is on the disk already. This is only advice: it changes no byte, and nobody is told if it fails. */
     public static void drop(Path file) {
-        SYSTEM.ifPresent(system -> system.advise(file));
+        SYSTEM.ifPresent(system -> system.onWholeFile(file, system.advise, DONT_NEED));
     }
 
-    private void advise(Path file) {
+    /** Lets the disk work while more bytes arrive, which shortens the final fsync. It makes nothing durable. */
+    static void startWriteback(Path file) {
+        SYSTEM.ifPresent(system -> system.onWholeFile(file, system.syncRange, START_WRITEBACK));
+    }
+
+    private void onWholeFile(Path file, MethodHandle call, int flags) {
         try (Arena memory = Arena.ofConfined()) {
             int descriptor = (int) open.invokeExact(memory.allocateFrom(file.toString()), TO_READ);
             if (descriptor >= 0) {
-                int _ = (int) advise.invokeExact(descriptor, 0L, 0L, DONT_NEED);
+                int _ = (int) call.invokeExact(descriptor, 0L, 0L, flags);
                 int _ = (int) close.invokeExact(descriptor);
             }
         } catch (Throwable e) {

@@ -16,6 +16,8 @@ import io.spillway.cluster.chunk.DirectoryChunkReader.PageCache;
 final class DirectoryChunkWriter implements ChunkWriter {
     /** How often a long write looks whether it eats into the reserve. */
     private static final int ROOM_CHECK_BYTES = 4 << 20;
+    /** A hard disk writes this much for longer than it seeks. */
+    private static final int WRITEBACK_BYTES = 4 << 20;
 
     private final DirectoryChunkVolume volume;
     private final ChunkId chunk;
@@ -50,6 +52,9 @@ final class DirectoryChunkWriter implements ChunkWriter {
         try {
             var _ = volume.threads().call(() -> {
                 volume.disk().write(file, bytes);
+                if (before / WRITEBACK_BYTES != length / WRITEBACK_BYTES) {
+                    CachedPages.startWriteback(unsealed);
+                }
                 return bytes;
             });
         } catch (IOException e) {
