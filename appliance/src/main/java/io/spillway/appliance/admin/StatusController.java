@@ -121,7 +121,8 @@ public class StatusController {
     private static StatusAnswer.Warning lost(TierStatistics.Count count) {
         return new StatusAnswer.Warning("lost objects",
                 ("the bytes of %,d objects (%s) were lost with the former node; spillway lost"
-                        + " names them. Put them again, or delete them")
+                        + " names them. If its disks still exist, bring them back first. Otherwise put the objects"
+                        + " again, or delete them")
                         .formatted(count.lostObjects(), new DataSize(count.lostBytes())),
                 count.at(), 1);
     }

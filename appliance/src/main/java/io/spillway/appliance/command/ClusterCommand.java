@@ -101,6 +101,8 @@ final class ClusterCommand {
                         : more > 0
                                 ? "Service continues if " + more
                                         + (more == 1 ? " more node fails." : " more nodes fail.")
+                                        + "%nThat counts the quorum only; \"spillway status\" shows what the objects survive."
+                                                .formatted()
                                 : more == 0
                                         ? "If one more node fails, reads and writes stop until it is back."
                                         : "Too many nodes are down for a quorum, so nothing can be read or written. Start them."

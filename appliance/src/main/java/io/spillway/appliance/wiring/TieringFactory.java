@@ -9,6 +9,7 @@ import io.spillway.appliance.configuration.Configuration;
 import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.api.registry.TargetRecords;
 import io.spillway.cluster.api.transition.SiteCopies;
+import io.spillway.cluster.api.view.ClusterView;
 import io.spillway.cluster.datadirectory.NodeIdentity;
 import io.spillway.cluster.directory.engine.DirectoryEngine;
 import io.spillway.tier.alarm.AlarmBook;
@@ -26,6 +27,7 @@ import io.spillway.tiering.recall.Recalls;
 import io.spillway.tiering.status.LocalCapacity;
 import io.spillway.tiering.status.MeteredTransitions;
 import io.spillway.tiering.status.ObjectHistory;
+import io.spillway.tiering.status.ServiceAlarms;
 import io.spillway.tiering.status.TierStatistics;
 import io.spillway.tiering.target.OpenTargets;
 import jakarta.inject.Singleton;
@@ -86,7 +88,8 @@ final class TieringFactory {
     }
 
     @Singleton
-    AlarmBook alarms(TieringEngine engine) {
+    AlarmBook alarms(TieringEngine engine, ClusterView view) {
+        var _ = shutdown.add("service alarms", ServiceAlarms.watch(view, engine.alarmBook()));
         return engine.alarmBook();
     }
 

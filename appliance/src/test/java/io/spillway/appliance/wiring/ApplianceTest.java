@@ -37,7 +37,8 @@ class ApplianceTest {
             assertThat(appliance.stopOrder()).containsExactly("run file", "admin port", "admin certificate",
                     "calls of the peer site", "S3 port", "metrics", "lag history", "site replication",
                     "imports and exports", "webhooks", "backup scheduler", "cost estimates", "policy plans",
-                    "policy scheduler", "mount monitor", "tiering engine", "move counters", "targets", "target budgets",
+                    "policy scheduler", "mount monitor", "service alarms", "tiering engine", "move counters", "targets",
+                    "target budgets",
                     "usage counter", "object store", "cluster port", "logs", "data directory", "context");
         }
     }

@@ -1,34 +1,49 @@
 package io.spillway.tiering.status;
 
+import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 
 import io.spillway.cluster.api.name.NodeId;
+import io.spillway.cluster.api.schedule.PeriodicTask;
 import io.spillway.cluster.api.text.DataSize;
+import io.spillway.cluster.api.view.ClusterView;
 import io.spillway.cluster.api.view.ClusterView.ClusterStatus;
 import io.spillway.cluster.api.view.ClusterView.NodeReport;
 import io.spillway.cluster.api.view.ClusterView.VolumeReport;
 import io.spillway.tier.alarm.Alarm;
 import io.spillway.tier.alarm.AlarmBook;
 
-/** Makes an alarm of a node that does not answer, and of a volume that takes no more objects, or soon will not. Looks whenever the status or the metrics are asked for. */
+/** Makes an alarm of a node that does not answer, and of a volume that takes no more objects, or soon will not.  */
 public final class ServiceAlarms {
     /** Of the whole volume: what is left then is gone within hours. */
     private static final double LEAST_FREE = 0.03;
 
     private ServiceAlarms() {}
 
-    public static void look(ClusterStatus status, AlarmBook alarms) {
+    /** Starts checking in the background, so that the log has an alarm before anybody asks for the status. */
+    public static PeriodicTask watch(ClusterView cluster, AlarmBook alarms) {
+        return PeriodicTask.diskBound("service-alarms", Duration.ofSeconds(15), () -> look(cluster.status(), alarms))
+                .start();
+    }
+
+    public static synchronized void look(ClusterStatus status, AlarmBook alarms) {
         Map<String, String> standing = alarms.standing().stream()
                 .collect(Collectors.toMap(Alarm::subject, Alarm::message, (one, _) -> one));
+        BiConsumer<String, String> raiseIfChanged = (subject, message) -> {
+            if (!message.equals(standing.get(subject))) {
+                alarms.raise(subject, message);
+            }
+        };
         Set<NodeId> silent = status.nodes().stream().filter(NodeReport::isSilent).map(NodeReport::node)
                 .collect(Collectors.toSet());
         for (NodeReport node : status.nodes()) {
             String subject = "node " + node.node();
-            if (node.isSilent() && !standing.containsKey(subject)) {
+            if (node.isSilent()) {
                 int more = (status.nodes().size() - 1) / 2 - silent.size();
-                alarms.raise(subject, "does not answer. "
+                raiseIfChanged.accept(subject, "does not answer. "
                         + (more > 0
                                 ? "Others do its work"
                                 : more == 0
@@ -36,7 +51,7 @@ public final class ServiceAlarms {
                                         : "Nothing can be written or read until it is back")
                         + ". Start it, or if it is lost: spillway cluster "
                         + (more < 0 ? "recover" : "replace " + node.node()));
-            } else if (!node.isSilent() && standing.containsKey(subject)) {
+            } else if (standing.containsKey(subject)) {
                 alarms.clear(subject);
             }
         }
@@ -45,8 +60,8 @@ public final class ServiceAlarms {
             String troubles = String.join(". ", node.troubles());
             if (troubles.isEmpty() && standing.containsKey(subject)) {
                 alarms.clear(subject);
-            } else if (!troubles.isEmpty() && !troubles.equals(standing.get(subject))) {
-                alarms.raise(subject, troubles);
+            } else if (!troubles.isEmpty()) {
+                raiseIfChanged.accept(subject, troubles);
             }
         }
         standing.keySet().stream().filter(subject -> isGone(subject, status)).forEach(alarms::clear);
@@ -56,13 +71,13 @@ public final class ServiceAlarms {
                     && volume.freeBytes() < LEAST_FREE * volume.capacityBytes();
             boolean bad = (full || volume.score() == 0) && !silent.contains(volume.node())
                     && !volume.isSetAside();
-            if (bad && !standing.containsKey(subject)) {
-                alarms.raise(subject, full
+            if (bad) {
+                raiseIfChanged.accept(subject, full
                         ? "is nearly full: " + new DataSize(volume.freeBytes())
                                 + " are left for objects. Free some space on its disk, add a volume, or let a policy"
                                 + " move more. Expired objects use space too: spillway expired list"
                         : "takes no objects: " + volume.state());
-            } else if (!bad && standing.containsKey(subject)) {
+            } else if (standing.containsKey(subject)) {
                 alarms.clear(subject);
             }
         }

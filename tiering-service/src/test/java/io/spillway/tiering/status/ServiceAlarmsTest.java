@@ -93,4 +93,11 @@ class ServiceAlarmsTest {
         assertThat(alarms.standing()).singleElement()
                 .satisfies(alarm -> assertThat(alarm.subject()).startsWith("node"));
     }
+
+    @Test
+    void aSecondFailureChangesTheAdviceForBothNodes() {
+        look(List.of(well(0), well(1), silent(2)));
+        look(List.of(well(0), silent(1), silent(2)));
+        assertThat(alarms.standing()).hasSize(2).allMatch(alarm -> alarm.message().endsWith("cluster recover"));
+    }
 }

@@ -53,6 +53,7 @@ public final class OtherNodes implements AutoCloseable {
     /** Whoever sends to a node that is silent for longer gives up. */
     private static final long GONE = Duration.ofSeconds(5).toNanos();
     private static final Duration EVERY = Duration.ofSeconds(1);
+    private static final Duration FIRST_ANSWER = Duration.ofSeconds(1);
     private static final Duration PATIENCE = Duration.ofSeconds(2);
     /** After so long without an answer, a node counts as away. */
     private static final long SILENCE = Duration.ofSeconds(3).toNanos();
@@ -69,6 +70,7 @@ public final class OtherNodes implements AutoCloseable {
     /** As many as there are nodes, and have been since the start. */
     private final Map<NodeId, Other> others = new ConcurrentHashMap<>();
     private final PeriodicTask heartbeat;
+    private volatile boolean hasLooked;
 
     public OtherNodes(GroupMember self, DirectoryEngine directory, Conscience conscience, BlockBuffers buffers,
             ClientUse clients) {
@@ -80,7 +82,7 @@ public final class OtherNodes implements AutoCloseable {
         this.heartbeat = PeriodicTask.of("node-heartbeat", EVERY, this::look).startNow();
     }
 
-    private void look() {
+    private void look() throws InterruptedException {
         List<Peer> members = directory.members();
         List<ChunkVolume> volumes = new ArrayList<>();
         Map<NodeId, OtherNode> present = new HashMap<>();
@@ -89,8 +91,10 @@ public final class OtherNodes implements AutoCloseable {
             NodeId node = GroupMember.nodeOf(member.name());
             if (!node.equals(GroupMember.nodeOf(self.name()))) {
                 NodeAddress address = GroupMember.addressOf(member);
+                boolean hasJoined = hasLooked && !others.containsKey(node);
                 Other other = others.compute(node, (_, known) -> at(address, node, known));
-                other.askAside();
+                // A node that has just joined is asked at once, or writes would lack its volumes until the next round.
+                other.askAside(hasJoined ? FIRST_ANSWER : Duration.ZERO);
                 other.hangUpIfGone();
                 volumes.addAll(other.volumes.values());
                 present.put(node, other.seen(Math.max(0, newest - member.commit())));
@@ -107,6 +111,7 @@ public final class OtherNodes implements AutoCloseable {
                 return isGone;
             });
             conscience.others(volumes, present);
+            hasLooked = true;
             conscience.marked(Marks.of(directory));
             handOverIfUnreached(members.size());
         }
@@ -149,9 +154,9 @@ public final class OtherNodes implements AutoCloseable {
             this.client = client;
         }
 
-        void askAside() {
+        void askAside(Duration wait) throws InterruptedException {
             if (isAsked.compareAndSet(false, true)) {
-                Thread.ofVirtual().name("other-node").start(() -> {
+                boolean _ = Thread.ofVirtual().name("other-node").start(() -> {
                     try {
                         ask();
                     } catch (IOException e) {
@@ -159,7 +164,7 @@ public final class OtherNodes implements AutoCloseable {
                     } finally {
                         isAsked.set(false);
                     }
-                });
+                }).join(wait);
             }
         }
 

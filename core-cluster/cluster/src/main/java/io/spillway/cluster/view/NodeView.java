@@ -109,7 +109,8 @@ public final class NodeView implements ClusterView {
                         .map(pass -> new DamageReport("objects without a copy",
                                 "%,d parts of objects were lost with a node or volume"
                                         .formatted(pass.count(Repair.LOST))
-                                        + ". \"spillway lost\" names them; put them again, or delete them",
+                                        + ". \"spillway lost\" names them. If the old disks still exist, bring them back first;"
+                                        + " otherwise put the objects again, or delete them",
                                 pass.begun(), 1)),
                 repair.counted().filter(pass -> pass.count(Repair.UNAVAILABLE) > 0).stream()
                         .map(pass -> new DamageReport("unavailable objects", Plural
@@ -144,7 +145,7 @@ public final class NodeView implements ClusterView {
         return conscience.mark(volume.volume().id()).or(() -> conscience.mark(volume.volume().node())).isPresent();
     }
 
-    private static String state(VolumeScore volume) {
+    private String state(VolumeScore volume) {
         return switch (volume.status().state()) {
             case VolumeStatus.State.Serving _ when volume.status().freeBytes() == 0 ->
                 "full: free space on it, or add a volume";
@@ -154,6 +155,8 @@ public final class NodeView implements ClusterView {
                         + volume.faults();
             case VolumeStatus.State.Serving _ -> "in service";
             case VolumeStatus.State.ReadOnly(String reason) -> "read-only: " + reason;
+            case VolumeStatus.State.Fenced(String reason) when !conscience.reaches(volume.volume().node()) ->
+                "fenced: " + reason + ". Start its node; after ten minutes, its chunks are rebuilt on other nodes";
             case VolumeStatus.State.Fenced(String reason) -> "fenced: " + reason
                     + ". After a minute, its chunks are rebuilt on other volumes where possible. Repair the disk and restart, or"
                     + " if it is lost: spillway services lost " + volume.volume().id();

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 
 import io.netty.buffer.Unpooled;
@@ -181,7 +182,11 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
             keepAlive = runner.run(exchange);
         } finally {
             boolean again = keepAlive;
-            ctx.executor().execute(() -> finish(ctx, exchange, again));
+            try {
+                ctx.executor().execute(() -> finish(ctx, exchange, again));
+            } catch (RejectedExecutionException _) {
+                // The gateway has stopped, and has closed the connection.
+            }
         }
     }
 
