@@ -119,7 +119,7 @@ class CopiesInTroubleIT {
             try (Bucket bucket = nodes.bucket(holders.getFirst(), "films")) {
                 assertThat(bucket.read("film")).hasValue(bytes);
                 Poll.awaitThat("a new copy", PATIENCE, () -> output(nodes, holders.getFirst())
-                        .contains("another copy is good, and takes its place"));
+                        .contains("it was rebuilt from the other copies"));
                 nodes.node(holders.getLast()).kill();
                 Poll.awaitThat("a node that leads", PATIENCE,
                         () -> !List.of(-1, holders.getLast()).contains(nodes.leader(holders.getFirst())));
