@@ -12,7 +12,7 @@
 <input id="prefix" name="prefix" type="search" value="${listing.prefix()}" autocomplete="off" hx-get="/objects/${listing.bucket()}" hx-trigger="input changed delay:300ms" hx-select="#keys" hx-target="#keys" hx-swap="outerHTML" hx-sync="this:replace">
 <button>Find</button>
 </form>
-<p><a href="/objects/${listing.bucket()}/expired">Expired objects</a></p>
+<p><a href="/objects/${listing.bucket()}/expired">Expired objects</a> · <a href="/objects/${listing.bucket()}/access">Permissions</a></p>
 <div id="keys">
 @if(listing.page().objects().isEmpty())
 @if(listing.prefix().isEmpty())

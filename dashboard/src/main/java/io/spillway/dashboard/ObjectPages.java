@@ -6,9 +6,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
+import gg.jte.generated.precompiled.JteaccessGenerated;
 import gg.jte.generated.precompiled.JtebucketGenerated;
 import gg.jte.generated.precompiled.JtebucketsGenerated;
 import gg.jte.generated.precompiled.JtegoneGenerated;
@@ -28,6 +30,7 @@ import io.micronaut.http.annotation.Produces;
 import io.micronaut.http.annotation.QueryValue;
 import io.micronaut.scheduling.TaskExecutors;
 import io.micronaut.scheduling.annotation.ExecuteOn;
+import io.spillway.admin.AccessAnswer;
 import io.spillway.admin.AdminClient;
 import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.admin.AdminClient.UnreachableException;
@@ -78,6 +81,17 @@ public class ObjectPages {
         Listing listing = new Listing(bucket, prefix == null ? "" : prefix,
                 visit.call(ObjectCalls.list(query)), Places.of(visit));
         return Visit.show(out -> JtebucketGenerated.render(out, null, visit, listing));
+    }
+
+    /** Who can reach the bucket, and a form to test a request. */
+    @Get("/{bucket}/access")
+    HttpResponse<String> access(HttpRequest<?> request, @PathVariable String bucket)
+            throws UnreachableException, RefusedException {
+        Visit visit = PageAccess.visit(request);
+        Function<String, String> field = name -> request.getParameters().getFirst(name).orElse("");
+        AccessAnswer access = visit.call(ObjectCalls.access(bucket, field.apply("key"), field.apply("action"),
+                field.apply("as"), field.apply("context").lines().toList()));
+        return Visit.show(out -> JteaccessGenerated.render(out, null, visit, access, field));
     }
 
     /** One object, or a version of it: where its bytes are, why, and what comes next. Of one that is gone, how it comes back. */

@@ -402,7 +402,7 @@ public final class WebhookDelivery implements AutoCloseable {
             case RECALLED -> Optional.of(ObjectEvent.BACK);
             // The same object copied onto itself.
             case ATTRIBUTES -> Optional.of(ObjectEvent.COPY);
-            case LOCK, RELEASED, STORED, SETTINGS, MISSED -> Optional.empty();
+            case ACL, LOCK, RELEASED, STORED, SETTINGS, MISSED -> Optional.empty();
         };
     }
 

@@ -7,10 +7,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
+import io.spillway.cluster.api.access.Acl;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.Containers.StoredLifecycle;
+import io.spillway.cluster.api.object.ObjectRef;
 import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
 import io.spillway.cluster.api.object.ObjectWriter.PutRequest;
@@ -87,5 +89,27 @@ class FormatLevelsOfSitesTest extends TwoSites {
 
         assertThat(b.node().directory().propose(new NamespaceCommand.RaiseLevel(24))).isInstanceOf(Outcome.Done.class);
         awaitDocumentsAtB(Map.of("cors", "<one/>"));
+    }
+
+    @Test
+    void aChangedAclAndOwnershipReachTheSecondSiteAndItsCache() throws Exception {
+        a.create(BUCKET);
+        a.put(BUCKET, "k", text("k"));
+        a.pairWith(b, "*");
+        SiteOnDisk.awaitEqual(a, b, BUCKET);
+        ObjectStat before = a.store().stat(SiteOnDisk.context(),
+                ObjectRef.current(new ContainerName(BUCKET), new ObjectKey("k")));
+        var bucket = b.store().configuration(before.ref().container());
+        assertThat(bucket.access().hasAcls()).isFalse();
+
+        Acl acl = Acl.Canned.PUBLIC_READ.resolve(bucket.owner(), bucket.owner());
+        a.node().directory().documents().setDocument(ref(a), "ownership", Optional.of("ObjectWriter"));
+        a.store().setAcl(SiteOnDisk.context(), before.ref(), acl);
+
+        SiteOnDisk.await("the ACL",
+                () -> b.store().stat(SiteOnDisk.context(), before.ref()).attributes().system(Acl.NAME)
+                        .equals(acl.encode(bucket.owner()))
+                        && b.store().configuration(before.ref().container()).access().hasAcls());
+        assertThat(b.store().stat(SiteOnDisk.context(), before.ref()).modified()).isEqualTo(before.modified());
     }
 }

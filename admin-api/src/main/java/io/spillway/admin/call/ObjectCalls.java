@@ -1,7 +1,9 @@
 package io.spillway.admin.call;
 
+import java.util.List;
 import java.util.Map;
 
+import io.spillway.admin.AccessAnswer;
 import io.spillway.admin.BucketsAnswer;
 import io.spillway.admin.Call;
 import io.spillway.admin.ExpiredAnswer;
@@ -65,5 +67,12 @@ public final class ObjectCalls {
 
     public static Call<ExpiredAnswer.LetGo> allowExpiry(String bucket) {
         return Call.post(ExpiredAnswer.LetGo.class, "/v1/expired/%s/allow", bucket);
+    }
+
+    /** Empty strings stand for absent values. */
+    public static Call<AccessAnswer> access(String bucket, String key, String action, String accessKey,
+            List<String> context) {
+        return Call.get(AccessAnswer.class, "/v1/access").with(Map.of("bucket", bucket, "key", key, "action", action,
+                "accessKey", accessKey, "context", String.join("\n", context)));
     }
 }

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 import io.spillway.admin.LeftBehindAnswer;
+import io.spillway.cluster.api.access.Acl;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.ObjectLock;
 import io.spillway.cluster.api.text.DataSize;
@@ -67,9 +68,10 @@ final class DivergentChangeAnswers {
             case TAGS -> "tags " + change.head().orElseThrow().tags().pairs();
             case ATTRIBUTES -> {
                 ObjectHead head = change.head().orElseThrow();
-                yield "headers " + head.attributes().headers() + ", metadata " + head.attributes().metadata()
+                yield "headers " + head.attributes().visible().headers() + ", metadata " + head.attributes().metadata()
                         + ", tags " + head.tags().pairs();
             }
+            case ACL -> "ACL " + change.head().orElseThrow().attributes().system(Acl.NAME).orElse("private");
             case MARKER -> "delete marker";
             case DELETE -> "permanent delete";
             case SETTINGS -> describe(change.settings().orElseThrow());

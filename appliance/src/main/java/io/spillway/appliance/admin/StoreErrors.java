@@ -58,6 +58,7 @@ class StoreErrors {
             case AccessDenied _,BeyondKeyRights _,ReadOnly _,TooManyContainers _,QuotaExceeded _,Locked _ ->
                 HttpStatus.FORBIDDEN;
             case Unavailable _,OutcomeUnknown _,Damaged _ -> HttpStatus.SERVICE_UNAVAILABLE;
+            case ObjectStoreException.AclsDisabled _,ObjectStoreException.PublicAccessBlocked _ -> HttpStatus.FORBIDDEN;
             case InsufficientStorage _ -> HttpStatus.INSUFFICIENT_STORAGE;
             case ContainerExists _,ContainerNotEmpty _,PreconditionFailed _,Archived _,NotArchived _,WrongVersioning _,ObjectStoreException.UpgradeUnfinished _ ->
                 HttpStatus.CONFLICT;

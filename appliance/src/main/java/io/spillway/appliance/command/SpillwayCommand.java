@@ -49,6 +49,7 @@ public final class SpillwayCommand {
             new Part("transfers", TransfersCommand::new),
             new Part("recall", RecallCommand::new), new Part("recalls", RecallsCommand::new),
             new Part("expired", ExpiredCommand::new), new Part("lost", LostCommand::new),
+            new Part("access", AccessCommand::new),
             new Part("backup", BackupCommand::new),
             new Part("restore", RestoreCommand::new),
             new Part("recovery", RecoveryCommand::new), new Part("master-key", MasterKeyCommand::new),

@@ -152,6 +152,12 @@ final class Keys {
             "PEM file with the S3 port's TLS certificate chain; reloaded when it changes.");
     static final Key<Optional<Path>> S3_TLS_KEY = new Key<>("s3.tls.key", SINGLE, ValueType.FILE, "",
             "PEM file with the certificate's private key. Without both files the S3 port speaks plain HTTP.");
+    static final Key<String> S3_OBJECT_OWNERSHIP = new Key<>("s3.object-ownership", SINGLE,
+            ValueType.text("name", "BucketOwnerEnforced|BucketOwnerPreferred|ObjectWriter",
+                    "write BucketOwnerEnforced, BucketOwnerPreferred or ObjectWriter"),
+            "BucketOwnerEnforced",
+            "What new buckets get. By default, ACLs are off and public access is blocked. With ObjectWriter or"
+                    + " BucketOwnerPreferred, ACLs are on and nothing is blocked.");
     static final Key<Boolean> S3_PRESIGNED_V2 = new Key<>("s3.presigned-v2", SINGLE, ValueType.YES_OR_NO, "yes",
             "Accepts presigned URLs with Signature Version 2, as the AWS CLI and boto3 make them by default.");
     static final Key<Optional<Integer>> S3_MAX_REQUESTS = new Key<>("s3.max-requests", SINGLE,
@@ -211,7 +217,8 @@ final class Keys {
             CLUSTER_LOCATION, CLUSTER_TAGS,
             SCORES.get(Score.VOLUME_WRITE),
             SCORES.get(Score.VOLUME_READ), SCORES.get(Score.NODE_WRITE), SCORES.get(Score.NODE_READ), S3_ADDRESS,
-            S3_DOMAIN, S3_REGION, S3_TLS_CERTIFICATE, S3_TLS_KEY, S3_PRESIGNED_V2, S3_MAX_REQUESTS, S3_MAX_CONNECTIONS,
+            S3_DOMAIN, S3_REGION, S3_OBJECT_OWNERSHIP, S3_TLS_CERTIFICATE, S3_TLS_KEY, S3_PRESIGNED_V2, S3_MAX_REQUESTS,
+            S3_MAX_CONNECTIONS,
             S3_STORAGE_CLASSES, ADMIN_ADDRESS,
             ADMIN_TLS_CERTIFICATE, ADMIN_TLS_KEY, ADMIN_METRICS, LOG_LEVEL, LOG_FORM, LOG_MESSAGES, LOG_REQUESTS,
             LOG_AUDIT, LOG_FOLDER, LOG_MAX_SIZE);

@@ -6,12 +6,14 @@ import java.util.Map;
 import java.util.Optional;
 
 import io.spillway.appliance.configuration.Configuration.ConfigurationException;
+import io.spillway.cluster.api.access.BucketAccess;
 import io.spillway.gateway.s3.S3GatewayConfiguration.Tls;
 import io.spillway.gateway.s3.http.GatewayLimits;
 import io.spillway.policy.lifecycle.Lifecycle;
 
 /** The S3 gateway. */
-public record S3Configuration(HostPort address, Optional<String> domain, String region, Optional<Tls> tls,
+public record S3Configuration(HostPort address, Optional<String> domain, String region,
+        BucketAccess.Ownership ownership, Optional<Tls> tls,
         boolean presignedV2, Map<String, String> storageClasses, Optional<Integer> maxRequests,
         Optional<Integer> maxConnections) {
     /** The launcher allows at least 1.6 times the heap in direct memory, where requests keep their buffers. */
@@ -30,7 +32,8 @@ public record S3Configuration(HostPort address, Optional<String> domain, String 
 
     static S3Configuration from(Settings settings) throws ConfigurationException {
         return new S3Configuration(settings.get(Keys.S3_ADDRESS), settings.get(Keys.S3_DOMAIN),
-                settings.get(Keys.S3_REGION), tls(settings, Keys.S3_TLS_CERTIFICATE, Keys.S3_TLS_KEY),
+                settings.get(Keys.S3_REGION), BucketAccess.Ownership.valueOf(settings.get(Keys.S3_OBJECT_OWNERSHIP)),
+                tls(settings, Keys.S3_TLS_CERTIFICATE, Keys.S3_TLS_KEY),
                 settings.get(Keys.S3_PRESIGNED_V2), settings.family(Keys.S3_STORAGE_CLASSES),
                 settings.get(Keys.S3_MAX_REQUESTS), settings.get(Keys.S3_MAX_CONNECTIONS));
     }

@@ -13,6 +13,7 @@ import java.util.Set;
 import io.spillway.appliance.configuration.Configuration.ConfigurationException;
 import io.spillway.appliance.configuration.NodeConfiguration.Profile;
 import io.spillway.cluster.ClusterConfiguration.Services;
+import io.spillway.cluster.api.access.BucketAccess;
 import io.spillway.cluster.api.name.StoragePolicyName;
 import io.spillway.cluster.api.text.DataSize;
 import io.spillway.cluster.conscience.Scoring;
@@ -56,7 +57,8 @@ class ConfigurationTest {
                 Duration.ofDays(1), new AuditSettings(Duration.ofDays(30), 100_000, 10L << 30), Optional.empty(),
                 Optional.empty()));
         assertThat(configuration.s3()).isEqualTo(
-                new S3Configuration(new HostPort("127.0.0.1", 9320), Optional.empty(), "us-east-1", Optional.empty(),
+                new S3Configuration(new HostPort("127.0.0.1", 9320), Optional.empty(), "us-east-1",
+                        BucketAccess.Ownership.BucketOwnerEnforced, Optional.empty(),
                         true, Map.of(), Optional.empty(), Optional.empty()));
         assertThat(configuration.admin().address()).isEqualTo(new HostPort("127.0.0.1", 9321));
     }
@@ -103,6 +105,7 @@ class ConfigurationTest {
                 s3:
                   address: 0.0.0.0:80
                   domain: s3.example.com
+                  object-ownership: ObjectWriter
                   region: eu-west-3
                   tls: {certificate: /etc/s3.crt, key: /etc/s3.key}
                   presigned-v2: no
@@ -134,7 +137,7 @@ class ConfigurationTest {
                 .set("tier.audit-every=7d").set("tier.audit-requests=500").set("tier.audit-bytes=1GiB")
                 .set("prices.contract=/etc/prices.yaml").set("prices.disks=12.50")
                 .set("cluster.address=10.0.0.1:9322").set("s3.address=0.0.0.0:80")
-                .set("s3.domain=s3.example.com").set("s3.region=eu-west-3")
+                .set("s3.domain=s3.example.com").set("s3.region=eu-west-3").set("s3.object-ownership=ObjectWriter")
                 .set("s3.tls.certificate=/etc/s3.crt").set("s3.tls.key=/etc/s3.key").set("s3.presigned-v2=no")
                 .set("s3.max-requests=200").set("s3.max-connections=900")
                 .set("s3.storage-classes.GLACIER_IR=cold")
@@ -167,6 +170,7 @@ class ConfigurationTest {
                 Optional.of(Path.of("/etc/prices.yaml")), Optional.of("12.50")));
         assertThat(configuration.s3()).isEqualTo(
                 new S3Configuration(new HostPort("0.0.0.0", 80), Optional.of("s3.example.com"), "eu-west-3",
+                        BucketAccess.Ownership.ObjectWriter,
                         Optional.of(new Tls(Path.of("/etc/s3.crt"), Path.of("/etc/s3.key"))), false,
                         Map.of("GLACIER_IR", "cold"), Optional.of(200), Optional.of(900)));
         assertThat(configuration.admin()).isEqualTo(

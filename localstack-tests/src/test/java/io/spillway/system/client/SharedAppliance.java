@@ -28,7 +28,7 @@ final class SharedAppliance implements AutoCloseable {
         process = ApplianceProcess.start(ApplianceProcess.Launch.on(data()).with("metachunk.size=4MiB"));
     }
 
-    private Path data() {
+    Path data() {
         return folder.resolve("data");
     }
 

@@ -70,7 +70,7 @@ final class ChangesSinceFailover {
     private static boolean isOfClient(Change change) {
         return switch (change.kind()) {
             case PUT, MARKER, DELETE, MISSED -> !change.origin().by().equals(Origin.APPLIANCE.by());
-            case ATTRIBUTES, TAGS, UNTAGGED, LOCK, TIERED, RELEASED, RECALLED, STORED, SETTINGS -> false;
+            case ACL, ATTRIBUTES, TAGS, UNTAGGED, LOCK, TIERED, RELEASED, RECALLED, STORED, SETTINGS -> false;
         };
     }
 

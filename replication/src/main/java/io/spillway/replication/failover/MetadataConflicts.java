@@ -25,7 +25,7 @@ import io.spillway.replication.protocol.DivergentChangePage.Entry;
 final class MetadataConflicts {
     private static final int PAGE = 1_000;
     private static final Set<Change.Kind> METADATA = Set.of(Change.Kind.TAGS, Change.Kind.UNTAGGED,
-            Change.Kind.ATTRIBUTES, Change.Kind.SETTINGS);
+            Change.Kind.ACL, Change.Kind.ATTRIBUTES, Change.Kind.SETTINGS);
 
     private final DirectoryEngine directory;
     private final DivergenceQuery wanted;
@@ -50,7 +50,7 @@ final class MetadataConflicts {
             case MARKER -> unless(named, "it is a delete; take it by its key, or drop it");
             case DELETE -> unless(wanted.version().isPresent(),
                     "it is a permanent delete; take it by its key and --version-id, or drop it");
-            case TAGS, ATTRIBUTES -> unless(named || isUnchanged(entry),
+            case ACL, TAGS, ATTRIBUTES -> unless(named || isUnchanged(entry),
                     "its metadata may have changed here since the failover; take it by its key, or drop it");
             case SETTINGS -> unless(isUnchanged(entry),
                     "the settings may have changed here since the failover; set them by hand, then drop this entry");

@@ -22,8 +22,9 @@ public final class SiteAuthoriser implements Authoriser {
     }
 
     @Override
-    public void authorise(RequestContext context, Action action, Resource resource) throws ObjectStoreException {
-        next.authorise(context, action, resource);
+    public void authorise(RequestContext context, Action action, Resource resource, Stored stored)
+            throws ObjectStoreException {
+        next.authorise(context, action, resource, stored);
         Optional<Site> other = action.isRead() ? Optional.empty() : site.get();
         if (other.isPresent()) {
             switch (other.get().role()) {

@@ -225,7 +225,7 @@ public final class Packer {
         try {
             ObjectAttributes attributes = objects.stat(context(intent.id().value()), exact(intent, identity))
                     .attributes();
-            return new CloudLabel(Optional.of(mark), attributes.headers(), attributes.metadata());
+            return new CloudLabel(Optional.of(mark), attributes.visible().headers(), attributes.metadata());
         } catch (ObjectStoreException e) {
             throw new PackContentException(String.valueOf(e.getMessage()), e);
         }

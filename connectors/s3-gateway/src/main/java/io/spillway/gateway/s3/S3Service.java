@@ -9,6 +9,10 @@ import java.util.Optional;
 import io.spillway.cluster.api.object.ObjectStore;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.object.RequestContext;
+import io.spillway.gateway.s3.access.AccessSettings;
+import io.spillway.gateway.s3.access.Acls;
+import io.spillway.gateway.s3.access.EarlyChecks;
+import io.spillway.gateway.s3.access.S3Access;
 import io.spillway.gateway.s3.auth.RequestVerifier;
 import io.spillway.gateway.s3.auth.VerifiedRequest;
 import io.spillway.gateway.s3.body.BodyReader;
@@ -30,7 +34,6 @@ import io.spillway.gateway.s3.object.CopyObject;
 import io.spillway.gateway.s3.object.DeleteObjects;
 import io.spillway.gateway.s3.object.DescribeObject;
 import io.spillway.gateway.s3.object.ReadObject;
-import io.spillway.gateway.s3.object.RequestAttributes;
 import io.spillway.gateway.s3.object.RestoreObject;
 import io.spillway.gateway.s3.object.WriteObject;
 import io.spillway.gateway.s3.operation.S3Call;
@@ -53,6 +56,9 @@ final class S3Service implements GatewayServer.Operations {
     private final S3GatewayConfiguration configuration;
     private final SiteDoor site;
     private final Clock clock;
+    private final ObjectStore store;
+    private final AccessSettings access;
+    private final Acls acls;
     private final Buckets buckets;
     private final ListObjects lists;
     private final ReadObject reads;
@@ -75,7 +81,10 @@ final class S3Service implements GatewayServer.Operations {
         this.verifier = verifier;
         this.configuration = configuration;
         this.clock = clock;
-        this.buckets = new Buckets(store, configuration.region());
+        this.store = store;
+        this.access = new AccessSettings(store, configuration.ownership());
+        this.acls = new Acls(store);
+        this.buckets = new Buckets(store, access, configuration.region());
         this.lists = new ListObjects(store);
         this.reads = new ReadObject(store);
         this.descriptions = new DescribeObject(store);
@@ -110,19 +119,34 @@ final class S3Service implements GatewayServer.Operations {
         S3Operation operation = S3Operation.of(request.head(), path);
         RequestContext context = new RequestContext(request.principal(), requestId,
                 Optional.of(client.getHostAddress()),
-                clock.instant().plus(patience(operation)));
-        return new S3Call(operation, request, context, path, body, heap);
+                clock.instant().plus(patience(operation)), S3Access.of(operation, request, new S3Access.Arrival(client,
+                        configuration.tls().isPresent(), configuration.region(), clock.instant())));
+        return new S3Call(operation, request, context, path, body, heap, new S3Call.BucketLookup(store));
     }
 
     @Override
     public S3Response answer(S3Call call) throws S3Exception, ObjectStoreException, IOException {
         call.operation().requireUnderstood(call.request().head());
-        RequestAttributes.requireExpectedOwner(call);
+        EarlyChecks.require(call, store);
         if (!call.operation().readsBody()) {
             SmallChecksums.verify(new byte[0], ExpectedChecksums.of(call.headers()).values());
         }
         return switch (call.operation()) {
             case LIST_BUCKETS -> buckets.list(call);
+            case GET_BUCKET_POLICY -> access.getPolicy(call);
+            case PUT_BUCKET_POLICY -> access.putPolicy(call);
+            case DELETE_BUCKET_POLICY -> access.deletePolicy(call);
+            case GET_PUBLIC_ACCESS_BLOCK -> access.getBlocks(call);
+            case PUT_PUBLIC_ACCESS_BLOCK -> access.putBlocks(call);
+            case DELETE_PUBLIC_ACCESS_BLOCK -> access.deleteBlocks(call);
+            case GET_BUCKET_OWNERSHIP_CONTROLS -> access.getOwnership(call);
+            case PUT_BUCKET_OWNERSHIP_CONTROLS -> access.putOwnership(call);
+            case DELETE_BUCKET_OWNERSHIP_CONTROLS -> access.deleteOwnership(call);
+            case GET_BUCKET_POLICY_STATUS -> access.policyStatus(call);
+            case GET_BUCKET_ACL -> acls.getOfBucket(call);
+            case PUT_BUCKET_ACL -> acls.putOfBucket(call);
+            case GET_OBJECT_ACL -> acls.getOfObject(call);
+            case PUT_OBJECT_ACL -> acls.putOfObject(call);
             case GET_BUCKET_LOCATION -> buckets.location(call);
             case GET_BUCKET_VERSIONING -> buckets.versioning(call);
             case PUT_BUCKET_VERSIONING -> buckets.setVersioning(call);
@@ -171,18 +195,7 @@ final class S3Service implements GatewayServer.Operations {
         return switch (operation) {
             case PUT_OBJECT, UPLOAD_PART, GET_OBJECT -> configuration.limits().patience().transfer();
             case COPY_OBJECT, UPLOAD_PART_COPY, COMPLETE_MULTIPART_UPLOAD, DELETE_OBJECTS -> ASSEMBLY;
-            case LIST_BUCKETS, GET_BUCKET_LOCATION, GET_BUCKET_VERSIONING,
-                    PUT_BUCKET_VERSIONING, GET_BUCKET_LIFECYCLE_CONFIGURATION, PUT_BUCKET_LIFECYCLE_CONFIGURATION,
-                    DELETE_BUCKET_LIFECYCLE, HEAD_BUCKET, CREATE_BUCKET, DELETE_BUCKET,
-                    LIST_OBJECT_VERSIONS, LIST_OBJECTS, LIST_OBJECTS_V2, HEAD_OBJECT, GET_OBJECT_ATTRIBUTES,
-                    DELETE_OBJECT,
-                    GET_OBJECT_LOCK_CONFIGURATION, PUT_OBJECT_LOCK_CONFIGURATION, GET_OBJECT_RETENTION,
-                    PUT_OBJECT_RETENTION, GET_OBJECT_LEGAL_HOLD, PUT_OBJECT_LEGAL_HOLD,
-                    GET_BUCKET_NOTIFICATION_CONFIGURATION, PUT_BUCKET_NOTIFICATION_CONFIGURATION,
-                    GET_BUCKET_TAGGING, PUT_BUCKET_TAGGING, DELETE_BUCKET_TAGGING, GET_OBJECT_TAGGING,
-                    PUT_OBJECT_TAGGING, DELETE_OBJECT_TAGGING, RESTORE_OBJECT, CREATE_MULTIPART_UPLOAD,
-                    ABORT_MULTIPART_UPLOAD, LIST_PARTS, LIST_MULTIPART_UPLOADS ->
-                ANSWER;
+            default -> ANSWER;
         };
     }
 }

@@ -30,6 +30,20 @@ class ForgedSignatureTest {
     private static Map<S3Operation, String> routes() {
         Map<S3Operation, String> routes = new EnumMap<>(S3Operation.class);
         routes.put(S3Operation.LIST_BUCKETS, "/");
+        routes.put(S3Operation.GET_BUCKET_POLICY, "/bucket?policy=");
+        routes.put(S3Operation.PUT_BUCKET_POLICY, "/bucket?policy=");
+        routes.put(S3Operation.DELETE_BUCKET_POLICY, "/bucket?policy=");
+        routes.put(S3Operation.GET_PUBLIC_ACCESS_BLOCK, "/bucket?publicAccessBlock=");
+        routes.put(S3Operation.PUT_PUBLIC_ACCESS_BLOCK, "/bucket?publicAccessBlock=");
+        routes.put(S3Operation.DELETE_PUBLIC_ACCESS_BLOCK, "/bucket?publicAccessBlock=");
+        routes.put(S3Operation.GET_BUCKET_OWNERSHIP_CONTROLS, "/bucket?ownershipControls=");
+        routes.put(S3Operation.PUT_BUCKET_OWNERSHIP_CONTROLS, "/bucket?ownershipControls=");
+        routes.put(S3Operation.DELETE_BUCKET_OWNERSHIP_CONTROLS, "/bucket?ownershipControls=");
+        routes.put(S3Operation.GET_BUCKET_POLICY_STATUS, "/bucket?policyStatus=");
+        routes.put(S3Operation.GET_BUCKET_ACL, "/bucket?acl=");
+        routes.put(S3Operation.PUT_BUCKET_ACL, "/bucket?acl=");
+        routes.put(S3Operation.GET_OBJECT_ACL, "/bucket/key?acl=");
+        routes.put(S3Operation.PUT_OBJECT_ACL, "/bucket/key?acl=");
         routes.put(S3Operation.GET_BUCKET_LOCATION, "/bucket?location=");
         routes.put(S3Operation.GET_BUCKET_VERSIONING, "/bucket?versioning=");
         routes.put(S3Operation.PUT_BUCKET_VERSIONING, "/bucket?versioning=");
@@ -156,7 +170,7 @@ class ForgedSignatureTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"/bucket?acl=", "/bucket?policy=", "/bucket/key?acl=", "/bucket/key?torrent="})
+    @ValueSource(strings = {"/bucket?unheard-of=", "/bucket/key?torrent="})
     void whatIsNotThereIsRefusedBeforeItIsSaidNotToBeThere(String target) throws IOException {
         assertThat(status(new RawRequest("GET", target).signature(FORGED))).isEqualTo(403);
         assertThat(status(new RawRequest("GET", target))).isEqualTo(501);

@@ -47,7 +47,7 @@ public final class GatewayFixture implements AutoCloseable {
 
     /** Whoever owns a resource may do anything with it, and nobody else anything. */
     private static Authoriser ownersOnly() {
-        return (context, action, resource) -> {
+        return (context, action, resource, _) -> {
             if (!(context.principal() instanceof Principal.AccountPrincipal caller)
                     || !caller.account().equals(resource.owner())) {
                 throw new ObjectStoreException.AccessDenied(action, resource);

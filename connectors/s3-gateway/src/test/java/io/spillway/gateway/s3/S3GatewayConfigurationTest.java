@@ -5,6 +5,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.Optional;
 
+import io.spillway.cluster.api.access.BucketAccess;
 import io.spillway.gateway.s3.http.GatewayLimits;
 import io.spillway.gateway.s3.http.RequestObserver;
 import org.junit.jupiter.api.Test;
@@ -18,7 +19,8 @@ class S3GatewayConfigurationTest {
         assertThat(S3GatewayConfiguration.DEFAULT).isEqualTo(new S3GatewayConfiguration("127.0.0.1", 9320,
                 Optional.empty(), "us-east-1", Optional.empty(), true, new GatewayLimits(1024, 64, 16_384,
                         new GatewayLimits.Patience(Duration.ofSeconds(10), Duration.ofSeconds(75),
-                                Duration.ofSeconds(30), Duration.ofHours(12), Duration.ofSeconds(10)))));
+                                Duration.ofSeconds(30), Duration.ofHours(12), Duration.ofSeconds(10))),
+                BucketAccess.Ownership.BucketOwnerEnforced));
     }
 
     @Test
@@ -39,7 +41,7 @@ class S3GatewayConfigurationTest {
 
     private static S3GatewayConfiguration with(String host, int port, Optional<String> domain, String region) {
         return new S3GatewayConfiguration(host, port, domain, region, Optional.empty(), true,
-                GatewayLimits.DEFAULT);
+                GatewayLimits.DEFAULT, BucketAccess.Ownership.BucketOwnerEnforced);
     }
 
     @Test

@@ -323,7 +323,7 @@ record ImportedKey(String name, ObjectKey key, List<SourceVersion> versions, Tra
         List<String> differences = new ArrayList<>();
         if (copy.isPresent()) {
             SourceHeaders headers = source.head(version);
-            if (!headers.attributes().equals(copy.get().attributes())) {
+            if (!headers.attributes().equals(copy.get().attributes().visible())) {
                 differences.add("metadata");
             }
             if (!tagsFor(version, copy.get()).equals(copy.get().tags())) {

@@ -22,12 +22,13 @@ public final class ClientUse implements Authoriser {
     }
 
     @Override
-    public void authorise(RequestContext context, Action action, Resource resource) throws ObjectStoreException {
+    public void authorise(RequestContext context, Action action, Resource resource, Stored stored)
+            throws ObjectStoreException {
         if (context.principal() instanceof Principal.AccountPrincipal client
                 && !client.accessKeyId().equals(ObjectImports.ACCESS_KEY)) {
             last = System.nanoTime();
         }
-        next.authorise(context, action, resource);
+        next.authorise(context, action, resource, stored);
     }
 
     /** Another node has clients. It says so once a second. */

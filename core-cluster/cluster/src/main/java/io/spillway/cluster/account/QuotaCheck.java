@@ -58,8 +58,9 @@ public final class QuotaCheck implements Authoriser {
     }
 
     @Override
-    public void authorise(RequestContext context, Action action, Resource resource) throws ObjectStoreException {
-        next.authorise(context, action, resource);
+    public void authorise(RequestContext context, Action action, Resource resource, Stored stored)
+            throws ObjectStoreException {
+        next.authorise(context, action, resource, stored);
         if (action == Action.WRITE_OBJECT || action == Action.BEGIN_UPLOAD || action == Action.COMPLETE_UPLOAD) {
             Optional<String> refusal = verdict(resource.owner()).refusal(action);
             if (refusal.isPresent()) {

@@ -134,6 +134,15 @@ public sealed interface ContainerCommand extends Command {
     record TagObject(ContainerRef container, ObjectKey key, Optional<VersionId> version,
             Tags tags) implements ContainerCommand {}
 
+    /** Replaces the encoded ACL of a version, and nothing else of it. */
+    record SetObjectAcl(ContainerRef container, ObjectKey key, VersionId version,
+            Optional<String> acl) implements ContainerCommand {
+        @Override
+        public FormatLevel minimumLevel() {
+            return FormatLevel.V24;
+        }
+    }
+
     /** Replaces the container's own tags. */
     record TagContainer(ContainerRef container, Tags tags) implements ContainerCommand {}
 

@@ -33,6 +33,8 @@ public interface ContainerEntries {
     /** Active and closing containers of an account, by name. */
     List<ContainerEntry> containersOf(AccountName account);
 
+    boolean hasAccount(AccountName account);
+
     /**
      * Takes the name and makes the container's file.
      *

@@ -23,7 +23,7 @@ public record DivergentChange(long id, Kind kind, long position, Instant time, O
 
     /** {@code ATTRIBUTES} includes the tags. {@code MARKER} adds a delete marker; {@code DELETE} is permanent. */
     public enum Kind {
-        LOCK, TAGS, ATTRIBUTES, MARKER, DELETE, SETTINGS
+        LOCK, TAGS, ATTRIBUTES, MARKER, DELETE, SETTINGS, ACL
     }
 
     /** How much of a change is applied or settled. */

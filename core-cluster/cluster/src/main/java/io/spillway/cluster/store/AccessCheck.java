@@ -1,31 +1,35 @@
 package io.spillway.cluster.store;
 
+import io.spillway.cluster.access.StoredAccess;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.Authoriser;
 import io.spillway.cluster.api.object.Authoriser.Action;
 import io.spillway.cluster.api.object.Authoriser.Resource;
+import io.spillway.cluster.api.object.MultipartUploads.UploadRef;
 import io.spillway.cluster.api.object.ObjectLock.Bypass;
+import io.spillway.cluster.api.object.ObjectRef;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.object.RequestContext;
 import io.spillway.cluster.api.object.RequestContext.Principal;
-import io.spillway.cluster.directory.ContainerEntries;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
+import io.spillway.cluster.directory.Directory;
 
 /** Finds the container that a call names, and has the call authorised on it before anything else is done. */
 final class AccessCheck {
-    private final ContainerEntries containers;
+    private final Directory containers;
     private final Authoriser authoriser;
 
-    AccessCheck(ContainerEntries containers, Authoriser authoriser) {
+    AccessCheck(Directory containers, Authoriser authoriser) {
         this.containers = containers;
         this.authoriser = authoriser;
     }
 
     ContainerEntry enter(RequestContext context, Action action, ContainerName name) throws ObjectStoreException {
         ContainerEntry container = find(name);
-        authoriser.authorise(context, action, new Resource.ContainerResource(container.account(), name));
+        authoriser.authorise(context, action, new Resource.ContainerResource(container.account(), name),
+                stored(container));
         return container;
     }
 
@@ -33,25 +37,43 @@ final class AccessCheck {
     ContainerEntry enter(RequestContext context, Action action, ContainerName name, String prefix)
             throws ObjectStoreException {
         ContainerEntry container = find(name);
-        authoriser.authorise(context, action, new Resource.PrefixResource(container.account(), name, prefix));
+        authoriser.authorise(context, action, new Resource.PrefixResource(container.account(), name, prefix),
+                stored(container));
         return container;
     }
 
     /** Whether the caller may know of this container of its account. */
     boolean shows(RequestContext context, ContainerEntry container) {
-        try {
-            authoriser.authorise(context, Action.STAT_CONTAINER,
-                    new Resource.ContainerResource(container.account(), container.name()));
-            return true;
-        } catch (ObjectStoreException _) {
-            return false;
-        }
+        return !(context.principal() instanceof Principal.AccountPrincipal caller) || caller.rights()
+                .allow(Action.STAT_CONTAINER, new Resource.ContainerResource(container.account(), container.name()));
+    }
+
+    StoredAccess stored(ContainerEntry container) {
+        return new StoredAccess(containers, container);
+    }
+
+    /** For an existing object, whose ACL and tags can decide. */
+    StoredAccess enter(RequestContext context, Action action, ObjectRef ref) throws ObjectStoreException {
+        return enter(context, action, ref.key(), new StoredAccess(containers, find(ref.container()), ref));
+    }
+
+    ContainerEntry enter(RequestContext context, Action action, UploadRef upload) throws ObjectStoreException {
+        return enter(context, action, upload.key(), new StoredAccess(containers, find(upload.container()), upload))
+                .container();
+    }
+
+    private StoredAccess enter(RequestContext context, Action action, ObjectKey key, StoredAccess target)
+            throws ObjectStoreException {
+        authoriser.authorise(context, action,
+                new Resource.ObjectResource(target.container().account(), target.container().name(), key), target);
+        return target;
     }
 
     ContainerEntry enter(RequestContext context, Action action, ContainerName name, ObjectKey key)
             throws ObjectStoreException {
         ContainerEntry container = find(name);
-        authoriser.authorise(context, action, new Resource.ObjectResource(container.account(), name, key));
+        authoriser.authorise(context, action, new Resource.ObjectResource(container.account(), name, key),
+                stored(container));
         return container;
     }
 
@@ -60,18 +82,19 @@ final class AccessCheck {
         containers.awaitCurrentSettings();
         ContainerEntry container = containers.findContainer(name)
                 .orElseThrow(() -> new ObjectStoreException.NoSuchContainer(name));
-        authoriser.authorise(context, Action.WRITE_OBJECT, new Resource.ObjectResource(container.account(), name, key));
+        authoriser.authorise(context, Action.WRITE_OBJECT, new Resource.ObjectResource(container.account(), name, key),
+                stored(container));
         return container;
     }
 
     /** What the caller may pass over of what it asks to. One without the right is not refused before a lock binds it, as in S3. */
-    Bypass bypass(RequestContext context, Bypass asked, ContainerEntry container, ObjectKey key) {
+    Bypass bypass(RequestContext context, Bypass asked, StoredAccess target, ObjectKey key) {
         if (asked == Bypass.NONE) {
             return Bypass.NONE;
         }
         try {
             authoriser.authorise(context, Action.BYPASS_GOVERNANCE,
-                    new Resource.ObjectResource(container.account(), container.name(), key));
+                    new Resource.ObjectResource(target.container().account(), target.container().name(), key), target);
             return asked;
         } catch (ObjectStoreException _) {
             return Bypass.NONE;
@@ -102,7 +125,7 @@ final class AccessCheck {
     }
 
     /** Whatever the call reads afterwards is as new as this. */
-    private ContainerEntry find(ContainerName name) throws ObjectStoreException {
+    ContainerEntry find(ContainerName name) throws ObjectStoreException {
         containers.awaitCurrent();
         return containers.findContainer(name).orElseThrow(() -> new ObjectStoreException.NoSuchContainer(name));
     }

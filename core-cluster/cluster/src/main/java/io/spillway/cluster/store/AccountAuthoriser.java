@@ -1,5 +1,10 @@
 package io.spillway.cluster.store;
 
+import java.util.List;
+
+import io.spillway.cluster.access.AccessEvaluation;
+import io.spillway.cluster.api.access.AccessRequest;
+import io.spillway.cluster.api.access.Identity;
 import io.spillway.cluster.api.object.Authoriser;
 import io.spillway.cluster.api.object.Authoriser.Action;
 import io.spillway.cluster.api.object.Authoriser.Resource;
@@ -8,19 +13,20 @@ import io.spillway.cluster.api.object.RequestContext;
 import io.spillway.cluster.api.object.RequestContext.Principal;
 
 /**
- * An account may do to what it owns whatever the rights of the key allow that it came with, and nothing to anything else.
+ * A client needs both its key's permissions and the consent of policies and ACLs. Without those, an account reaches only what it owns.
  * A part of the appliance may read and list, and write nothing: what it changes goes through ports of its own.
  */
 public final class AccountAuthoriser implements Authoriser {
     @Override
-    public void authorise(RequestContext context, Action action, Resource resource) throws ObjectStoreException {
+    public void authorise(RequestContext context, Action action, Resource resource, Stored stored)
+            throws ObjectStoreException {
         switch (context.principal()) {
-            case Principal.AccountPrincipal(var account, var key, var rights) -> {
-                if (!account.equals(resource.owner())) {
+            case Principal.AccountPrincipal caller -> {
+                if (!allows(caller, context.access(), action, resource, stored)) {
                     throw new ObjectStoreException.AccessDenied(action, resource);
                 }
-                if (!rights.allow(action, resource)) {
-                    throw new ObjectStoreException.BeyondKeyRights(key, rights);
+                if (!caller.rights().allow(action, resource)) {
+                    throw new ObjectStoreException.BeyondKeyRights(caller.accessKeyId(), caller.rights());
                 }
             }
             case Principal.SystemPrincipal _ -> {
@@ -29,5 +35,34 @@ public final class AccountAuthoriser implements Authoriser {
                 }
             }
         }
+    }
+
+    private static boolean allows(Principal.AccountPrincipal caller, AccessRequest request, Action action,
+            Resource resource, Stored stored) throws ObjectStoreException {
+        boolean isOwner = caller.identity() instanceof Identity.Account && caller.account().equals(resource.owner());
+        try {
+            if (request.isOperator() || !(caller.identity() instanceof Identity.Iam) && stored.bucket().isPlain()) {
+                return isOwner;
+            }
+        } catch (ObjectStoreException.Damaged e) {
+            // The policy is unknown. The owner can still replace it, or delete the bucket.
+            if (isOwner && !(resource instanceof Resource.ContainerResource)) {
+                throw e;
+            }
+            return isOwner;
+        }
+        List<String> needed = permissions(request, action, stored);
+        AccessEvaluation evaluation = new AccessEvaluation(caller, request.keys(), action, resource, stored);
+        return !needed.isEmpty() && needed.stream().allMatch(permission -> evaluation.decideCall(permission).allowed());
+    }
+
+    private static List<String> permissions(AccessRequest request, Action action, Stored stored) {
+        if (action == Action.BYPASS_GOVERNANCE) {
+            return List.of(AccessEvaluation.BYPASS);
+        }
+        if (action == Action.DELETE_OBJECT && stored.version().isPresent()) {
+            return List.of("s3:DeleteObjectVersion");
+        }
+        return request.source().filter(_ -> action == Action.READ_OBJECT).map(List::of).orElse(request.permissions());
     }
 }

@@ -168,6 +168,20 @@ abstract class ClusterContainers implements Containers {
                 document);
     }
 
+    @Override
+    public BucketConfiguration configuration(ContainerName name) throws ObjectStoreException {
+        directory.awaitCurrentSettings();
+        ContainerEntry container = directory.findContainer(name)
+                .orElseThrow(() -> new ObjectStoreException.NoSuchContainer(name));
+        return new BucketConfiguration(container.account(), directory.documents().applied(container.ref()),
+                access.stored(container).bucket());
+    }
+
+    @Override
+    public boolean hasAccount(AccountName account) {
+        return directory.hasAccount(account);
+    }
+
     private static ContainerStat stat(ContainerEntry entry) {
         return new ContainerStat(entry.account(), entry.name(), entry.created(), entry.storagePolicy());
     }

@@ -6,6 +6,9 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
+import io.spillway.cluster.access.StoredAccess;
+import io.spillway.cluster.api.access.Acl;
+import io.spillway.cluster.api.access.ConditionKeys;
 import io.spillway.cluster.api.change.Origin;
 import io.spillway.cluster.api.location.Location;
 import io.spillway.cluster.api.location.Location.RemoteCopy;
@@ -82,9 +85,10 @@ public final class ClusterObjectStore extends ClusterContainers implements Objec
 
     @Override
     public ObjectContent get(RequestContext context, ObjectRef ref) throws ObjectStoreException {
-        ContainerEntry container = access.enter(context, Action.READ_OBJECT, ref.container(), ref.key());
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
-            ObjectVersion version = resolve(context, container, ref);
+            StoredAccess target = access.enter(context, Action.READ_OBJECT, ref);
+            ContainerEntry container = target.container();
+            ObjectVersion version = resolve(context, target, ref);
             ObjectStat stat = version.stat(ref.container());
             Optional<StoredContent> content = StoredContent.open(node, container.ref(),
                     ref.version().isEmpty() ? current(directory, container, stat) : stat);
@@ -98,8 +102,9 @@ public final class ClusterObjectStore extends ClusterContainers implements Objec
 
     @Override
     public ObjectStat stat(RequestContext context, ObjectRef ref) throws ObjectStoreException {
-        ContainerEntry container = access.enter(context, Action.READ_OBJECT, ref.container(), ref.key());
-        ObjectStat stat = resolve(container, ref).stat(ref.container());
+        StoredAccess target = access.enter(context, Action.READ_OBJECT, ref);
+        ContainerEntry container = target.container();
+        ObjectStat stat = resolve(target, ref).stat(ref.container());
         return ref.version().isEmpty() ? current(directory, container, stat) : stat;
     }
 
@@ -135,16 +140,18 @@ public final class ClusterObjectStore extends ClusterContainers implements Objec
 
     @Override
     public Optional<Restoration> restoration(RequestContext context, ObjectRef ref) throws ObjectStoreException {
-        ContainerEntry container = access.enter(context, Action.READ_OBJECT, ref.container(), ref.key());
-        return remote(container, resolve(container, ref)).flatMap(node.remote()::restoration);
+        StoredAccess target = access.enter(context, Action.READ_OBJECT, ref);
+        ContainerEntry container = target.container();
+        return remote(container, resolve(target, ref)).flatMap(node.remote()::restoration);
     }
 
     /** Needs the right to write, since it costs money. */
     @Override
     public Optional<Restoration> restore(RequestContext context, ObjectRef ref, int days, Speed speed)
             throws ObjectStoreException {
-        ContainerEntry container = access.enter(context, Action.RESTORE_OBJECT, ref.container(), ref.key());
-        ObjectVersion version = resolve(container, ref);
+        StoredAccess target = access.enter(context, Action.RESTORE_OBJECT, ref);
+        ContainerEntry container = target.container();
+        ObjectVersion version = resolve(target, ref);
         ObjectStat stat = version.stat(ref.container());
         Optional<RemoteCopy> copy = remote(container, version);
         if (copy.isEmpty() || !(stat.isArchived() || node.remote().needsRestore(copy.get()))) {
@@ -161,21 +168,19 @@ public final class ClusterObjectStore extends ClusterContainers implements Objec
     }
 
     /** Whoever moves bytes reads those of expired versions too: they can still be brought back. */
-    private ObjectVersion resolve(RequestContext context, ContainerEntry container, ObjectRef ref)
+    private ObjectVersion resolve(RequestContext context, StoredAccess target, ObjectRef ref)
             throws ObjectStoreException {
         Optional<ObjectVersion> kept = context.principal() instanceof SystemPrincipal && ref.version().isPresent()
-                ? directory.kept(container.ref(), ref.key(), ref.version().get())
+                ? directory.kept(target.container().ref(), ref.key(), ref.version().get())
                 : Optional.empty();
-        return kept.isPresent() ? kept.get() : resolve(container, ref);
+        return kept.isPresent() ? kept.get() : resolve(target, ref);
     }
 
     /** The version that a reference means now. */
-    private ObjectVersion resolve(ContainerEntry container, ObjectRef ref) throws ObjectStoreException {
-        Optional<ObjectVersion> found = ref.version().isEmpty()
-                ? directory.current(container.ref(), ref.key())
-                : directory.exact(container.ref(), ref.key(), ref.version().get());
+    private ObjectVersion resolve(StoredAccess target, ObjectRef ref) throws ObjectStoreException {
+        Optional<ObjectVersion> found = target.find();
         if (found.isEmpty()) {
-            throw absent(container, ref);
+            throw absent(target.container(), ref);
         }
         return found.get();
     }
@@ -195,13 +200,14 @@ public final class ClusterObjectStore extends ClusterContainers implements Objec
         ContainerEntry container = access.enterToPut(context, request.container(), request.key());
         StoragePolicies.Chosen policy = node.settings().policies().choose(request.storagePolicy(),
                 container.storagePolicy(), node.conscience().nodes());
+        ObjectAttributes attributes = access.stored(container).ofNewObject(context, request.attributes());
         requireLockable(directory, container, request.lock(), source);
         node.requireAllowed(request.lock().retention());
         VersionId version = node.newVersion();
         try (PendingWrite write = new PendingWrite(node, context, container, WriteId.of(version), request.key())) {
             BodyWriter.Body body = bodies.write(context, source,
                     new BodyWriter.Order(policy, 0, request.checksums(), MAX_PUT_BYTES, Provenance.of(version)), write);
-            ObjectHead head = new ObjectHead(request.key(), body.length(), body.etag(), request.attributes(),
+            ObjectHead head = new ObjectHead(request.key(), body.length(), body.etag(), attributes,
                     request.tags(), body.checksums(), policy.name(), List.of(), request.lock());
             return commit(write, Origin.Way.DIRECT, version, head, request.condition());
         }
@@ -284,13 +290,13 @@ public final class ClusterObjectStore extends ClusterContainers implements Objec
 
     @Override
     public ObjectStat copy(RequestContext context, CopyRequest request) throws ObjectStoreException {
-        ContainerEntry from = access.enter(context, Action.READ_OBJECT, request.source().container(),
-                request.source().key());
+        StoredAccess origin = access.enter(context, Action.READ_OBJECT, request.source());
+        ContainerEntry from = origin.container();
         ContainerEntry to = access.enter(context, Action.WRITE_OBJECT, request.container(), request.key());
         StoragePolicies.Chosen policy = node.settings().policies().choose(request.storagePolicy(), to.storagePolicy(),
                 node.conscience().nodes());
         node.requireAllowed(request.lock().retention());
-        ObjectVersion source = resolve(from, request.source());
+        ObjectVersion source = resolve(origin, request.source());
         if (from.ref().equals(to.ref()) && request.source().key().equals(request.key())
                 && request.checksums().isEmpty() && request.lock().equals(ObjectLock.NONE)
                 && policy.name().equals(source.head().storagePolicy())
@@ -303,7 +309,8 @@ public final class ClusterObjectStore extends ClusterContainers implements Objec
     /** Answers false if the version stays as it is, so that a new one has to be written. */
     private boolean replaceAttributes(RequestContext context, ContainerEntry container, ObjectVersion source,
             CopyRequest request) throws ObjectStoreException {
-        ObjectAttributes attributes = request.replacement().orElse(source.head().attributes());
+        ObjectAttributes attributes = access.stored(container).ofNewObject(context,
+                request.replacement().orElse(source.head().attributes()));
         ObjectRef ref = new ObjectRef(container.name(), source.key(), Optional.of(source.version()));
         Outcome outcome = node.proposals().propose(context, new ContainerCommand.ReplaceAttributes(container.ref(),
                 source.key(), source.version(), attributes, request.tags(), request.condition()));
@@ -316,6 +323,8 @@ public final class ClusterObjectStore extends ClusterContainers implements Objec
 
     private ObjectStat copyBytes(RequestContext context, ContainerEntry to, ObjectVersion source,
             StoragePolicies.Chosen policy, CopyRequest request) throws ObjectStoreException {
+        ObjectAttributes attributes = access.stored(to).ofNewObject(context,
+                request.replacement().orElse(source.head().attributes()));
         VersionId version = node.newVersion();
         try (ObjectContent content = get(context,
                 new ObjectRef(request.source().container(), source.key(), Optional.of(source.version())));
@@ -324,8 +333,7 @@ public final class ClusterObjectStore extends ClusterContainers implements Objec
                     new BodyWriter.Order(policy, 0, request.checksums(), Long.MAX_VALUE, Provenance.of(version)),
                     write);
             ObjectHead head = new ObjectHead(request.key(), body.length(), source.head().etag(),
-                    request.replacement().orElse(source.head().attributes()),
-                    request.tags().orElse(source.head().tags()),
+                    attributes, request.tags().orElse(source.head().tags()),
                     request.checksums().isEmpty() ? source.head().checksums() : body.checksums(), policy.name(),
                     source.head().partSizes(), request.lock());
             return commit(write, Origin.Way.COPY, version, head, request.condition());
@@ -334,7 +342,9 @@ public final class ClusterObjectStore extends ClusterContainers implements Objec
 
     @Override
     public void tag(RequestContext context, ObjectRef ref, Tags tags) throws ObjectStoreException {
-        ContainerEntry container = access.enter(context, Action.TAG_OBJECT, ref.container(), ref.key());
+        StoredAccess target = access.enter(context.with(keys -> keys.addRequestTags(tags.pairs())), Action.TAG_OBJECT,
+                ref);
+        ContainerEntry container = target.container();
         Outcome outcome = node.proposals().propose(context,
                 new ContainerCommand.TagObject(container.ref(), ref.key(), ref.version(), tags));
         if (outcome instanceof Outcome.Refused(Refusal.NoSuchKey _)
@@ -345,16 +355,34 @@ public final class ClusterObjectStore extends ClusterContainers implements Objec
     }
 
     @Override
+    public void setAcl(RequestContext context, ObjectRef version, Acl acl) throws ObjectStoreException {
+        ContainerEntry container = access.enter(context, Action.TAG_OBJECT, version).container();
+        node.proposals().apply(
+                context, new ContainerCommand.SetObjectAcl(container.ref(), version.key(),
+                        version.version().orElseThrow(), acl.encode(container.account())),
+                Subject.of(version, WriteCondition.ALWAYS));
+    }
+
+    private static void addKeys(ObjectLock.Change change, ConditionKeys keys) {
+        switch (change) {
+            case ObjectLock.Change.Hold(var hold) -> keys.add("s3:object-lock-legal-hold", hold);
+            case ObjectLock.Change.Retain(var retention) ->
+                retention.ifPresent(given -> keys.addRetention(given.mode().name(), given.until()));
+        }
+    }
+
+    @Override
     public void lock(RequestContext context, ObjectRef ref, ObjectLock.Change change, Bypass bypass)
             throws ObjectStoreException {
-        ContainerEntry container = access.enter(context, Action.LOCK_OBJECT, ref.container(), ref.key());
+        StoredAccess target = access.enter(context.with(keys -> addKeys(change, keys)), Action.LOCK_OBJECT, ref);
+        ContainerEntry container = target.container();
         if (change instanceof ObjectLock.Change.Retain(Optional<ObjectLock.Retention> retention)) {
             node.requireAllowed(retention);
         }
         // S3 knows no header by which somebody says that a legal hold is to be passed over.
         Bypass asked = change instanceof ObjectLock.Change.Hold ? Bypass.GOVERNANCE : bypass;
         Outcome outcome = node.proposals().propose(context, new ContainerCommand.LockObject(container.ref(), ref.key(),
-                ref.version(), change, access.bypass(context, asked, container, ref.key())));
+                ref.version(), change, access.bypass(context, asked, target, ref.key())));
         if (outcome instanceof Outcome.Refused(Refusal.NoSuchKey _)
                 || outcome instanceof Outcome.Refused(Refusal.NoSuchVersion _)) {
             throw absent(container, ref);
@@ -365,10 +393,11 @@ public final class ClusterObjectStore extends ClusterContainers implements Objec
     @Override
     public Deletion delete(RequestContext context, ObjectRef ref, WriteCondition condition, Bypass bypass)
             throws ObjectStoreException {
-        ContainerEntry container = access.enter(context, Action.DELETE_OBJECT, ref.container(), ref.key());
+        StoredAccess target = access.enter(context, Action.DELETE_OBJECT, ref);
+        ContainerEntry container = target.container();
         Outcome.Applied applied = node.proposals().apply(context, new ContainerCommand.DeleteObject(container.ref(),
                 ref.key(), ref.version(), condition, node.newVersion(), node.settings().graces(),
-                access.bypass(context, bypass, container, ref.key())),
+                access.bypass(context, bypass, target, ref.key())),
                 Subject.of(ref, condition));
         return switch (applied) {
             case Outcome.Marked(VersionId marker) -> new Deletion(Optional.of(marker), true);

@@ -71,7 +71,8 @@ final class Uploads implements MultipartUploads {
                 container.storagePolicy(), node.conscience().nodes());
         node.requireAllowed(request.lock().retention());
         UploadId id = new UploadId(node.newVersion().value());
-        UploadHead head = new UploadHead(request.key(), request.attributes(), request.tags(),
+        UploadHead head = new UploadHead(request.key(),
+                access.stored(container).ofNewUpload(context, request.attributes()), request.tags(),
                 checksum(request, kind), kind, policy.name(), request.condition(), request.lock());
         node.proposals().apply(context, new ContainerCommand.BeginUpload(container.ref(), id, head),
                 Subject.of(request.container(), request.key(), WriteCondition.ALWAYS));
@@ -115,7 +116,7 @@ final class Uploads implements MultipartUploads {
         if (number < 1 || number > MAX_PART_NUMBER) {
             throw new IllegalArgumentException("a part's number is 1 to " + MAX_PART_NUMBER + ", not " + number);
         }
-        ContainerEntry container = access.enter(context, Action.WRITE_OBJECT, ref.container(), ref.key());
+        ContainerEntry container = access.enter(context, Action.WRITE_OBJECT, ref);
         UploadHead head = open(container, ref).head();
         Set<ChecksumAlgorithm> checksums = EnumSet.noneOf(ChecksumAlgorithm.class);
         head.checksum().ifPresent(checksums::add);
@@ -150,7 +151,7 @@ final class Uploads implements MultipartUploads {
     @Override
     public PartListing listParts(RequestContext context, UploadRef ref, int after, int limit)
             throws ObjectStoreException {
-        ContainerEntry container = access.enter(context, Action.LIST_UPLOADS, ref.container(), ref.key());
+        ContainerEntry container = access.enter(context, Action.LIST_UPLOADS, ref);
         UploadHead head = open(container, ref).head();
         List<PartStat> parts = rows.parts(container.ref(), ref.id(), after, limit + 1);
         if (parts.size() <= limit) {
@@ -163,7 +164,7 @@ final class Uploads implements MultipartUploads {
 
     @Override
     public Optional<Deadline> deadline(RequestContext context, UploadRef ref) throws ObjectStoreException {
-        ContainerEntry container = access.enter(context, Action.LIST_UPLOADS, ref.container(), ref.key());
+        ContainerEntry container = access.enter(context, Action.LIST_UPLOADS, ref);
         Optional<Deadlines> deadlines = ClusterObjectStore.deadlines(rows, container);
         return deadlines.isEmpty()
                 ? Optional.empty()
@@ -180,13 +181,13 @@ final class Uploads implements MultipartUploads {
     @Override
     public ObjectStat completeUpload(RequestContext context, UploadRef ref, Completion asked)
             throws ObjectStoreException {
-        ContainerEntry container = access.enter(context, Action.COMPLETE_UPLOAD, ref.container(), ref.key());
+        ContainerEntry container = access.enter(context, Action.COMPLETE_UPLOAD, ref);
         return ClusterObjectStore.current(rows, container, completion.complete(context, container, ref, asked));
     }
 
     @Override
     public void abortUpload(RequestContext context, UploadRef ref) throws ObjectStoreException {
-        ContainerEntry container = access.enter(context, Action.ABORT_UPLOAD, ref.container(), ref.key());
+        ContainerEntry container = access.enter(context, Action.ABORT_UPLOAD, ref);
         open(container, ref);
         node.proposals().apply(context,
                 new ContainerCommand.AbortUpload(container.ref(), ref.id(), Optional.empty()),

@@ -356,7 +356,22 @@ final class InMemoryDirectory implements Directory {
 
     @Override
     public ContainerDocuments documents() {
-        throw new AssertionError();
+        return new ContainerDocuments() {
+            @Override
+            public Map<String, String> documents(ContainerRef container) {
+                return Map.of();
+            }
+
+            @Override
+            public Map<String, String> applied(ContainerRef container) {
+                return Map.of();
+            }
+
+            @Override
+            public void setDocument(ContainerRef container, String kind, Optional<String> document) {
+                throw new AssertionError();
+            }
+        };
     }
 
     @Override
@@ -402,5 +417,10 @@ final class InMemoryDirectory implements Directory {
     @Override
     public FormatLevels levels() {
         return () -> FormatLevel.NEWEST;
+    }
+
+    @Override
+    public boolean hasAccount(AccountName account) {
+        return !containersOf(account).isEmpty();
     }
 }

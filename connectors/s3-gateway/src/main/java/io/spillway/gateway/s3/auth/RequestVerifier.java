@@ -12,6 +12,7 @@ import java.util.Set;
 
 import io.spillway.cluster.api.account.AccessKeys;
 import io.spillway.cluster.api.account.AccessKeys.AccessKey;
+import io.spillway.cluster.api.object.RequestContext.Principal;
 import io.spillway.gateway.s3.error.S3ErrorCode;
 import io.spillway.gateway.s3.error.S3Exception;
 import io.spillway.gateway.s3.request.RequestHead;
@@ -48,6 +49,9 @@ public final class RequestVerifier {
     public VerifiedRequest verify(RequestHead head) throws S3Exception {
         if (head.query().has(SignatureV2.KEY_ID) && !SignatureClaim.hasVersion4(head)) {
             return verifyVersion2(head.withHeadersOfQuery());
+        }
+        if (!SignatureClaim.hasVersion4(head)) {
+            return withoutSignedChunks(head, Principal.AccountPrincipal.ANONYMOUS);
         }
         SignatureClaim claim = SignatureClaim.read(head);
         requireScope(claim);
@@ -96,12 +100,17 @@ public final class RequestVerifier {
         if (!clock.instant().isBefore(end)) {
             throw expired(end);
         }
+        return withoutSignedChunks(head, key.principal());
+    }
+
+    private static VerifiedRequest withoutSignedChunks(RequestHead head, Principal.AccountPrincipal principal)
+            throws S3Exception {
         Payload payload = Payload.parse(head.headers().single("x-amz-content-sha256").orElse("UNSIGNED-PAYLOAD"));
         return switch (payload) {
             case Payload.SignedChunks _,Payload.SignedChunksAndTrailer _ -> throw S3Exception
                     .invalidRequest("A body with signed chunks needs a request that is signed by AWS4-HMAC-SHA256");
             case Payload.Hashed _,Payload.Unsigned _,Payload.UnsignedChunksAndTrailer _ -> new VerifiedRequest(head,
-                    key.principal(), payload, Optional.empty());
+                    principal, payload, Optional.empty());
         };
     }
 

@@ -21,7 +21,7 @@ import io.spillway.gateway.s3.request.RequestHead;
 final class SignatureV2 {
     static final String KEY_ID = "AWSAccessKeyId";
     private static final String HMAC = "HmacSHA1";
-    private static final Set<String> SIGNED_PARAMETERS = Set.of("accelerate", "acl", "analytics", "cors",
+    static final Set<String> SIGNED_PARAMETERS = Set.of("accelerate", "acl", "analytics", "cors",
             "defaultObjectAcl", "delete", "inventory", "lifecycle", "location", "logging", "metrics", "notification",
             "object-lock", "partNumber", "policy", "replication", "requestPayment", "response-cache-control",
             "response-content-disposition", "response-content-encoding", "response-content-language",

@@ -2,6 +2,7 @@ package io.spillway.gateway.s3.bucket;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 import io.spillway.cluster.api.name.StoragePolicyName;
@@ -10,6 +11,7 @@ import io.spillway.cluster.api.object.Containers.ContainerStat;
 import io.spillway.cluster.api.object.Containers.Versioning;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.object.Tags;
+import io.spillway.gateway.s3.access.AccessSettings;
 import io.spillway.gateway.s3.date.HttpDates;
 import io.spillway.gateway.s3.error.S3ErrorCode;
 import io.spillway.gateway.s3.error.S3Exception;
@@ -31,9 +33,11 @@ public final class Buckets {
     private static final String SUSPENDED = "Suspended";
 
     private final Containers containers;
+    private final AccessSettings access;
     private final String region;
 
-    public Buckets(Containers containers, String region) {
+    public Buckets(Containers containers, AccessSettings access, String region) {
+        this.access = access;
         this.containers = containers;
         this.region = region;
     }
@@ -42,11 +46,13 @@ public final class Buckets {
         Tags tags = configuration(call);
         RequestAttributes.requireOrdinaryBucket(call.headers());
         Optional<StoragePolicyName> policy = RequestAttributes.storagePolicy(call.headers());
+        Map<String, String> documents = access.ofNewBucket(call);
         if (LockRules.ofNewBucket(call.headers())) {
             containers.createLockingContainer(call.context(), call.bucket(), policy);
         } else {
             containers.createContainer(call.context(), call.bucket(), policy);
         }
+        access.initialise(call, documents);
         if (!tags.equals(Tags.NONE)) {
             containers.tagContainer(call.context(), call.bucket(), tags);
         }

@@ -36,6 +36,8 @@ public final class StoreErrors {
             case ObjectStoreException.AccessDenied _ -> new S3Exception(S3ErrorCode.ACCESS_DENIED, "Access Denied");
             case ObjectStoreException.BeyondKeyRights _,ObjectStoreException.ReadOnly _ ->
                 error(S3ErrorCode.ACCESS_DENIED, e);
+            case ObjectStoreException.AclsDisabled _ -> error(S3ErrorCode.ACL_NOT_SUPPORTED, e);
+            case ObjectStoreException.PublicAccessBlocked _ -> error(S3ErrorCode.ACCESS_DENIED, e);
             case ObjectStoreException.Locked _ -> error(S3ErrorCode.ACCESS_DENIED, e);
             case ObjectStoreException.NotLocking _,ObjectStoreException.ChecksumMissing _ ->
                 error(S3ErrorCode.INVALID_REQUEST, e);

@@ -180,8 +180,10 @@ final class RequestRunner {
             }
             VerifiedRequest verified = operations
                     .verify(RequestHead.parse(request.method().name(), request.uri(), headers(request)));
-            caller = Optional.of(verified.principal());
-            exchange.connection().known();
+            if (!verified.principal().isAnonymous()) {
+                caller = Optional.of(verified.principal());
+                exchange.connection().known();
+            }
             try (HeapBudget.Share heap = documents.new Share(verified.principal().account())) {
                 return perform(operations.route(verified, exchange.body(), heap, id,
                         exchange.connection().client().getAddress()));

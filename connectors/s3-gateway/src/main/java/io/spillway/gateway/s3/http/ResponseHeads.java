@@ -38,7 +38,9 @@ final class ResponseHeads {
             head.headers().set(header.getKey(), header.getValue());
         }
         switch (response.body()) {
-            case S3Response.Xml xml -> head.headers().set(HttpHeaderNames.CONTENT_TYPE, "application/xml")
+            case S3Response.Xml xml -> head.headers()
+                    .set(HttpHeaderNames.CONTENT_TYPE,
+                            response.headers().getOrDefault("content-type", "application/xml"))
                     .set(HttpHeaderNames.CONTENT_LENGTH, xml.document().length);
             case S3Response.Sealed sealed -> head.headers()
                     .set(HttpHeaderNames.CONTENT_TYPE, HttpHeaderValues.APPLICATION_OCTET_STREAM)

@@ -66,9 +66,9 @@ public final class BucketLifecycle {
         Lifecycle lifecycle = read(text);
         for (String storageClass : lifecycle.storageClasses()) {
             if (!Lifecycle.STORAGE_CLASSES.contains(storageClass)) {
-                requireShown(call.account(), storageClass);
+                requireShown(call.owner(), storageClass);
             }
-            requireDestination(call.account(), storageClass);
+            requireDestination(call.owner(), storageClass);
         }
         String written = new String(document(lifecycle).bytes(), StandardCharsets.UTF_8);
         containers.setLifecycle(call.context(), call.bucket(), Optional.of(new StoredLifecycle(written, small)));

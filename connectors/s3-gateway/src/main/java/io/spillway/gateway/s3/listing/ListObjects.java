@@ -51,7 +51,7 @@ public final class ListObjects {
         if (!request.delimiter().isEmpty()) {
             xml.element("NextMarker", page.next().map(encoding::apply));
         }
-        contents(call, xml, page, encoding, Optional.of(call.account().value()));
+        contents(call, xml, page, encoding, /* withOwners= */ true);
         return S3Response.xml(xml);
     }
 
@@ -73,7 +73,7 @@ public final class ListObjects {
                 .element("IsTruncated", page.next().isPresent())
                 .element("NextContinuationToken", page.next().map(ContinuationToken::encode));
         contents(call, xml, page, encoding, query.get("fetch-owner").filter(fetch -> fetch.equals("true"))
-                .map(_ -> call.account().value()));
+                .isPresent());
         return S3Response.xml(xml);
     }
 
@@ -124,7 +124,9 @@ public final class ListObjects {
 
     private void version(S3Call call, XmlOutput xml, VersionListing.Entry entry, KeyEncoding encoding)
             throws ObjectStoreException {
-        String owner = call.account().value();
+        String owner = (entry instanceof VersionListing.Version listed
+                ? call.aclOf(listed.stat()).owner()
+                : call.owner()).value();
         Instant modified = switch (entry) {
             case VersionListing.Version version -> version.stat().modified();
             case VersionListing.Marker marker -> marker.marker().modified();
@@ -168,13 +170,16 @@ public final class ListObjects {
         return xml;
     }
 
-    private void contents(S3Call call, XmlOutput xml, Listing page, KeyEncoding encoding, Optional<String> owner)
+    private void contents(S3Call call, XmlOutput xml, Listing page, KeyEncoding encoding, boolean withOwners)
             throws ObjectStoreException {
         for (ObjectStat stat : page.objects()) {
             xml.open("Contents").element("Key", encoding.apply(stat.ref().key().value()))
                     .element("LastModified", HttpDates.xml(stat.modified()))
                     .element("ETag", ObjectHeaders.quoted(stat.etag())).element("Size", stat.size());
-            owner.ifPresent(id -> xml.open("Owner").element("ID", id).element("DisplayName", id).close());
+            if (withOwners) {
+                String id = call.aclOf(stat).owner().value();
+                xml.open("Owner").element("ID", id).element("DisplayName", id).close();
+            }
             restoreStatus(call, xml, stat);
             xml.element("StorageClass", stat.storageClass()).close();
         }
@@ -187,7 +192,7 @@ public final class ListObjects {
             return;
         }
         try {
-            objects.restoration(call.context(), stat.ref()).ifPresent(restoration -> {
+            objects.restoration(call.internal(), stat.ref()).ifPresent(restoration -> {
                 xml.open("RestoreStatus").element("IsRestoreInProgress", restoration instanceof Restoration.UnderWay);
                 if (restoration instanceof Restoration.Done(Instant end)) {
                     xml.element("RestoreExpiryDate", HttpDates.xml(end));

@@ -77,7 +77,7 @@ public final class ObjectLocks {
 
     private ObjectLock lock(S3Call call) throws S3Exception, ObjectStoreException {
         ObjectStat stat = store.stat(call.context(), call.object());
-        if (stat.lock().equals(ObjectLock.NONE) && store.objectLock(call.context(), call.bucket()).isEmpty()) {
+        if (stat.lock().equals(ObjectLock.NONE) && store.objectLock(call.internal(), call.bucket()).isEmpty()) {
             throw new ObjectStoreException.NotLocking();
         }
         return stat.lock();

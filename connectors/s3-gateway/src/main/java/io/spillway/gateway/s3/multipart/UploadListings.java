@@ -87,7 +87,9 @@ public final class UploadListings {
         encoding.announce(xml);
         xml.element("NextKeyMarker", page.nextKey().map(encoding::apply))
                 .element("NextUploadIdMarker", page.nextUpload().map(UploadId::value));
-        page.uploads().forEach(upload -> upload(xml, upload, encoding, call));
+        for (var upload : page.uploads()) {
+            upload(xml, upload, encoding, call);
+        }
         page.prefixes().forEach(prefix -> xml.open("CommonPrefixes").element("Prefix", encoding.apply(prefix))
                 .close());
         return S3Response.xml(xml);
@@ -106,7 +108,8 @@ public final class UploadListings {
                 request.delimiter(), request.afterKey(), request.afterUpload(), PageSize.FEW));
     }
 
-    private static void upload(XmlOutput xml, UploadListing.Upload upload, KeyEncoding encoding, S3Call call) {
+    private static void upload(XmlOutput xml, UploadListing.Upload upload, KeyEncoding encoding, S3Call call)
+            throws ObjectStoreException {
         xml.open("Upload").element("Key", encoding.apply(upload.key().value()))
                 .element("UploadId", upload.id().value());
         owner(xml, call).element("StorageClass", ObjectStat.STANDARD).element("Initiated",
@@ -116,8 +119,8 @@ public final class UploadListings {
         xml.close();
     }
 
-    private static XmlOutput owner(XmlOutput xml, S3Call call) {
-        String account = call.account().value();
+    private static XmlOutput owner(XmlOutput xml, S3Call call) throws ObjectStoreException {
+        String account = call.owner().value();
         return xml.open("Initiator").element("ID", account).element("DisplayName", account).close().open("Owner")
                 .element("ID", account).element("DisplayName", account).close();
     }

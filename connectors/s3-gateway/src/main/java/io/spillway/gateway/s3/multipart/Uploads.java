@@ -62,7 +62,7 @@ public final class Uploads {
         S3Response response = UploadParameters.dated(S3Response.xml(XmlOutput.result("InitiateMultipartUploadResult")
                 .element("Bucket", call.bucket().value()).element("Key", call.key().value())
                 .element("UploadId", id.value())),
-                store.deadline(call.context(), new UploadRef(call.bucket(), call.key(), id)));
+                store.deadline(call.internal(), new UploadRef(call.bucket(), call.key(), id)));
         return algorithm.isEmpty()
                 ? response
                 : response.with("x-amz-checksum-algorithm", algorithm.get().name())

@@ -45,7 +45,7 @@ public record CopySource(ObjectRef ref, ObjectStat stat, boolean exact) {
                 .orElse(response);
     }
 
-    static ObjectRef parse(String header) throws S3Exception {
+    public static ObjectRef parse(String header) throws S3Exception {
         int query = header.indexOf('?');
         if (query >= 0 && !header.startsWith(VERSION, query)) {
             throw S3Exception.invalidArgument("x-amz-copy-source", header,

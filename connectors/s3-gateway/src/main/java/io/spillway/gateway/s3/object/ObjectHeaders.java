@@ -56,7 +56,7 @@ public final class ObjectHeaders {
         stat.expires().ifPresent(expires -> headers.put(EXPIRATION, expiration(expires)));
         headers.put("accept-ranges", "bytes");
         headers.put("content-type", DEFAULT_TYPE);
-        headers.putAll(stat.attributes().headers());
+        headers.putAll(stat.attributes().visible().headers());
         headers.remove(RequestedClass.HEADER);
         for (String name : RequestAttributes.CONTENT_HEADERS) {
             String parameter = OVERRIDE + name;

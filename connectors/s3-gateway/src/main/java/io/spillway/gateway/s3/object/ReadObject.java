@@ -73,7 +73,7 @@ public final class ReadObject {
             throws S3Exception, ObjectStoreException {
         Map<String, String> headers = new LinkedHashMap<>(ObjectHeaders.of(stat, call.query()));
         if (stat.mayBeRestored()) {
-            archive.restoration(call.context(), stat.ref())
+            archive.restoration(call.internal(), stat.ref())
                     .ifPresent(known -> headers.put("x-amz-restore", RestoreObject.header(known)));
         }
         Optional<ByteRange> range = range(selection);

@@ -15,7 +15,6 @@ import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
 import io.spillway.cluster.api.object.ObjectWriter.WriteCondition;
 import io.spillway.gateway.s3.error.S3ErrorCode;
 import io.spillway.gateway.s3.error.S3Exception;
-import io.spillway.gateway.s3.operation.S3Call;
 import io.spillway.gateway.s3.request.Headers;
 
 /** What a request says of the object that it makes. */
@@ -28,18 +27,15 @@ public final class RequestAttributes {
     private static final int MAX_METADATA_BYTES = 2048;
     private static final String STORAGE_POLICY = "x-spillway-storage-policy";
 
-    private static final List<String> OWNER_HEADERS = List.of("x-amz-expected-bucket-owner",
-            "x-amz-source-expected-bucket-owner");
-
     private RequestAttributes() {}
 
     public static ObjectAttributes of(Headers headers) throws S3Exception {
         return new ObjectAttributes(contentHeaders(headers), metadata(headers));
     }
 
-    /** The storage policy asked for; refuses an ACL that would grant something to others. */
+    /** The storage policy asked for. */
     public static Optional<StoragePolicyName> storagePolicy(Headers headers) throws S3Exception {
-        requireOneOf(headers, "x-amz-acl", "private", "bucket-owner-full-control", "bucket-owner-read");
+
         Optional<String> policy = headers.single(STORAGE_POLICY);
         try {
             return policy.map(StoragePolicyName::new);
@@ -60,20 +56,8 @@ public final class RequestAttributes {
 
     /** Refuses what would make a bucket another than every bucket is. */
     public static void requireOrdinaryBucket(Headers headers) throws S3Exception {
-        // Only a bucket's own account writes to it, so the three mean the same.
-        requireOneOf(headers, "x-amz-object-ownership", "BucketOwnerEnforced", "BucketOwnerPreferred", "ObjectWriter");
-        requireOneOf(headers, "x-amz-bucket-namespace", "global");
-    }
 
-    /** Refuses a request that expects another owner. A key reaches the buckets of its own account only. */
-    public static void requireExpectedOwner(S3Call call) throws S3Exception {
-        for (String name : OWNER_HEADERS) {
-            Optional<String> expected = call.header(name);
-            if (expected.isPresent() && !expected.get().equals(call.account().value())) {
-                throw new S3Exception(S3ErrorCode.ACCESS_DENIED, name + " names another owner; the buckets of this"
-                        + " access key belong to the account " + call.account()).detail("Header", name);
-            }
-        }
+        requireOneOf(headers, "x-amz-bucket-namespace", "global");
     }
 
     private static void requireOneOf(Headers headers, String name, String... harmless) throws S3Exception {

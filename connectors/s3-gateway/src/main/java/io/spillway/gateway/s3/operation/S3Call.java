@@ -2,10 +2,14 @@ package io.spillway.gateway.s3.operation;
 
 import java.util.Optional;
 
+import io.spillway.cluster.api.access.Acl;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.object.Containers;
 import io.spillway.cluster.api.object.ObjectRef;
+import io.spillway.cluster.api.object.ObjectStat;
+import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.object.RequestContext;
 import io.spillway.gateway.s3.auth.VerifiedRequest;
 import io.spillway.gateway.s3.body.BodyReader;
@@ -15,6 +19,7 @@ import io.spillway.gateway.s3.error.S3Exception;
 import io.spillway.gateway.s3.request.Headers;
 import io.spillway.gateway.s3.request.Query;
 import io.spillway.gateway.s3.request.ResourcePath;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A verified and routed request.
@@ -24,7 +29,41 @@ import io.spillway.gateway.s3.request.ResourcePath;
  * @param heap its share of the memory for documents, which is given back after the answer
  */
 public record S3Call(S3Operation operation, VerifiedRequest request, RequestContext context, ResourcePath path,
-        BodyReader raw, HeapBudget.Share heap) {
+        BodyReader raw, HeapBudget.Share heap, BucketLookup lookup) {
+    /** Reads the bucket's configuration at most once for a request. */
+    public static final class BucketLookup {
+        private final Containers containers;
+        private Containers.@Nullable BucketConfiguration known;
+
+        public BucketLookup(Containers containers) {
+            this.containers = containers;
+        }
+    }
+
+    /** The bucket's owner and settings. Reading them authorises nothing. */
+    public Containers.BucketConfiguration configuration() throws ObjectStoreException {
+        if (lookup.known == null) {
+            lookup.known = lookup.containers.configuration(bucket());
+        }
+        return lookup.known;
+    }
+
+    /** The account that owns the bucket, and pays for it. */
+    public AccountName owner() throws ObjectStoreException {
+        return configuration().owner();
+    }
+
+    /** The ACL in force for an object of the bucket, with its owner. */
+    public Acl aclOf(ObjectStat object) throws ObjectStoreException {
+        return configuration().access().effective(object.attributes().system(Acl.NAME), owner());
+    }
+
+    /** For a read that completes the response, after the store has authorised the request. */
+    public RequestContext internal() {
+        return new RequestContext(new RequestContext.Principal.SystemPrincipal("s3"), context.requestId(),
+                context.deadline());
+    }
+
     public Headers headers() {
         return request.head().headers();
     }

@@ -19,6 +19,20 @@ import io.spillway.gateway.s3.request.ResourcePath;
 public enum S3Operation {
     LIST_BUCKETS("GET", Level.SERVICE, "", "prefix max-buckets continuation-token bucket-region", ""), //
 
+    GET_BUCKET_POLICY("GET", Level.BUCKET, "policy", "", ""), //
+    PUT_BUCKET_POLICY("PUT", Level.BUCKET, "policy", "", Parts.BODY + "x-amz-confirm-remove-self-bucket-access"), //
+    DELETE_BUCKET_POLICY("DELETE", Level.BUCKET, "policy", "", ""), //
+    GET_PUBLIC_ACCESS_BLOCK("GET", Level.BUCKET, "publicAccessBlock", "", ""), //
+    PUT_PUBLIC_ACCESS_BLOCK("PUT", Level.BUCKET, "publicAccessBlock", "", Parts.BODY), //
+    DELETE_PUBLIC_ACCESS_BLOCK("DELETE", Level.BUCKET, "publicAccessBlock", "", ""), //
+    GET_BUCKET_OWNERSHIP_CONTROLS("GET", Level.BUCKET, "ownershipControls", "", ""), //
+    PUT_BUCKET_OWNERSHIP_CONTROLS("PUT", Level.BUCKET, "ownershipControls", "", Parts.BODY), //
+    DELETE_BUCKET_OWNERSHIP_CONTROLS("DELETE", Level.BUCKET, "ownershipControls", "", ""), //
+    GET_BUCKET_POLICY_STATUS("GET", Level.BUCKET, "policyStatus", "", ""), //
+    GET_BUCKET_ACL("GET", Level.BUCKET, "acl", "", ""), //
+    PUT_BUCKET_ACL("PUT", Level.BUCKET, "acl", "", Parts.BODY + Parts.ACL), //
+    GET_OBJECT_ACL("GET", Level.KEY, "acl", "versionId", ""), //
+    PUT_OBJECT_ACL("PUT", Level.KEY, "acl", "versionId", Parts.BODY + Parts.ACL), //
     GET_BUCKET_LOCATION("GET", Level.BUCKET, "location", "", ""), //
     GET_BUCKET_VERSIONING("GET", Level.BUCKET, "versioning", "", ""), //
     GET_OBJECT_LOCK_CONFIGURATION("GET", Level.BUCKET, "object-lock", "", ""), //
@@ -91,13 +105,11 @@ public enum S3Operation {
                 + " x-amz-checksum-mode x-amz-request-payer x-amz-expected-bucket-owner");
         /** Parameters that ask for an operation which the gateway does not have, with the end of its name. */
         static final Map<String, String> MISSING = Map.ofEntries(Map.entry("accelerate", "AccelerateConfiguration"),
-                Map.entry("acl", "Acl"), Map.entry("analytics", "AnalyticsConfiguration"), Map.entry("cors", "Cors"),
+                Map.entry("analytics", "AnalyticsConfiguration"), Map.entry("cors", "Cors"),
                 Map.entry("encryption", "Encryption"),
                 Map.entry("intelligent-tiering", "IntelligentTieringConfiguration"),
                 Map.entry("inventory", "InventoryConfiguration"), Map.entry("logging", "Logging"),
-                Map.entry("metrics", "MetricsConfiguration"), Map.entry("ownershipControls", "OwnershipControls"),
-                Map.entry("policy", "Policy"), Map.entry("policyStatus", "PolicyStatus"),
-                Map.entry("publicAccessBlock", "PublicAccessBlock"), Map.entry("replication", "Replication"),
+                Map.entry("metrics", "MetricsConfiguration"), Map.entry("replication", "Replication"),
                 Map.entry("requestPayment", "RequestPayment"), Map.entry("torrent", "Torrent"),
                 Map.entry("website", "Website"));
         static final String LIST = "prefix delimiter max-keys encoding-type ";
@@ -111,12 +123,14 @@ public enum S3Operation {
                 + " response-cache-control response-content-disposition response-content-encoding ";
         /** Of an operation that reads the body. */
         static final String BODY = "x-amz-decoded-content-length x-amz-trailer ";
-        /** Of a new object; {@code x-amz-acl} may only be one that grants nothing to others. */
-        static final String ATTRIBUTES = "x-amz-meta- x-amz-object-lock-mode"
-                + " x-amz-object-lock-retain-until-date x-amz-object-lock-legal-hold x-amz-tagging x-amz-acl x-amz-storage-class"
+        static final String ACL = "x-amz-acl x-amz-grant-read x-amz-grant-write x-amz-grant-read-acp"
+                + " x-amz-grant-write-acp x-amz-grant-full-control ";
+        /** Of a new object. */
+        static final String ATTRIBUTES = ACL + "x-amz-meta- x-amz-object-lock-mode"
+                + " x-amz-object-lock-retain-until-date x-amz-object-lock-legal-hold x-amz-tagging x-amz-storage-class"
                 + " x-spillway-storage-policy ";
         static final String BYPASS = "x-amz-bypass-governance-retention ";
-        static final String NEW_BUCKET = "x-amz-acl x-amz-object-ownership x-amz-bucket-object-lock-enabled"
+        static final String NEW_BUCKET = ACL + "x-amz-object-ownership x-amz-bucket-object-lock-enabled"
                 + " x-amz-bucket-namespace x-spillway-storage-policy ";
         static final String NEW_UPLOAD = "x-amz-checksum-algorithm x-amz-checksum-type x-amz-metadata-directive"
                 + " x-amz-tagging-directive x-amz-object-annotation-directive ";
@@ -209,8 +223,13 @@ public enum S3Operation {
     /** What S3 calls an operation that the gateway does not have. */
     private String missing(String parameter) {
         String verb = method.charAt(0) + method.substring(1).toLowerCase(Locale.ROOT);
-        String owner = parameter.equals("publicAccessBlock") ? "" : level == Level.BUCKET ? "Bucket" : "Object";
+        String owner = level == Level.BUCKET ? "Bucket" : "Object";
         return verb + owner + Parts.MISSING.get(parameter);
+    }
+
+    /** The query parameters, or the header, that select it. */
+    public Set<String> selectors() {
+        return required;
     }
 
     public String method() {

@@ -29,19 +29,19 @@ public final class RequestedClass {
     }
 
     /** The class to which the new object is to move; empty if it stays local. Refuses a class that cannot be honoured. */
-    public Optional<String> of(S3Call call) throws S3Exception {
+    public Optional<String> of(S3Call call) throws S3Exception, ObjectStoreException {
         return of(call, ObjectStat.STANDARD);
     }
 
     /** As {@link #of(S3Call)} for a copy, which may always repeat the class that its source shows. */
-    public Optional<String> of(S3Call call, String sourceClass) throws S3Exception {
+    public Optional<String> of(S3Call call, String sourceClass) throws S3Exception, ObjectStoreException {
         Optional<String> asked = call.header(HEADER).filter(name -> !name.equals(ObjectStat.STANDARD));
         if (asked.isEmpty()) {
             return asked;
         }
         String name = asked.get();
         boolean repeated = name.equalsIgnoreCase(sourceClass);
-        return switch (classes.destination(call.account(), name)) {
+        return switch (classes.destination(call.owner(), name)) {
             case Destination.Open _ when classes.takesObjects(name) -> asked;
             case Destination.Open _ when repeated -> Optional.empty();
             case Destination.Open _ -> throw new S3Exception(S3ErrorCode.INVALID_STORAGE_CLASS,
@@ -49,12 +49,14 @@ public final class RequestedClass {
                     .detail("StorageClassRequested", name);
             // The account sees this class because the operator's policy moves its objects there, and so it will the new one.
             case Destination.Closed(String target) when repeated
-                    || classes.isUsedByPolicy(call.account(), call.bucket(), target) ->
+                    || classes.isUsedByPolicy(call.owner(), call.bucket(), target) ->
                 Optional.empty();
+            case Destination.Closed _ when !call.account().equals(call.owner()) ->
+                throw new S3Exception(S3ErrorCode.ACCESS_DENIED, "Access Denied");
             case Destination.Closed(String target) -> throw new S3Exception(S3ErrorCode.ACCESS_DENIED,
-                    "Account " + call.account() + " may not write objects to " + name + ", which is target " + target
+                    "Account " + call.owner() + " may not write objects to " + name + ", which is target " + target
                             + " here. The operator can allow it: "
-                            + Shell.command("spillway", "target", "accounts", target, "--add", call.account()));
+                            + Shell.command("spillway", "target", "accounts", target, "--add", call.owner()));
             case Destination.Missing _ when repeated -> Optional.empty();
             case Destination.Missing _ -> throw new S3Exception(S3ErrorCode.INVALID_STORAGE_CLASS,
                     "The storage class you specified is not valid: no target here has it. Write the object as STANDARD,"
@@ -71,7 +73,8 @@ public final class RequestedClass {
     }
 
     /** The attributes of a new multipart upload, with the class that it asks for. */
-    public ObjectAttributes remembered(S3Call call, ObjectAttributes attributes) throws S3Exception {
+    public ObjectAttributes remembered(S3Call call, ObjectAttributes attributes)
+            throws S3Exception, ObjectStoreException {
         Map<String, String> headers = new TreeMap<>(attributes.headers());
         of(call).ifPresent(name -> headers.put(HEADER, name));
         return new ObjectAttributes(headers, attributes.metadata());
@@ -79,7 +82,9 @@ public final class RequestedClass {
 
     /** Queues the move that a completed upload has remembered, if its account may still use the target. */
     public void honourRemembered(S3Call call, ObjectStat completed) throws ObjectStoreException {
-        honour(call, completed, Optional.ofNullable(completed.attributes().headers().get(HEADER))
-                .filter(name -> classes.destination(call.account(), name) instanceof Destination.Open));
+        String name = completed.attributes().headers().get(HEADER);
+        if (name != null && classes.destination(call.owner(), name) instanceof Destination.Open) {
+            honour(call, completed, Optional.of(name));
+        }
     }
 }

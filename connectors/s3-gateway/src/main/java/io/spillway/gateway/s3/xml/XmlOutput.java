@@ -33,6 +33,14 @@ public final class XmlOutput {
         return this;
     }
 
+    /** Opens an element with an {@code xsi:type}, which must be a constant. */
+    public XmlOutput openTyped(String element, String type) {
+        text.append('<').append(element).append(" xmlns:xsi=\"http://www.w3.org/2001/XMLSchema-instance\" xsi:type=\"")
+                .append(type).append("\">");
+        open.push(element);
+        return this;
+    }
+
     public XmlOutput close() {
         text.append("</").append(open.pop()).append('>');
         return this;

@@ -94,7 +94,9 @@ public interface ChangeLog {
             /** It has another storage policy. */
             STORED,
             /** The container's own tags, limits, versioning, locks or notifications. */
-            SETTINGS
+            SETTINGS,
+            /** A version's access control list. */
+            ACL
         }
     }
 

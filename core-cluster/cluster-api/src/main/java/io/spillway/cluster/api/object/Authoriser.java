@@ -1,13 +1,42 @@
 package io.spillway.cluster.api.object;
 
+import java.util.Optional;
+
+import io.spillway.cluster.api.access.BucketAccess;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.name.VersionId;
 
 /** The one decision at the store's door. What it does not allow is denied. */
 public interface Authoriser {
     /** Returns if the action is allowed, and throws {@link ObjectStoreException.AccessDenied} if not. */
-    void authorise(RequestContext context, Action action, Resource resource) throws ObjectStoreException;
+    void authorise(RequestContext context, Action action, Resource resource, Stored stored) throws ObjectStoreException;
+
+    /** For a resource that has no policy or ACL: an account, or a bucket that is being created. */
+    default void authorise(RequestContext context, Action action, Resource resource) throws ObjectStoreException {
+        authorise(context, action, resource, () -> BucketAccess.DEFAULT);
+    }
+
+    /** What is stored with a resource and bears on the decision. It is read only when asked for. */
+    interface Stored {
+        BucketAccess bucket() throws ObjectStoreException;
+
+        /** The existing version that the action concerns. */
+        default Optional<ObjectStat> object() throws ObjectStoreException {
+            return Optional.empty();
+        }
+
+        /** The version that the call names. */
+        default Optional<VersionId> version() {
+            return Optional.empty();
+        }
+
+        /** The encoded condition keys of the request that began the multipart upload. */
+        default Optional<String> uploadKeys() throws ObjectStoreException {
+            return Optional.empty();
+        }
+    }
 
     /**
      * What a principal may be allowed to do; each method of {@link ObjectStore} asks for one of these on each resource.

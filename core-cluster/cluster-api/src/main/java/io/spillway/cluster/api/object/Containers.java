@@ -2,8 +2,10 @@ package io.spillway.cluster.api.object;
 
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
+import io.spillway.cluster.api.access.BucketAccess;
 import io.spillway.cluster.api.event.NotificationRule;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
@@ -89,6 +91,15 @@ public interface Containers {
 
     /** Returns the bucket's settings document of one kind; see {@code ContainerDocuments} for kinds and limits. */
     Optional<String> setting(RequestContext context, ContainerName name, String kind) throws ObjectStoreException;
+
+    /** Returns a bucket's owner and documents without authorising anybody. A gateway acts on them, and never shows them unchecked. */
+    BucketConfiguration configuration(ContainerName name) throws ObjectStoreException;
+
+    /** A bucket's owner, and its settings documents by kind. */
+    record BucketConfiguration(AccountName owner, Map<String, String> documents, BucketAccess access) {}
+
+    /** Whether an ACL may name this account. */
+    boolean hasAccount(AccountName account);
 
     /** Replaces the settings document of one kind, which the caller has validated. An empty one removes it. */
     void configure(RequestContext context, ContainerName name, String kind, Optional<String> document)

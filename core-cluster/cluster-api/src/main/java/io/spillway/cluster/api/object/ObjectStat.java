@@ -94,10 +94,37 @@ public record ObjectStat(ObjectRef ref, Optional<VersionId> publicId, long size,
      */
     public record ObjectAttributes(Map<String, String> headers, Map<String, String> metadata) {
         public static final ObjectAttributes NONE = new ObjectAttributes(Map.of(), Map.of());
+        private static final String SYSTEM = "x-spillway-system-";
 
         public ObjectAttributes {
             headers = Collections.unmodifiableMap(new TreeMap<>(headers));
             metadata = Collections.unmodifiableMap(new TreeMap<>(metadata));
+        }
+
+        /** Metadata of the store itself, such as an ACL. It is kept among the headers, so it goes wherever they go. */
+        public Optional<String> system(String name) {
+            return Optional.ofNullable(headers.get(SYSTEM + name));
+        }
+
+        /** Sets or removes system metadata. Setting it needs format level 24. */
+        public ObjectAttributes withSystem(String name, Optional<String> value) {
+            if (value.equals(system(name))) {
+                return this;
+            }
+            Map<String, String> changed = new TreeMap<>(headers);
+            changed.compute(SYSTEM + name, (_, _) -> value.orElse(null));
+            return new ObjectAttributes(changed, metadata);
+        }
+
+        /** Leaves out the system metadata. */
+        public ObjectAttributes visible() {
+            ObjectAttributes shown = this;
+            for (String name : headers.keySet()) {
+                if (name.startsWith(SYSTEM)) {
+                    shown = shown.withSystem(name.substring(SYSTEM.length()), Optional.empty());
+                }
+            }
+            return shown;
         }
     }
 }

@@ -3,6 +3,7 @@ package io.spillway.cluster.api.object;
 import java.time.Duration;
 import java.util.Optional;
 
+import io.spillway.cluster.api.access.BucketAccess;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.Authoriser.Action;
@@ -113,6 +114,20 @@ public abstract sealed class ObjectStoreException extends Exception {
     public static final class AccessDenied extends ObjectStoreException {
         public AccessDenied(Action action, Resource resource) {
             super(action + " on " + resource + " is not allowed to this caller");
+        }
+    }
+
+    /** A write asks for an ACL in a bucket whose ACLs are off. */
+    public static final class AclsDisabled extends ObjectStoreException {
+        public AclsDisabled() {
+            super("The bucket does not allow ACLs; use a bucket policy, or set its object ownership to ObjectWriter");
+        }
+    }
+
+    /** The bucket's public access block forbids this ACL or policy. */
+    public static final class PublicAccessBlocked extends ObjectStoreException {
+        public PublicAccessBlocked(BucketAccess.Block block) {
+            super("Access Denied by the bucket's setting " + block + "; change it with PutPublicAccessBlock");
         }
     }
 

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.Optional;
 import java.util.Set;
 
+import io.spillway.cluster.api.access.Acl;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.StoragePolicyName;
@@ -31,6 +32,9 @@ public interface ObjectWriter {
      * too, wherever its bytes are and whatever moves them just now.
      */
     void tag(RequestContext context, ObjectRef ref, Tags tags) throws ObjectStoreException;
+
+    /** Replaces the ACL of an exact version, and nothing else of it. The caller has checked it against the bucket's settings. */
+    void setAcl(RequestContext context, ObjectRef version, Acl acl) throws ObjectStoreException;
 
     /**
      * Changes the lock of the object, or of the exact version, and nothing else of it. A compliance retention can only be made

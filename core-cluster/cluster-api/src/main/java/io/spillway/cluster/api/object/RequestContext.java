@@ -2,7 +2,11 @@ package io.spillway.cluster.api.object;
 
 import java.time.Instant;
 import java.util.Optional;
+import java.util.function.Consumer;
 
+import io.spillway.cluster.api.access.AccessRequest;
+import io.spillway.cluster.api.access.ConditionKeys;
+import io.spillway.cluster.api.access.Identity;
 import io.spillway.cluster.api.name.AccountName;
 
 /**
@@ -12,15 +16,39 @@ import io.spillway.cluster.api.name.AccountName;
  * @param client the address that the request came from; empty for the appliance's own
  * @param deadline past it the caller no longer waits; a write that passes it has an unknown outcome
  */
-public record RequestContext(Principal principal, String requestId, Optional<String> client, Instant deadline) {
+public record RequestContext(Principal principal, String requestId, Optional<String> client, Instant deadline,
+        AccessRequest access) {
+    /** For work of the operator or of the appliance itself. */
+    public RequestContext(Principal principal, String requestId, Optional<String> client, Instant deadline) {
+        this(principal, requestId, client, deadline, AccessRequest.OPERATOR);
+    }
+
     public RequestContext(Principal principal, String requestId, Instant deadline) {
         this(principal, requestId, Optional.empty(), deadline);
+    }
+
+    /** Adds condition keys that are known only from the request's body. */
+    public RequestContext with(Consumer<ConditionKeys> keys) {
+        return new RequestContext(principal, requestId, client, deadline, access.with(keys));
     }
 
     /** Who asks, after verification. */
     public sealed interface Principal {
         /** A client whose signature by a key of this account was verified. */
-        record AccountPrincipal(AccountName account, String accessKeyId, KeyRights rights) implements Principal {}
+        record AccountPrincipal(AccountName account, String accessKeyId, KeyRights rights,
+                Identity identity) implements Principal {
+            /** An unsigned request. Its account only names it in logs and limits, and gives it no permission. */
+            public static final AccountPrincipal ANONYMOUS = new AccountPrincipal(new AccountName("anonymous.request"),
+                    "anonymous", KeyRights.ALL, Identity.ANONYMOUS);
+
+            public AccountPrincipal(AccountName account, String accessKeyId, KeyRights rights) {
+                this(account, accessKeyId, rights, Identity.ACCOUNT);
+            }
+
+            public boolean isAnonymous() {
+                return identity instanceof Identity.Anonymous;
+            }
+        }
 
         /** A part of the appliance itself, such as the tiering engine, acting on no client's behalf. */
         record SystemPrincipal(String component) implements Principal {}

@@ -20,6 +20,9 @@ public interface ContainerDocuments {
     /** All documents of the container, by kind. */
     Map<String, String> documents(ContainerRef container) throws ObjectStoreException;
 
+    /** The documents that this node has applied, usually from memory and as the same instance. The caller has passed a read barrier. */
+    Map<String, String> applied(ContainerRef container) throws ObjectStoreException;
+
     /**
      * Replaces the document of one kind; an empty one removes it.
      *

@@ -8,12 +8,15 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
+import io.spillway.cluster.api.access.Acl;
+import io.spillway.cluster.api.access.BucketAccess;
 import io.spillway.cluster.api.event.NotificationRule;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
@@ -568,5 +571,23 @@ public final class InMemoryObjectStore implements ObjectStore {
             case Principal.SystemPrincipal system -> throw new IllegalArgumentException(
                     system.component() + " has no account, so it neither makes nor lists containers");
         };
+    }
+
+    @Override
+    public synchronized BucketConfiguration configuration(ContainerName name) throws ObjectStoreException {
+        InMemoryContainer container = Optional.ofNullable(containers.get(name))
+                .orElseThrow(() -> new ObjectStoreException.NoSuchContainer(name));
+        return new BucketConfiguration(container.stat.account(), Map.copyOf(container.settings),
+                BucketAccess.of(container.settings));
+    }
+
+    @Override
+    public synchronized boolean hasAccount(AccountName account) {
+        return containers.values().stream().anyMatch(container -> container.stat.account().equals(account));
+    }
+
+    @Override
+    public void setAcl(RequestContext context, ObjectRef version, Acl acl) throws ObjectStoreException {
+        throw new ObjectStoreException.AclsDisabled();
     }
 }

@@ -35,6 +35,7 @@ final class TypeNames {
             Map.entry(ContainerCommand.DeleteObject.class, "delete"),
             Map.entry(ContainerCommand.ReplaceAttributes.class, "attributes"),
             Map.entry(ContainerCommand.TagObject.class, "tags"),
+            Map.entry(ContainerCommand.SetObjectAcl.class, "acl"),
             Map.entry(ContainerCommand.TagContainer.class, "tag-container"),
             Map.entry(ContainerCommand.SetVersioning.class, "versioning"),
             Map.entry(ContainerCommand.LockObject.class, "lock"),

@@ -4,8 +4,10 @@ import java.lang.ref.SoftReference;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 
 import io.spillway.cluster.api.change.ContainerRef;
@@ -41,6 +43,9 @@ public final class ContainerFile implements AutoCloseable {
     private volatile boolean followed;
     /** What its lifecycle configuration will delete, likewise; empty if it has none. */
     private volatile Optional<KnownDeadlines> deadlines;
+
+    /** Replaced after each commit that changes a document, so a reader of the older state fills only the older cache. */
+    private volatile AtomicReference<@Nullable SoftReference<Map<String, String>>> documents = new AtomicReference<>();
 
     private ContainerFile(LoggedFile file, Header header, boolean lifecycle) {
         this.file = file;
@@ -121,6 +126,7 @@ public final class ContainerFile implements AutoCloseable {
         }
         this.header = null;
         header.newLifecycle = false;
+        header.newDocuments = false;
         Applied done = database.transaction(() -> {
             List<byte[]> outcomes = new ArrayList<>(operations.size());
             long before = header.time;
@@ -140,6 +146,9 @@ public final class ContainerFile implements AutoCloseable {
             return new Applied(outcomes, work(database, header,
                     header.newLifecycle ? LifecycleTable.isSet(database) : deadlines.isPresent()));
         });
+        if (header.newDocuments) {
+            documents = new AtomicReference<>();
+        }
         if (header.newLifecycle) {
             deadlines = done.work().lifecycle() ? Optional.of(new KnownDeadlines()) : Optional.empty();
         }
@@ -198,6 +207,18 @@ public final class ContainerFile implements AutoCloseable {
     /** How the container locks objects, without a read of the file; empty if it does not. */
     public Optional<ObjectLock.Settings> locking() {
         return locking;
+    }
+
+    /** The settings documents. Every request asks, so they are cached while memory allows. */
+    public Map<String, String> documents() {
+        var cache = documents;
+        SoftReference<Map<String, String>> kept = cache.get();
+        Map<String, String> known = kept == null ? null : kept.get();
+        if (known == null) {
+            known = Map.copyOf(file.read(SettingTable::load));
+            cache.set(new SoftReference<>(known));
+        }
+        return known;
     }
 
     /** Whether somebody follows its changes, without a read of the file. */

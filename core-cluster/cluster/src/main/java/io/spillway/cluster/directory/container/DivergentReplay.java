@@ -3,6 +3,7 @@ package io.spillway.cluster.directory.container;
 import java.util.Map;
 import java.util.Optional;
 
+import io.spillway.cluster.api.access.Acl;
 import io.spillway.cluster.api.change.ChangeLog.Change;
 import io.spillway.cluster.api.change.Origin;
 import io.spillway.cluster.api.name.VersionId;
@@ -36,6 +37,9 @@ final class DivergentReplay {
                         head.key(), change.version(), head.attributes(), Optional.of(head.tags()),
                         WriteCondition.ALWAYS));
             }
+            case ACL -> ObjectCommands.setAcl(tx,
+                    new ContainerCommand.SetObjectAcl(command.container(), change.key().orElseThrow(), change.version(),
+                            change.head().orElseThrow().attributes().system(Acl.NAME)));
             case DELETE -> delete(tx, command, version);
             case MARKER -> mark(tx, command);
         };

@@ -72,6 +72,7 @@ final class DivergentTable {
             case LOCK -> Optional.of(Kind.LOCK);
             case TAGS, UNTAGGED -> Optional.of(Kind.TAGS);
             case ATTRIBUTES -> Optional.of(Kind.ATTRIBUTES);
+            case ACL -> Optional.of(Kind.ACL);
             case MARKER -> Optional.of(Kind.MARKER);
             case DELETE -> Optional.of(Kind.DELETE);
             case SETTINGS -> Optional.of(Kind.SETTINGS);
@@ -96,7 +97,7 @@ final class DivergentTable {
         boolean inEffect = switch (kind) {
             case DELETE -> VersionTable.narrow(tx.file(), slot.key(), slot.publicId().orElse(VersionId.NULL)).isEmpty();
             case MARKER -> row.isPresent() && VersionTable.narrow(tx.file(), slot.key(), null).isEmpty();
-            case LOCK, TAGS, ATTRIBUTES, SETTINGS -> row.isPresent();
+            case ACL, LOCK, TAGS, ATTRIBUTES, SETTINGS -> row.isPresent();
         };
         if (inEffect) {
             store(tx, new DivergentChange(nextId(tx), kind, position, change.time(), Optional.of(slot.key()),

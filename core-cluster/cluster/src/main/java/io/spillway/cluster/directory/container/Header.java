@@ -68,6 +68,8 @@ final class Header {
     Long mostBytes;
     /** Whether an operation of this transaction has replaced the lifecycle configuration, which others keep in memory. */
     boolean newLifecycle;
+    /** Whether this transaction has touched a settings document. */
+    boolean newDocuments;
 
     private Header(ContainerRef ref, AccountName account, ContainerName name, LogPosition applied, long time,
             State state) {

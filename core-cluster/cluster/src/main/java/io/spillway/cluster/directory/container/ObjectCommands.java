@@ -5,6 +5,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.List;
 import java.util.Optional;
 
+import io.spillway.cluster.api.access.Acl;
 import io.spillway.cluster.api.change.ChangeLog.Change;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.Containers.Versioning;
@@ -166,6 +167,18 @@ final class ObjectCommands {
         }
         version.get().with(tx, version.get().value().tagged(command.tags())).update(tx);
         tx.record(command.tags().equals(Tags.NONE) ? Change.Kind.UNTAGGED : Change.Kind.TAGS, version.get());
+        return new Outcome.Done();
+    }
+
+    static Outcome setAcl(Transaction tx, ContainerCommand.SetObjectAcl command) {
+        Optional<VersionRow> row = VersionTable.narrow(tx.file(), command.key(), command.version())
+                .filter(found -> !found.isMarker());
+        if (row.isEmpty()) {
+            VersionTable.requireNone(tx.file(), command.key().utf8());
+            return new Outcome.Refused(new Refusal.NoSuchVersion());
+        }
+        VersionTable.setSystem(tx, row.get(), Acl.NAME, command.acl());
+        tx.record(Change.Kind.ACL, row.get());
         return new Outcome.Done();
     }
 

@@ -28,6 +28,7 @@ final class SettingTable {
     }
 
     static Outcome store(Transaction tx, ContainerCommand.SetDocument command) {
+        tx.header().newDocuments = true;
         tx.file().update("DELETE FROM setting WHERE kind=?", command.kind());
         command.document().ifPresent(document -> insert(tx, command.kind(), document));
         int bytes = tx.file().one("SELECT coalesce(sum(octet_length(kind) + octet_length(document)), 0) FROM setting",
@@ -42,6 +43,7 @@ final class SettingTable {
     /** Takes those of another site. {@link ContainerCommand.TakeSection} needs level 24 if it carries any. */
     static void replace(Transaction tx, Map<String, String> documents) {
         if (tx.header().level.isAtLeast(FormatLevel.V24)) {
+            tx.header().newDocuments = true;
             tx.file().update("DELETE FROM setting");
             new TreeMap<>(documents).forEach((kind, document) -> insert(tx, kind, document));
         }

@@ -281,6 +281,15 @@ final class VersionTable {
         reindex(tx, row, attributes);
     }
 
+    /** Changes one system attribute. The modification time stays. */
+    static void setSystem(Transaction tx, VersionRow row, String name, Optional<String> value) {
+        ObjectHead head = whole(tx.file(), row).head();
+        tx.file().update("DELETE FROM attributes WHERE version=?", row.raw());
+        int checksum = storeExtras(tx, row.raw(),
+                new Extras(head.attributes().withSystem(name, value), head.checksums(), head.partSizes()));
+        row.with(tx, row.value().modified(row.value().modifiedMillis(), checksum)).update(tx);
+    }
+
     private static void reindex(Transaction tx, VersionRow row, ObjectAttributes attributes) {
         if (row.current()) {
             FileTimeTable.delete(tx, row);

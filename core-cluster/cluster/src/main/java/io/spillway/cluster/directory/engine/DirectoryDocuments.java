@@ -11,6 +11,7 @@ import io.spillway.cluster.api.registry.ContainerDocuments;
 import io.spillway.cluster.directory.ContainerCommand;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.Refusal;
+import io.spillway.cluster.directory.container.ContainerFile;
 import io.spillway.cluster.directory.container.ContainerReads;
 
 /** Settings documents in the containers' files. */
@@ -43,5 +44,10 @@ final class DirectoryDocuments implements ContainerDocuments {
             throw new ObjectStoreException.TooLarge("the sum of the bucket's settings documents", large.limit());
         }
         Outcome.Applied _ = outcome.applied();
+    }
+
+    @Override
+    public Map<String, String> applied(ContainerRef container) throws ObjectStoreException {
+        return group.use(container, ContainerFile::documents);
     }
 }

@@ -513,6 +513,11 @@ public final class DirectoryEngine implements Directory, AutoCloseable {
         return group.files().namespace().usage(account);
     }
 
+    @Override
+    public boolean hasAccount(AccountName account) {
+        return usage(account).isPresent();
+    }
+
     /** All accounts, by name. */
     public List<AccountName> accounts() {
         return group.files().namespace().accounts();

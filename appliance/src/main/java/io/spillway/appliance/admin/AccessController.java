@@ -1,0 +1,123 @@
+package io.spillway.appliance.admin;
+
+import java.time.Clock;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+import io.micronaut.http.HttpStatus;
+import io.micronaut.http.annotation.Controller;
+import io.micronaut.http.annotation.Get;
+import io.micronaut.http.annotation.QueryValue;
+import io.micronaut.http.exceptions.HttpStatusException;
+import io.micronaut.scheduling.TaskExecutors;
+import io.micronaut.scheduling.annotation.ExecuteOn;
+import io.spillway.admin.AccessAnswer;
+import io.spillway.appliance.admin.AccessFilter.Needs;
+import io.spillway.appliance.admin.AdminServer.Facts;
+import io.spillway.appliance.credentials.AdminKeys.Role;
+import io.spillway.cluster.ClusterNode;
+import io.spillway.cluster.access.AccessEvaluation;
+import io.spillway.cluster.access.AccessExplanation;
+import io.spillway.cluster.api.access.BucketAccess;
+import io.spillway.cluster.api.access.ConditionKeys;
+import io.spillway.cluster.api.account.AccessKeyRegister;
+import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.object.RequestContext.Principal.AccountPrincipal;
+import io.spillway.gateway.s3.access.Permissions;
+import io.spillway.gateway.s3.operation.S3Operation;
+import org.jspecify.annotations.Nullable;
+/** Explains S3 access. */
+@Controller("/v1/access")
+@ExecuteOn(TaskExecutors.BLOCKING)
+public class AccessController {
+    private final ClusterNode cluster;
+    private final AccessKeyRegister keys;
+    private final Facts facts;
+    private final Clock clock;
+
+    AccessController(ClusterNode cluster, AccessKeyRegister keys, Facts facts, Clock clock) {
+        this.cluster = cluster;
+        this.keys = keys;
+        this.facts = facts;
+        this.clock = clock;
+    }
+
+    /**
+     * Lists who can reach a bucket or object. With an action, it also decides that request.
+     *
+     * @param accessKey the caller's access key ID; anonymous without one
+     * @param context condition keys, one KEY=VALUE on each line
+     */
+    @Get
+    @Needs(Role.VIEWER)
+    AccessAnswer explain(@QueryValue String bucket, @Nullable @QueryValue String key,
+            @Nullable @QueryValue String action, @Nullable @QueryValue String accessKey,
+            @Nullable @QueryValue String context) throws ObjectStoreException {
+        try {
+            var explanation = new AccessExplanation(cluster.directory(), new ContainerName(bucket),
+                    given(key).map(ObjectKey::new));
+            AccessAnswer.Decision decision = null;
+            if (given(action).isPresent()) {
+                var made = explanation.decide(given(accessKey).map(this::caller).orElse(AccountPrincipal.ANONYMOUS),
+                        permission(given(action).get()), request(given(context).orElse("")));
+                decision = new AccessAnswer.Decision(made.allowed(), made.reason());
+            } else if (given(accessKey).or(() -> given(context)).isPresent()) {
+                throw new IllegalArgumentException("name the action too, such as s3:GetObject");
+            }
+            BucketAccess settings = explanation.settings();
+            return new AccessAnswer(bucket, explanation.owner().value(),
+                    settings.ownership().orElse(BucketAccess.Ownership.ObjectWriter).name(), explanation.isPublic(),
+                    Stream.of(BucketAccess.Block.values()).filter(settings::has).map(Enum::name).toList(),
+                    explanation.grants(keys).stream()
+                            .map(grant -> new AccessAnswer.Grant(grant.who(), grant.what(), grant.source())).toList(),
+                    decision);
+        } catch (IllegalArgumentException e) {
+            throw new HttpStatusException(HttpStatus.BAD_REQUEST, String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static Optional<String> given(@Nullable String text) {
+        return Optional.ofNullable(text).filter(value -> !value.isEmpty());
+    }
+
+    private AccountPrincipal caller(String id) {
+        return keys.find(id)
+                .orElseThrow(
+                        () -> new IllegalArgumentException("no active access key has this ID; see: spillway key list"))
+                .principal();
+    }
+
+    private static String permission(String action) {
+        return Stream.of(S3Operation.values()).map(Permissions::of)
+                .flatMap(plain -> Stream.of(plain, Permissions.onVersion(plain), AccessEvaluation.BYPASS))
+                .filter(known -> known.equalsIgnoreCase(action) || known.equalsIgnoreCase("s3:" + action)).findFirst()
+                .orElseThrow(() -> new IllegalArgumentException("no operation needs the action " + action
+                        + "; name one such as s3:GetObject or s3:ListBucket"));
+    }
+
+    private Consumer<ConditionKeys> request(String context) {
+        Map<String, List<String>> named = new HashMap<>();
+        for (String line : context.lines().toList()) {
+            String[] pair = line.split("=", 2);
+            if (pair.length < 2) {
+                throw new IllegalArgumentException(
+                        "write each condition key as KEY=VALUE, such as aws:SourceIp=192.0.2.7");
+            }
+            named.computeIfAbsent(pair[0].strip().toLowerCase(Locale.ROOT), _ -> new ArrayList<>()).add(pair[1]);
+        }
+        return all -> {
+            all.add("aws:CurrentTime", clock.instant());
+            all.add("aws:EpochTime", clock.instant().getEpochSecond());
+            all.add("aws:SecureTransport", "https".equals(facts.s3().getScheme()));
+            all.replace(named);
+        };
+    }
+}

@@ -1,0 +1,165 @@
+package io.spillway.gateway.s3.access;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+import io.spillway.cluster.api.access.Acl;
+import io.spillway.cluster.api.name.AccountName;
+import io.spillway.gateway.s3.error.S3ErrorCode;
+import io.spillway.gateway.s3.error.S3Exception;
+import io.spillway.gateway.s3.request.Headers;
+import io.spillway.gateway.s3.xml.XmlInput;
+import io.spillway.gateway.s3.xml.XmlOutput;
+
+/** ACLs in headers and in XML. An account's canonical ID is its name. */
+final class AclSyntax {
+    /** S3's limit. */
+    private static final int MAX_GRANTS = 100;
+    private static final String GRANT = "x-amz-grant-";
+    private static final String GROUPS = "http://acs.amazonaws.com/groups/";
+
+    private AclSyntax() {}
+
+    private static String spelt(Enum<?> constant) {
+        return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    private static String uri(String group) {
+        return GROUPS + (group.equals(Acl.LOG_DELIVERY) ? "s3/" : "global/") + group;
+    }
+
+    static Optional<Acl.Request> ofHeaders(Headers headers) throws S3Exception {
+        Optional<String> canned = headers.single("x-amz-acl").filter(text -> !text.isEmpty());
+        if (!headers.names().subSet(GRANT, GRANT + "~").isEmpty()) {
+            if (canned.isPresent()) {
+                throw S3Exception.invalidRequest("Specifying both Canned ACLs and Header Grants is not allowed");
+            }
+            return Optional.of(grants(headers));
+        }
+        if (canned.isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of(Stream.of(Acl.Canned.values()).filter(known -> spelt(known).equals(canned.get())).findFirst()
+                .orElseThrow(() -> S3Exception.invalidArgument("x-amz-acl", canned.get(),
+                        "x-amz-acl must be one of " + Stream.of(Acl.Canned.values()).map(AclSyntax::spelt).toList())));
+    }
+
+    private static Acl.Request grants(Headers headers) throws S3Exception {
+        List<Acl.Grant> grants = new ArrayList<>();
+        for (Acl.Permission permission : Acl.Permission.values()) {
+            for (String item : headers.get(GRANT + spelt(permission)).map(text -> text.split(",", -1))
+                    .orElse(new String[0])) {
+                String[] pair = item.split("=", 2);
+                grants.add(new Acl.Grant(
+                        grantee(pair[0].strip(), pair.length == 2 ? pair[1].replace("\"", "").strip() : ""),
+                        permission));
+            }
+        }
+        return limited(grants);
+    }
+
+    private static Acl.Request limited(List<Acl.Grant> grants) throws S3Exception {
+        if (grants.size() > MAX_GRANTS) {
+            throw malformed("an ACL has at most " + MAX_GRANTS + " grants");
+        }
+        return new Acl.Explicit(grants);
+    }
+
+    private static String grantee(String type, String value) throws S3Exception {
+        try {
+            return switch (type.toLowerCase(Locale.ROOT)) {
+                case "id" -> new AccountName(value).value();
+                case "uri" -> Stream.of(Acl.EVERYONE, Acl.AUTHENTICATED, Acl.LOG_DELIVERY)
+                        .filter(group -> uri(group).equals(value)).findFirst()
+                        .orElseThrow(() -> S3Exception.invalidArgument(type, value, "Invalid group uri"));
+                case "emailaddress" -> throw new S3Exception(S3ErrorCode.UNRESOLVABLE_GRANT,
+                        "Accounts have no email address; give the account's name as the ID");
+                default -> throw S3Exception.invalidArgument(type, value, "A grantee is id=ACCOUNT or uri=GROUP");
+            };
+        } catch (IllegalArgumentException _) {
+            throw S3Exception.invalidArgument(type, value, "Invalid id; give an account's name");
+        }
+    }
+
+    static Acl.Request read(byte[] document, AccountName owner) throws S3Exception {
+        List<Acl.Grant> grants = new ArrayList<>();
+        try {
+            XmlInput xml = XmlInput.open(document, "AccessControlPolicy");
+            while (xml.nextChild()) {
+                switch (xml.name()) {
+                    case "Owner" -> {
+                        if (!party(xml).equals(owner.value())) {
+                            throw new S3Exception(S3ErrorCode.ACCESS_DENIED, "An ACL cannot change the owner");
+                        }
+                    }
+                    case "AccessControlList" -> {
+                        while (xml.nextChild()) {
+                            grants.add(grant(xml));
+                        }
+                    }
+                    default -> throw malformed("unknown element " + xml.name());
+                }
+            }
+        } catch (S3Exception e) {
+            throw e.code() == S3ErrorCode.MALFORMED_XML ? new S3Exception(S3ErrorCode.MALFORMED_ACL, e.text()) : e;
+        }
+        return limited(grants);
+    }
+
+    private static Acl.Grant grant(XmlInput xml) throws S3Exception {
+        if (!xml.name().equals("Grant")) {
+            throw malformed("unknown element " + xml.name());
+        }
+        String grantee = "";
+        String permission = "";
+        while (xml.nextChild()) {
+            switch (xml.name()) {
+                case "Grantee" -> grantee = party(xml);
+                case "Permission" -> permission = xml.text().strip();
+                default -> throw malformed("unknown element " + xml.name());
+            }
+        }
+        if (grantee.isEmpty()) {
+            throw malformed("a Grant needs a Grantee");
+        }
+        return new Acl.Grant(grantee, AccessSettings.constant(Acl.Permission.class, permission));
+    }
+
+    private static String party(XmlInput xml) throws S3Exception {
+        List<String> named = new ArrayList<>();
+        while (xml.nextChild()) {
+            String type = xml.name();
+            String value = xml.text().strip();
+            if (!type.equals("DisplayName") && !value.isEmpty()) {
+                named.add(grantee(type, value));
+            }
+        }
+        if (named.size() != 1) {
+            throw malformed("an Owner or Grantee needs one ID or URI");
+        }
+        return named.getFirst();
+    }
+
+    private static S3Exception malformed(String reason) {
+        return new S3Exception(S3ErrorCode.MALFORMED_ACL, "The ACL is not valid: " + reason);
+    }
+
+    static XmlOutput write(Acl acl) {
+        XmlOutput xml = XmlOutput.result("AccessControlPolicy").open("Owner").element("ID", acl.owner().value())
+                .element("DisplayName", acl.owner().value()).close().open("AccessControlList");
+        for (Acl.Grant grant : acl.grants()) {
+            xml.open("Grant");
+            if (grant.isGroup()) {
+                xml.openTyped("Grantee", "Group").element("URI", uri(grant.grantee()));
+            } else {
+                xml.openTyped("Grantee", "CanonicalUser").element("ID", grant.grantee()).element("DisplayName",
+                        grant.grantee());
+            }
+            xml.close().element("Permission", grant.permission().name()).close();
+        }
+        return xml.close();
+    }
+}

@@ -1,0 +1,63 @@
+package io.spillway.gateway.s3.access;
+
+import java.util.Optional;
+import java.util.Set;
+
+import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.object.Containers;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.gateway.s3.error.S3ErrorCode;
+import io.spillway.gateway.s3.error.S3Exception;
+import io.spillway.gateway.s3.object.CopySource;
+import io.spillway.gateway.s3.operation.S3Call;
+import io.spillway.gateway.s3.operation.S3Operation;
+/** Refuses a request before its body is read. Passing these checks allows nothing: the store authorises each call. */
+public final class EarlyChecks {
+    /** The first is a header, which Version 2 signs. The second only chooses the form of a listing. */
+    private static final Set<String> UNSIGNED_SELECTORS = Set.of("x-amz-copy-source", "list-type");
+
+    private EarlyChecks() {}
+
+    public static void require(S3Call call, Containers containers) throws S3Exception, ObjectStoreException {
+        if (call.context().access().permissions().isEmpty()) {
+            return;
+        }
+        boolean exists = call.path().inBucket().isPresent() && call.operation() != S3Operation.CREATE_BUCKET;
+        if (call.request().principal().isAnonymous()) {
+            if (!exists || call.configuration().access().isPlain()) {
+                throw new S3Exception(S3ErrorCode.ACCESS_DENIED, "Access Denied: the request is not signed");
+            }
+            if (call.query().names().stream().anyMatch(name -> name.startsWith("response-"))) {
+                throw S3Exception
+                        .invalidRequest("Request specific response headers cannot be used for anonymous GET requests.");
+            }
+        }
+        boolean readsObject = call.path().ofKey().isPresent() && call.operation().method().equals("GET");
+        for (String selector : call.operation().selectors()) {
+            if (!call.request().signs(selector) && !readsObject && !UNSIGNED_SELECTORS.contains(selector)) {
+                throw new S3Exception(S3ErrorCode.ACCESS_DENIED,
+                        "Signature Version 2 does not sign ?" + selector + "; use AWS4-HMAC-SHA256");
+            }
+        }
+        if (call.headers().has("x-amz-expected-bucket-owner")) {
+            requireOwner(call, "x-amz-expected-bucket-owner", exists ? call.owner() : call.account());
+        }
+        if (call.headers().has("x-amz-source-expected-bucket-owner")) {
+            requireOwner(call, "x-amz-source-expected-bucket-owner", containers
+                    .configuration(CopySource.parse(call.header("x-amz-copy-source").orElse("")).container()).owner());
+        }
+        if (exists && call.path().ofKey().isEmpty() && call.operation().method().equals("PUT")) {
+            containers.statContainer(call.context(), call.bucket());
+        }
+        if (call.context().access().acl().isPresent()) {
+            Acls.requireGrantees(call.context().access().acl().get(), containers);
+        }
+    }
+
+    private static void requireOwner(S3Call call, String header, AccountName owner) throws S3Exception {
+        if (!call.header(header).equals(Optional.of(owner.value()))) {
+            throw new S3Exception(S3ErrorCode.ACCESS_DENIED,
+                    header + " names another owner; give the name of the bucket's account").detail("Header", header);
+        }
+    }
+}

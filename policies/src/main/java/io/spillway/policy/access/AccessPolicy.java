@@ -1,0 +1,45 @@
+package io.spillway.policy.access;
+
+import java.util.List;
+/** A policy in IAM's language. Immutable. */
+public record AccessPolicy(List<Statement> statements) {
+    /** S3's limit for a bucket policy, in UTF-8. */
+    public static final int MAX_BYTES = 20 << 10;
+
+    /** An identity policy has no Principal, and a trust policy no Resource. */
+    public enum Kind {
+        IDENTITY, BUCKET, TRUST
+    }
+
+    public AccessPolicy {
+        statements = List.copyOf(statements);
+    }
+
+    /** @param name how explanations call the policy */
+    public static AccessPolicy parse(String name, String json, Kind kind) throws MalformedPolicyException {
+        return new AccessPolicy(new AccessPolicyParser(name, kind, PolicyJson.read(json)).statements());
+    }
+
+    /** The statements that apply, whether they allow or deny. */
+    public List<Statement> matching(AccessQuery query) {
+        return statements.stream().filter(statement -> statement.appliesTo(query)).toList();
+    }
+
+    /** Whether a bucket policy is public, as S3's Block Public Access defines it. */
+    public boolean isPublic() {
+        return statements.stream().anyMatch(Statement::isPublic);
+    }
+
+    /** Refuses resources outside the bucket, which a policy copied from another bucket has. */
+    public void requireAbout(String bucket) throws MalformedPolicyException {
+        String arn = "arn:aws:s3:::" + bucket;
+        for (Statement statement : statements) {
+            for (Template resource : statement.resources()) {
+                if (!Template.plain(resource.toString().split("/", 2)[0]).matches(arn, _ -> List.of())) {
+                    throw new MalformedPolicyException(
+                            "Policy has invalid resource " + resource + "; use " + arn + " or " + arn + "/*");
+                }
+            }
+        }
+    }
+}

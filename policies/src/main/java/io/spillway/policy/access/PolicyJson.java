@@ -1,0 +1,64 @@
+package io.spillway.policy.access;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.StreamReadFeature;
+
+/** Reads JSON into maps, lists and strings, within limits. */
+final class PolicyJson {
+    /** The grammar needs six levels. */
+    private static final int MAX_DEPTH = 8;
+    private static final JsonFactory JSON = JsonFactory.builder().enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+            .streamReadConstraints(StreamReadConstraints.builder().maxNestingDepth(MAX_DEPTH).build()).build();
+
+    private PolicyJson() {}
+
+    static Map<?, ?> read(String text) throws MalformedPolicyException {
+        if (text.getBytes(StandardCharsets.UTF_8).length > AccessPolicy.MAX_BYTES) {
+            throw new MalformedPolicyException("A policy has at most " + AccessPolicy.MAX_BYTES + " bytes");
+        }
+        try (JsonParser json = JSON.createParser(text.startsWith("\uFEFF") ? text.substring(1) : text)) {
+            if (json.nextToken() != null && value(json) instanceof Map<?, ?> policy && json.nextToken() == null) {
+                return policy;
+            }
+            throw new MalformedPolicyException("A policy must be one JSON object");
+        } catch (JsonProcessingException e) {
+            throw new MalformedPolicyException("Policies must be valid JSON in UTF-8: " + e.getOriginalMessage()
+                    + (e.getLocation() == null ? "" : ", in line " + e.getLocation().getLineNr()));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static Object value(JsonParser json) throws IOException, MalformedPolicyException {
+        if (json.hasToken(JsonToken.START_OBJECT)) {
+            Map<String, Object> fields = new LinkedHashMap<>();
+            while (json.nextValue() != JsonToken.END_OBJECT) {
+                fields.put(json.currentName(), value(json));
+            }
+            return fields;
+        }
+        if (json.hasToken(JsonToken.START_ARRAY)) {
+            List<Object> items = new ArrayList<>();
+            while (json.nextToken() != JsonToken.END_ARRAY) {
+                items.add(value(json));
+            }
+            return items;
+        }
+        if (json.hasToken(JsonToken.VALUE_NULL)) {
+            throw new MalformedPolicyException("A policy cannot contain null; leave the element out");
+        }
+        return json.getText();
+    }
+}

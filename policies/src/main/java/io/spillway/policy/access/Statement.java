@@ -1,0 +1,80 @@
+package io.spillway.policy.access;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/** One statement of an access policy. */
+public final class Statement {
+    private final String name;
+    private final boolean deny;
+    private final Element<String> principals;
+    private final Element<Template> actions;
+    private final Element<Template> resources;
+    private final List<Condition> conditions;
+
+    /** The values of an element such as Action, or of its negation, NotAction. */
+    record Element<T>(List<T> values, boolean negated) {
+        boolean covers(Predicate<T> matches) {
+            return negated != values.stream().anyMatch(matches);
+        }
+
+        @Override
+        public String toString() {
+            return (negated ? "all but " : "") + values.stream().map(String::valueOf).collect(Collectors.joining(", "));
+        }
+    }
+
+    Statement(String name, boolean deny, Element<String> principals, Element<Template> actions,
+            Element<Template> resources, List<Condition> conditions) {
+        this.name = name;
+        this.deny = deny;
+        this.principals = principals;
+        this.actions = actions;
+        this.resources = resources;
+        this.conditions = conditions;
+    }
+
+    public boolean deny() {
+        return deny;
+    }
+
+    /** Whether it names the caller itself or everyone. Naming only its account leaves the decision to that account's policies. */
+    public boolean names(AccessQuery query) {
+        return principals.covers(principal -> principal.equals("*") || query.arns().contains(principal));
+    }
+
+    boolean appliesTo(AccessQuery query) {
+        String action = query.action().toLowerCase(Locale.ROOT);
+        return (names(query) || !principals.negated && principals.values.contains(AccessQuery.root(query.account())))
+                && actions.covers(pattern -> pattern.matches(action, query.keys()))
+                && resources.covers(pattern -> pattern.matches(query.resource(), query.keys()))
+                && conditions.stream().allMatch(condition -> condition.holds(query));
+    }
+
+    boolean isPublic() {
+        return !deny && principals.values.contains("*") && conditions.stream().noneMatch(Condition::restrictsCallers);
+    }
+
+    List<Template> resources() {
+        return resources.values;
+    }
+
+    /** Whom it concerns, for people. */
+    public String who() {
+        return principals.toString();
+    }
+
+    /** What it allows or denies, for people. */
+    public String what() {
+        return (deny ? "deny " : "allow ") + actions + " on " + resources
+                + (conditions.isEmpty() ? "" : ", under conditions");
+    }
+
+    /** Its number, its Sid, and its policy. */
+    @Override
+    public String toString() {
+        return name;
+    }
+}

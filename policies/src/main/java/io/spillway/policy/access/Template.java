@@ -1,0 +1,111 @@
+package io.spillway.policy.access;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.IntUnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+/** A policy's text with the wildcards {@code *} and {@code ?}, and variables. A variable's value is never a wildcard. */
+final class Template {
+    private static final int ANY = -1;
+    private static final int ONE = -2;
+    private static final Pattern VARIABLE = Pattern.compile("\\$\\{([^{},]++)(?:, *+'([^']*+)' *+)?}");
+    private static final Set<String> ESCAPES = Set.of("*", "?", "$");
+
+    private final String text;
+    private final List<Part> parts = new ArrayList<>();
+
+    private sealed interface Part {}
+    private record Text(String text) implements Part {}
+    private record Variable(String key, Optional<String> fallback) implements Part {}
+
+    /** Takes a dollar sign literally, as policies of version 2008-10-17 do. */
+    static Template plain(String text) {
+        Template template = new Template(text);
+        template.parts.add(new Text(text));
+        return template;
+    }
+
+    static Template withVariables(String text) throws MalformedPolicyException {
+        Template template = new Template(text);
+        int end = 0;
+        for (Matcher variable = VARIABLE.matcher(text); variable.find(); end = variable.end()) {
+            String name = variable.group(1).strip();
+            template.parts.add(new Text(text.substring(end, variable.start())));
+            template.parts.add(ESCAPES.contains(name)
+                    ? new Variable(name, Optional.of(name))
+                    : new Variable(Vocabulary.key(name), Optional.ofNullable(variable.group(2))));
+        }
+        template.parts.add(new Text(text.substring(end)));
+        return template;
+    }
+
+    private Template(String text) {
+        this.text = text;
+    }
+
+    boolean isFixed() {
+        return parts.size() == 1 && !text.contains("*") && !text.contains("?");
+    }
+
+    /** Empty if a variable has no single value. */
+    private Optional<int[]> expand(Function<String, List<String>> keys, IntUnaryOperator ofText) {
+        IntStream.Builder points = IntStream.builder();
+        for (Part part : parts) {
+            switch (part) {
+                case Text(String fixed) -> fixed.codePoints().map(ofText).forEach(points);
+                case Variable(String key, Optional<String> fallback) -> {
+                    List<String> values = keys.apply(key);
+                    if (values.size() != 1 && fallback.isEmpty()) {
+                        return Optional.empty();
+                    }
+                    (values.size() == 1 ? values.getFirst() : fallback.get()).codePoints().forEach(points);
+                }
+            }
+        }
+        return Optional.of(points.build().toArray());
+    }
+
+    Optional<String> value(Function<String, List<String>> keys) {
+        return expand(keys, point -> point).map(points -> new String(points, 0, points.length));
+    }
+
+    boolean matches(String value, Function<String, List<String>> keys) {
+        return isFixed()
+                ? text.equals(value)
+                : expand(keys, point -> point == '*' ? ANY : point == '?' ? ONE : point)
+                        .filter(pattern -> matches(pattern, value.codePoints().toArray())).isPresent();
+    }
+
+    /** Backtracks only to the last star, so the time is at most the product of the lengths. */
+    private static boolean matches(int[] pattern, int[] value) {
+        int next = 0;
+        int star = -1;
+        int resume = 0;
+        for (int at = 0; at < value.length;) {
+            if (next < pattern.length && (pattern[next] == ONE || pattern[next] == value[at])) {
+                next++;
+                at++;
+            } else if (next < pattern.length && pattern[next] == ANY) {
+                star = next++;
+                resume = at;
+            } else if (star >= 0) {
+                next = star + 1;
+                at = ++resume;
+            } else {
+                return false;
+            }
+        }
+        return Arrays.stream(pattern, next, pattern.length).allMatch(point -> point == ANY);
+    }
+
+    @Override
+    public String toString() {
+        return text;
+    }
+}
