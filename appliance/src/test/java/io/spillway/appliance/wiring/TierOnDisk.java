@@ -158,7 +158,7 @@ public final class TierOnDisk implements AutoCloseable {
                 ClusterConfiguration.of(folder.resolve("data/directory"), configuration.node().volumes(),
                         new VolumeOwner(identity.cluster(), identity.node()))
                         .withStorage(storage).withProfile(ClusterConfiguration.Profile.SMALL),
-                new ClusterNode.Surroundings((_, _, _) -> {},
+                new ClusterNode.Surroundings((_, _, _, _) -> {},
                         beans.getBean(BackReferences.class).clientReads(), clock,
                         () -> clock.millis() * 1_000_000, random)));
         var directory = cluster.directory();

@@ -68,7 +68,7 @@ class VersioningUnderWritesTest {
     void noAnsweredVersionIsLostAndNoConditionBroken() throws Exception {
         List<Written> written = new ArrayList<>();
         int counted = 0;
-        try (ClusterNode open = NodeOnDisk.in(folder).open((_, _, _) -> {});
+        try (ClusterNode open = NodeOnDisk.in(folder).open((_, _, _, _) -> {});
                 ExecutorService clients = Executors.newVirtualThreadPerTaskExecutor()) {
             node = open;
             node.store().createContainer(CONTEXT, BUCKET, Optional.empty());

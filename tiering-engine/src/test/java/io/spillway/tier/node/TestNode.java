@@ -305,7 +305,7 @@ public final class TestNode implements AutoCloseable {
         var configuration = ClusterConfiguration.of(directory(folder), List.of(volume), owner)
                 .withStorage(storage).withProfile(ClusterConfiguration.Profile.SMALL);
         ClusterNode cluster = ClusterNode.open(configuration,
-                new ClusterNode.Surroundings((_, _, _) -> {}, new CloudRemoteChunks(name -> Optional.of(
+                new ClusterNode.Surroundings((_, _, _, _) -> {}, new CloudRemoteChunks(name -> Optional.of(
                         switch (name) {
                             case "cold" ->
                                 new ReadableTarget(plain.identity(), reader.get(), setup.keys(), restores.get());
