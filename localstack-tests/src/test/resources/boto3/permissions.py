@@ -192,11 +192,12 @@ class Permissions(unittest.TestCase):
             self.ownership("BucketOwnerEnforced")
 
     def test_presigned_urls_do_no_more(self):
+        http = urllib3.PoolManager()
         url = owner.generate_presigned_url("put_object", self.k)
         self.assertIn("AWSAccessKeyId", url)
-        self.assertEqual(urllib3.request("PUT", url, body=b"x").status, 200)
+        self.assertEqual(http.request("PUT", url, body=b"x").status, 200)
         for more in "&acl", "&legal-hold", "&retention":
-            self.assertEqual(urllib3.request("PUT", url + more, body=b"x").status, 403)
+            self.assertEqual(http.request("PUT", url + more, body=b"x").status, 403)
 
 
 unittest.main(argv=sys.argv[:1])

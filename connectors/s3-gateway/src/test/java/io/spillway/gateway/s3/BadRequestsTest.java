@@ -139,8 +139,8 @@ class BadRequestsTest {
 
     @Test
     void whatIsAskedForAndNotThere() throws IOException {
-        assertError(new RawRequest("PUT", "/bucket/k").header("x-amz-acl", "public-read").body("x"), 501,
-                "NotImplemented");
+        assertError(new RawRequest("PUT", "/bucket/k").header("x-amz-acl", "everyone").body("x"), 400,
+                "InvalidArgument");
         assertError(new RawRequest("PUT", "/bucket/k").header("x-amz-server-side-encryption", "AES256").body("x"),
                 501, "NotImplemented");
         assertError(new RawRequest("PUT", "/bucket/k").header("if-none-match", "\"etag\"").body("x"), 501,

@@ -74,8 +74,8 @@ class ClientDefaultsTest {
                 .header("x-amz-bucket-object-lock-enabled", "false")).status()).isEqualTo(200);
         RawConnection.Answer refused = send(
                 new RawRequest("PUT", "/written").header("x-amz-acl", "public-read"));
-        assertThat(refused.status()).isEqualTo(501);
-        assertThat(refused.body()).contains("<Message>x-amz-acl: public-read is not implemented<");
+        assertThat(refused.status()).isEqualTo(400);
+        assertThat(refused.body()).contains("<Code>InvalidBucketAclWithObjectOwnership<");
     }
 
     @Test

@@ -45,11 +45,12 @@ public final class GatewayFixture implements AutoCloseable {
                 List.of(new StoragePolicyName("single"), new StoragePolicyName("two-copies")));
     }
 
-    /** Whoever owns a resource may do anything with it, and nobody else anything. */
+    /** Whoever owns a resource may do anything with it, and the appliance itself may read. */
     private static Authoriser ownersOnly() {
         return (context, action, resource, _) -> {
-            if (!(context.principal() instanceof Principal.AccountPrincipal caller)
-                    || !caller.account().equals(resource.owner())) {
+            if (!(context.principal() instanceof Principal.AccountPrincipal caller
+                    ? caller.account().equals(resource.owner())
+                    : action.isRead())) {
                 throw new ObjectStoreException.AccessDenied(action, resource);
             }
         };

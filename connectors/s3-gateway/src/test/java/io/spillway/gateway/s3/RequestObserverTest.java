@@ -75,17 +75,14 @@ class RequestObserverTest {
         assertThat(RawConnection.exchange(gateway, new RawRequest("GET", "/bucket?list-type=2&fancy=1")).body())
                 .contains("<Message>The query parameter fancy of ListObjectsV2 is not implemented<");
         assertThat(next().failure().orElseThrow().refused()).contains("fancy");
-        assertThat(RawConnection.exchange(gateway, new RawRequest("GET", "/bucket?policy")).body())
-                .contains("<Message>GetBucketPolicy is not implemented<");
-        assertThat(next().failure().orElseThrow().refused()).contains("policy");
-        assertThat(RawConnection.exchange(gateway, new RawRequest("PUT", "/bucket/k?acl")).body())
-                .contains("<Message>PutObjectAcl is not implemented<");
-        assertThat(next().failure().orElseThrow().refused()).contains("acl");
+        assertThat(RawConnection.exchange(gateway, new RawRequest("GET", "/bucket/k?torrent")).body())
+                .contains("<Message>GetObjectTorrent is not implemented<");
+        assertThat(next().failure().orElseThrow().refused()).contains("torrent");
     }
 
     @Test
     void whatIsRefusedBeforeItsOperationIsFoundHasAnIdToo() throws Exception {
-        for (String head : new String[]{"GET /bucket HTTP/1.1\r\nhost: x\r\n\r\n",
+        for (String head : new String[]{"GET /bucket HTTP/1.1\r\nhost: x\r\nauthorization: none\r\n\r\n",
                 "GET /bucket HTTP/1.1\r\nhost: x\r\ncontent-length: -1\r\n\r\n",
                 "GET /%zz HTTP/1.1\r\nhost: x\r\n\r\n"}) {
             try (RawConnection connection = new RawConnection(gateway)) {

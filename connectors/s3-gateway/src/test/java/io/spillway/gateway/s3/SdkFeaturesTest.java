@@ -287,13 +287,13 @@ class SdkFeaturesTest {
     @Test
     void whatIsNotThereSaysSo() {
         put("k", "x");
-        assertError(() -> s3.getObjectAcl(b -> b.bucket(bucket).key("k")), 501, "NotImplemented");
+        assertError(() -> s3.getObjectTorrentAsBytes(b -> b.bucket(bucket).key("k")), 501, "NotImplemented");
         assertError(() -> s3.getObject(b -> b.bucket(bucket).key("k").versionId("v")), 400, "InvalidArgument");
-        assertError(() -> s3.putObject(b -> b.bucket(bucket).key("k").acl("public-read"),
-                RequestBody.fromString("x")), 501, "NotImplemented");
+        assertError(() -> s3.putObjectAcl(b -> b.bucket(bucket).key("k").acl("public-read")), 400,
+                "AccessControlListNotSupported");
         assertError(() -> s3.putObject(b -> b.bucket(bucket).key("k").storageClass("DEEP_ARCHIVE"),
                 RequestBody.fromString("x")), 400, "InvalidStorageClass");
-        assertError(() -> s3.deleteBucketPolicy(b -> b.bucket(bucket)), 501, "NotImplemented");
+        assertError(() -> s3.getBucketPolicy(b -> b.bucket(bucket)), 404, "NoSuchBucketPolicy");
         assertThat(get("k")).isEqualTo("x");
     }
 
