@@ -38,6 +38,7 @@ import io.spillway.tiering.cost.CostEstimates;
 import io.spillway.tiering.keys.MasterKeyRotation;
 import io.spillway.tiering.policy.PolicyPlans;
 import io.spillway.tiering.policy.PolicyScheduler;
+import io.spillway.tiering.status.ServiceAlarms;
 import io.spillway.tiering.target.MountMonitor;
 
 /** A running node: a Micronaut context with the beans of this package's factories. */
@@ -49,7 +50,7 @@ public final class Appliance implements AutoCloseable {
     private static final List<Class<?>> START_ORDER = List.of(DataDirectory.class, Logs.class, NodeIdentity.class,
             NodeFactory.RootAccess.class,
             ClusterNode.class, UsageCounter.class, SealedAccessKeys.class, AdminKeys.class, MasterKeyRotation.class,
-            MountMonitor.class,
+            ServiceAlarms.class, MountMonitor.class,
             PolicyScheduler.class, PolicyPlans.class, CostEstimates.class, BackupScheduler.class, Webhooks.class,
             TransferRequests.class,
             SiteHistory.class);

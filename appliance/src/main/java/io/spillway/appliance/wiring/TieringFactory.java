@@ -88,8 +88,12 @@ final class TieringFactory {
     }
 
     @Singleton
-    AlarmBook alarms(TieringEngine engine, ClusterView view) {
-        var _ = shutdown.add("service alarms", ServiceAlarms.watch(view, engine.alarmBook()));
+    ServiceAlarms serviceAlarms(ClusterView view, AlarmBook alarms) {
+        return shutdown.add("service alarms", new ServiceAlarms(view, alarms));
+    }
+
+    @Singleton
+    AlarmBook alarms(TieringEngine engine) {
         return engine.alarmBook();
     }
 

@@ -17,16 +17,21 @@ import io.spillway.tier.alarm.Alarm;
 import io.spillway.tier.alarm.AlarmBook;
 
 /** Makes an alarm of a node that does not answer, and of a volume that takes no more objects, or soon will not.  */
-public final class ServiceAlarms {
+public final class ServiceAlarms implements AutoCloseable {
     /** Of the whole volume: what is left then is gone within hours. */
     private static final double LEAST_FREE = 0.03;
 
-    private ServiceAlarms() {}
+    private final PeriodicTask check;
 
     /** Starts checking in the background, so that the log has an alarm before anybody asks for the status. */
-    public static PeriodicTask watch(ClusterView cluster, AlarmBook alarms) {
-        return PeriodicTask.diskBound("service-alarms", Duration.ofSeconds(15), () -> look(cluster.status(), alarms))
+    public ServiceAlarms(ClusterView cluster, AlarmBook alarms) {
+        check = PeriodicTask.diskBound("service-alarms", Duration.ofSeconds(15), () -> look(cluster.status(), alarms))
                 .start();
+    }
+
+    @Override
+    public void close() {
+        check.close();
     }
 
     public static synchronized void look(ClusterStatus status, AlarmBook alarms) {
