@@ -65,6 +65,7 @@ class PagesIT {
     private static final Map<String, String> PAGES = Map.ofEntries(Map.entry("overview", "/"),
             Map.entry("objects", "/objects"), Map.entry("bucket", "/objects/raw-films"),
             Map.entry("expired", "/objects/exports/expired"),
+            Map.entry("permissions", "/objects/raw-films/access?action=s3:ListBucket"),
             Map.entry("object", "/objects/raw-films/object?key=2026%2Fharbour.mov"), Map.entry("policies", "/policies"),
             Map.entry("policy", "/policies/archive"), Map.entry("editor", "/editor?policy=archive"),
             Map.entry("targets", "/targets"), Map.entry("nodes", "/nodes"), Map.entry("work", "/work"),
