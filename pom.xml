@@ -49,6 +49,9 @@
     <cel.version>0.14.0</cel.version>
     <error-prone.version>2.50.0</error-prone.version>
     <fastcsv.version>4.2.0</fastcsv.version>
+    <hash4j.version>0.31.0</hash4j.version>
+    <jazzer.version>0.30.0</jazzer.version>
+    <lz4-java.version>1.14.1</lz4-java.version>
     <!-- The versions that the AWS SDK uses. -->
     <httpclient5.version>5.5</httpclient5.version>
     <httpcore5.version>5.4.3</httpcore5.version>
@@ -86,7 +89,7 @@
     <!-- True where tests mostly wait: Ratis takes a second to close a log. Then four test classes run at once. -->
     <tests.wait>false</tests.wait>
     <!-- The long fault matrices: named by the profile "faults", left out of a plain run. -->
-    <excluded.test.groups>faults,packages,releases,s3-services</excluded.test.groups>
+    <excluded.test.groups>faults,packages,releases,s3-services,fuzz,programs</excluded.test.groups>
     <faults>false</faults>
     <javac.on-warning>-Werror</javac.on-warning>
     <!-- Every warning fails the build, except these, which are a matter of taste. -->
@@ -181,6 +184,9 @@
       <dependency><groupId>dev.cel</groupId><artifactId>compiler</artifactId><version>${cel.version}</version></dependency>
       <dependency><groupId>dev.cel</groupId><artifactId>runtime</artifactId><version>${cel.version}</version></dependency>
       <dependency><groupId>de.siegmar</groupId><artifactId>fastcsv</artifactId><version>${fastcsv.version}</version></dependency>
+      <dependency><groupId>com.dynatrace.hash4j</groupId><artifactId>hash4j</artifactId><version>${hash4j.version}</version></dependency>
+      <dependency><groupId>com.code-intelligence</groupId><artifactId>jazzer</artifactId><version>${jazzer.version}</version></dependency>
+      <dependency><groupId>at.yawk.lz4</groupId><artifactId>lz4-java</artifactId><version>${lz4-java.version}</version></dependency>
       <dependency><groupId>org.xerial</groupId><artifactId>sqlite-jdbc</artifactId><version>${sqlite.version}</version></dependency>
       <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId><version>${zstd.version}</version></dependency>
       <dependency><groupId>org.snakeyaml</groupId><artifactId>snakeyaml-engine</artifactId><version>${snakeyaml-engine.version}</version></dependency>
@@ -426,7 +432,7 @@
       <!-- The long fault matrices: many rounds of kills and power cuts, crash points on LocalStack. -->
       <id>faults</id>
       <properties>
-        <excluded.test.groups>packages,releases,s3-services</excluded.test.groups>
+        <excluded.test.groups>packages,releases,s3-services,fuzz,programs</excluded.test.groups>
         <faults>true</faults>
       </properties>
     </profile>
@@ -434,21 +440,35 @@
       <!-- The packages, the image and the chart, and the tests that install them. -->
       <id>packages</id>
       <properties>
-        <excluded.test.groups>faults,releases,s3-services</excluded.test.groups>
+        <excluded.test.groups>faults,releases,s3-services,fuzz,programs</excluded.test.groups>
       </properties>
     </profile>
     <profile>
       <!-- This build beside released ones, which are built from the repository's history. -->
       <id>releases</id>
       <properties>
-        <excluded.test.groups>faults,packages,s3-services</excluded.test.groups>
+        <excluded.test.groups>faults,packages,s3-services,fuzz,programs</excluded.test.groups>
       </properties>
     </profile>
     <profile>
       <!-- The target contract on real MinIO, SeaweedFS and Garage servers, which micromamba installs from conda-forge. -->
       <id>s3-services</id>
       <properties>
-        <excluded.test.groups>faults,packages,releases</excluded.test.groups>
+        <excluded.test.groups>faults,packages,releases,fuzz,programs</excluded.test.groups>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Jazzer on the parsers of policies, forms and chunked bodies. -->
+      <id>fuzz</id>
+      <properties>
+        <excluded.test.groups>faults,packages,releases,s3-services,programs</excluded.test.groups>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Real programs as S3 clients, which micromamba installs from conda-forge. -->
+      <id>programs</id>
+      <properties>
+        <excluded.test.groups>faults,packages,releases,s3-services,fuzz</excluded.test.groups>
       </properties>
     </profile>
   </profiles>

@@ -35,6 +35,8 @@ public final class Metrics implements RequestObserver, AutoCloseable {
     private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     private final JvmGcMetrics collections = new JvmGcMetrics();
     private final StateMetrics state;
+    private final Counter droppedLogRecords;
+    private final Counter failedInventories;
     /** At most as many as there are operations, and these by status. */
     private final Map<String, Requests> requests = new ConcurrentHashMap<>();
 
@@ -54,6 +56,18 @@ public final class Metrics implements RequestObserver, AutoCloseable {
         new FileDescriptorMetrics().bindTo(registry);
         new UptimeMetrics().bindTo(registry);
         state = new StateMetrics(registry, sources);
+        droppedLogRecords = Counter.builder(PREFIX + "s3.access.log.dropped.records")
+                .description("Server access log records that could not be delivered.").register(registry);
+        failedInventories = Counter.builder(PREFIX + "s3.inventory.failures")
+                .description("Inventory reports that could not be written.").register(registry);
+    }
+
+    public void accessLogRecordDropped() {
+        droppedLogRecords.increment();
+    }
+
+    public void inventoryFailed() {
+        failedInventories.increment();
     }
 
     @Override

@@ -21,6 +21,7 @@ import io.spillway.gateway.s3.S3Gateway;
 import io.spillway.gateway.s3.S3GatewayConfiguration;
 import io.spillway.gateway.s3.http.RequestObserver;
 import io.spillway.gateway.s3.http.SiteDoor;
+import io.spillway.gateway.s3.report.AccessLogs;
 import io.spillway.gateway.s3.storageclass.StorageClasses;
 import io.spillway.replication.SitePair;
 import io.spillway.tier.engine.TieringEngine;
@@ -44,7 +45,7 @@ final class GatewayFactory {
 
     @Singleton
     S3Gateway gateway(ClusterNode cluster, SealedAccessKeys keys, PolicyRegistry policies, TieringEngine engine,
-            Recalls recalls, SitePair pair, Metrics metrics) throws StartException {
+            Recalls recalls, SitePair pair, Metrics metrics, AccessLogs accessLogs) throws StartException {
         RequestLog requestLog = new RequestLog();
         ClientLatency latency = new ClientLatency(engine.clients());
         var classes = new TargetClasses(policies, engine, recalls, cluster.directory().levels());
@@ -53,6 +54,7 @@ final class GatewayFactory {
                     metrics.ended(request);
                     requestLog.ended(request);
                     latency.ended(request);
+                    accessLogs.ended(request);
                 }));
         // The peer's long polls would keep the gateway from draining, so they end first.
         shutdown.add("calls of the peer site", pair);

@@ -162,6 +162,6 @@ class LogsTest {
                 Optional.of(new Principal.AccountPrincipal(new AccountName("research"), "KEY", KeyRights.ALL)),
                 Optional.of(S3Operation.PUT_OBJECT), Optional.of(new ContainerName("raw-1")),
                 Optional.of(new ObjectKey("secret-plan.txt")), status, failure, 5000, 0, Duration.ofNanos(12_345_678),
-                new InetSocketAddress(InetAddress.ofLiteral("10.0.0.7"), 5555));
+                new InetSocketAddress(InetAddress.ofLiteral("10.0.0.7"), 5555), Optional.empty());
     }
 }

@@ -92,7 +92,7 @@ class MetricsDocumentTest {
             assertThat(tier.routes().engine().settle("archive", Instant.now(), Duration.ofSeconds(30))).isTrue();
             metrics.ended(new RequestObserver.Request("1", Optional.empty(), Optional.of(S3Operation.GET_OBJECT),
                     Optional.empty(), Optional.empty(), 200, Optional.empty(), 0, 5000, Duration.ofMillis(7),
-                    new InetSocketAddress(InetAddress.getLoopbackAddress(), 1)));
+                    new InetSocketAddress(InetAddress.getLoopbackAddress(), 1), Optional.empty()));
             // The collector tells of a pause only after one, and from a thread of its own.
             System.gc();
             for (int i = 0; i < 600 && !scraped.contains("spillway_jvm_gc_pause_seconds_max"); i++) {

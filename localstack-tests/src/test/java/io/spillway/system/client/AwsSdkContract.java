@@ -282,6 +282,7 @@ abstract class AwsSdkContract {
         assertThatExceptionOfType(NoSuchBucketException.class)
                 .isThrownBy(() -> s3.list(ListObjectsV2Request.builder().bucket(bucket + "-absent").build()));
         assertThatExceptionOfType(BucketAlreadyOwnedByYouException.class)
-                .isThrownBy(() -> s3.createBucket(CreateBucketRequest.builder().bucket(bucket).build()));
+                .isThrownBy(() -> s3.createBucket(
+                        CreateBucketRequest.builder().bucket(bucket).objectLockEnabledForBucket(true).build()));
     }
 }

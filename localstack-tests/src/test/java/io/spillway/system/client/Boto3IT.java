@@ -7,23 +7,25 @@ import java.util.List;
 import java.util.Map;
 
 import io.spillway.system.python.PythonTool;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The Python client; what it does stands in {@code boto3/check.py}. */
+/** The Python client; what it does stands in the scripts under {@code boto3/}. */
 @ExtendWith(SharedAppliance.Provider.class)
 class Boto3IT {
     @TempDir
     Path folder;
 
-    @Test
-    void boto3WorksAtItsDefaults(SharedAppliance appliance) throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"check.py", "web.py"})
+    void boto3WorksAtItsDefaults(String name, SharedAppliance appliance) throws Exception {
         PythonTool boto3 = PythonTool.installed("boto3", "/boto3/requirements.lock");
-        Path script = folder.resolve("check.py");
-        try (InputStream resource = Boto3IT.class.getResourceAsStream("/boto3/check.py")) {
+        Path script = folder.resolve(name);
+        try (InputStream resource = Boto3IT.class.getResourceAsStream("/boto3/" + name)) {
             Files.copy(resource, script);
         }
 

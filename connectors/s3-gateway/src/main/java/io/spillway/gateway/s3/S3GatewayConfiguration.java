@@ -26,6 +26,10 @@ public record S3GatewayConfiguration(String host, int port, Optional<String> dom
             Optional.empty(), "us-east-1", Optional.empty(), true, GatewayLimits.DEFAULT,
             BucketAccess.Ownership.BucketOwnerEnforced);
 
+    String scheme() {
+        return tls.isPresent() ? "https" : "http";
+    }
+
     public S3GatewayConfiguration {
         if (host.isEmpty()) {
             throw new IllegalArgumentException("s3.address must name an address to listen at");

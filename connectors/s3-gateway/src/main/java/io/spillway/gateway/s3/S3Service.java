@@ -4,8 +4,10 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 
+import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.object.ObjectStore;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.object.RequestContext;
@@ -17,10 +19,14 @@ import io.spillway.gateway.s3.auth.RequestVerifier;
 import io.spillway.gateway.s3.auth.VerifiedRequest;
 import io.spillway.gateway.s3.body.BodyReader;
 import io.spillway.gateway.s3.body.HeapBudget;
+import io.spillway.gateway.s3.bucket.AbsentFeatures;
 import io.spillway.gateway.s3.bucket.Buckets;
+import io.spillway.gateway.s3.bucket.RequestPayment;
 import io.spillway.gateway.s3.checksum.ExpectedChecksums;
 import io.spillway.gateway.s3.checksum.SmallChecksums;
+import io.spillway.gateway.s3.cors.Cors;
 import io.spillway.gateway.s3.error.S3Exception;
+import io.spillway.gateway.s3.form.PostForm;
 import io.spillway.gateway.s3.http.GatewayServer;
 import io.spillway.gateway.s3.http.SiteDoor;
 import io.spillway.gateway.s3.lifecycle.BucketLifecycle;
@@ -35,15 +41,21 @@ import io.spillway.gateway.s3.object.DeleteObjects;
 import io.spillway.gateway.s3.object.DescribeObject;
 import io.spillway.gateway.s3.object.ReadObject;
 import io.spillway.gateway.s3.object.RestoreObject;
+import io.spillway.gateway.s3.object.VeeamSystemObjects;
 import io.spillway.gateway.s3.object.WriteObject;
 import io.spillway.gateway.s3.operation.S3Call;
 import io.spillway.gateway.s3.operation.S3Operation;
 import io.spillway.gateway.s3.operation.S3Response;
+import io.spillway.gateway.s3.report.BucketInventory;
+import io.spillway.gateway.s3.report.BucketLogging;
+import io.spillway.gateway.s3.request.Query;
 import io.spillway.gateway.s3.request.RequestHead;
 import io.spillway.gateway.s3.request.ResourcePath;
 import io.spillway.gateway.s3.storageclass.RequestedClass;
 import io.spillway.gateway.s3.storageclass.StorageClasses;
 import io.spillway.gateway.s3.tagging.Tagging;
+import io.spillway.gateway.s3.website.BucketWebsite;
+import io.spillway.gateway.s3.website.WebsiteEndpoint;
 
 /** Every request's way: verified, then routed, then carried out. */
 final class S3Service implements GatewayServer.Operations {
@@ -68,6 +80,14 @@ final class S3Service implements GatewayServer.Operations {
     private final RestoreObject restores;
     private final DeleteObjects deletes;
     private final Tagging tagging;
+    private final Cors cors;
+    private final BucketWebsite websites;
+    private final WebsiteEndpoint pages;
+    private final BucketLogging logging;
+    private final BucketInventory inventories;
+    private final RequestPayment payment;
+    private final AbsentFeatures absent;
+    private final VeeamSystemObjects veeam;
     private final ObjectLocks locks;
     private final Notifications notifications;
     private final BucketLifecycle lifecycles;
@@ -94,6 +114,14 @@ final class S3Service implements GatewayServer.Operations {
         this.restores = new RestoreObject(store);
         this.deletes = new DeleteObjects(store);
         this.tagging = new Tagging(store);
+        this.cors = new Cors(store);
+        this.websites = new BucketWebsite(store);
+        this.pages = new WebsiteEndpoint(store, reads, configuration.scheme());
+        this.logging = new BucketLogging(store);
+        this.inventories = new BucketInventory(store);
+        this.payment = new RequestPayment(store);
+        this.absent = new AbsentFeatures(store);
+        this.veeam = new VeeamSystemObjects(store, clock);
         this.locks = new ObjectLocks(store);
         this.notifications = new Notifications(store);
         this.lifecycles = new BucketLifecycle(store, classes);
@@ -109,28 +137,90 @@ final class S3Service implements GatewayServer.Operations {
 
     @Override
     public VerifiedRequest verify(RequestHead head) throws S3Exception {
-        return verifier.verify(head);
+        // The preflight of a presigned URL carries the signature of another method.
+        return head.method().equals(S3Operation.PREFLIGHT.method())
+                ? VerifiedRequest.anonymous(head)
+                : verifier.verify(head);
+    }
+
+    @Override
+    public Optional<PostForm> form(RequestHead head, BodyReader body) throws S3Exception, IOException {
+        return head.method().equals(S3Operation.POST_OBJECT.method()) && WebsiteEndpoint.path(head).isEmpty()
+                && path(head) instanceof ResourcePath.Bucket bucket
+                && S3Operation.of(head, bucket) == S3Operation.POST_OBJECT
+                        ? Optional.of(new PostForm(head, bucket.bucket(), body, verifier, clock))
+                        : Optional.empty();
+    }
+
+    @Override
+    public Map<String, String> corsHeaders(RequestHead head) {
+        if (!head.headers().has("origin")) {
+            return Map.of();
+        }
+        try {
+            Optional<ContainerName> bucket = path(head).inBucket();
+            return bucket.isPresent() ? cors.responseHeaders(bucket.get(), head) : Map.of();
+        } catch (S3Exception | ObjectStoreException _) {
+            // The request itself meets the same error, after its signature is checked.
+            return Map.of();
+        }
+    }
+
+    private ResourcePath path(RequestHead head) throws S3Exception {
+        Optional<ResourcePath> website = WebsiteEndpoint.path(head);
+        return website.isPresent() ? website.get() : ResourcePath.of(head, configuration.domain());
     }
 
     @Override
     public S3Call route(VerifiedRequest request, BodyReader body, HeapBudget.Share heap, String requestId,
             InetAddress client) throws S3Exception {
-        ResourcePath path = ResourcePath.of(request.head(), configuration.domain());
-        S3Operation operation = S3Operation.of(request.head(), path);
+        RequestHead head = request.head();
+        ResourcePath path = body instanceof PostForm form ? form.path() : path(head);
+        boolean website = !head.method().equals(S3Operation.PREFLIGHT.method())
+                && WebsiteEndpoint.path(head).isPresent();
+        S3Operation operation = body instanceof PostForm
+                ? S3Operation.POST_OBJECT
+                : website ? S3Operation.WEBSITE : S3Operation.of(head, path);
+        // A website ignores the query, so it must not select the permission either.
+        VerifiedRequest effective = website
+                ? VerifiedRequest
+                        .anonymous(new RequestHead(head.method(), head.path(), Query.parse(""), head.headers()))
+                : request;
         RequestContext context = new RequestContext(request.principal(), requestId,
                 Optional.of(client.getHostAddress()),
-                clock.instant().plus(patience(operation)), S3Access.of(operation, request, new S3Access.Arrival(client,
+                clock.instant().plus(patience(operation.actsAs())),
+                S3Access.of(operation.actsAs(), effective, new S3Access.Arrival(client,
                         configuration.tls().isPresent(), configuration.region(), clock.instant())));
         return new S3Call(operation, request, context, path, body, heap, new S3Call.BucketLookup(store));
     }
 
     @Override
     public S3Response answer(S3Call call) throws S3Exception, ObjectStoreException, IOException {
-        call.operation().requireUnderstood(call.request().head());
+        if (call.operation() != S3Operation.PREFLIGHT && call.operation() != S3Operation.WEBSITE) {
+            check(call);
+        }
+        return RequestPayment.isCharged(call)
+                ? dispatch(call).with("x-amz-request-charged", "requester")
+                : dispatch(call);
+    }
+
+    private S3Response read(S3Call call) throws S3Exception, ObjectStoreException {
+        try {
+            return call.operation() == S3Operation.HEAD_OBJECT ? reads.head(call) : reads.get(call);
+        } catch (ObjectStoreException.NoSuchKey e) {
+            return veeam.find(call).orElseThrow(() -> e);
+        }
+    }
+
+    private void check(S3Call call) throws S3Exception, ObjectStoreException {
+        call.operation().actsAs().requireUnderstood(call.request().head());
         EarlyChecks.require(call, store);
         if (!call.operation().readsBody()) {
             SmallChecksums.verify(new byte[0], ExpectedChecksums.of(call.headers()).values());
         }
+    }
+
+    private S3Response dispatch(S3Call call) throws S3Exception, ObjectStoreException, IOException {
         return switch (call.operation()) {
             case LIST_BUCKETS -> buckets.list(call);
             case GET_BUCKET_POLICY -> access.getPolicy(call);
@@ -162,6 +252,32 @@ final class S3Service implements GatewayServer.Operations {
             case DELETE_OBJECTS -> deletes.handle(call);
             case GET_BUCKET_NOTIFICATION_CONFIGURATION -> notifications.get(call);
             case PUT_BUCKET_NOTIFICATION_CONFIGURATION -> notifications.put(call);
+            case GET_BUCKET_CORS -> cors.get(call);
+            case GET_BUCKET_WEBSITE -> websites.get(call);
+            case GET_BUCKET_REPLICATION -> absent.replication(call);
+            case GET_BUCKET_INVENTORY_CONFIGURATION -> inventories.get(call);
+            case GET_BUCKET_LOGGING -> logging.get(call);
+            case GET_BUCKET_REQUEST_PAYMENT -> payment.get(call);
+            case PUT_BUCKET_CORS -> cors.put(call);
+            case PUT_BUCKET_WEBSITE -> websites.put(call);
+            case PUT_BUCKET_REPLICATION -> absent.replication(call);
+            case PUT_BUCKET_INVENTORY_CONFIGURATION -> inventories.put(call);
+            case PUT_BUCKET_LOGGING -> logging.put(call);
+            case PUT_BUCKET_REQUEST_PAYMENT -> payment.put(call);
+            case DELETE_BUCKET_CORS -> cors.delete(call);
+            case DELETE_BUCKET_WEBSITE -> websites.delete(call);
+            case DELETE_BUCKET_REPLICATION -> absent.replication(call);
+            case DELETE_BUCKET_INVENTORY_CONFIGURATION -> inventories.delete(call);
+            case LIST_BUCKET_INVENTORY_CONFIGURATIONS -> inventories.list(call);
+            case GET_BUCKET_ACCELERATE_CONFIGURATION -> absent.acceleration(call);
+            case GET_BUCKET_ANALYTICS_CONFIGURATION ->
+                absent.configurations(call, "ListBucketAnalyticsConfigurationResult");
+            case GET_BUCKET_METRICS_CONFIGURATION -> absent.configurations(call, "ListMetricsConfigurationsResult");
+            case GET_BUCKET_INTELLIGENT_TIERING_CONFIGURATION ->
+                absent.configurations(call, "ListBucketIntelligentTieringConfigurationsOutput");
+            case PREFLIGHT -> cors.preflight(call);
+            case WEBSITE -> pages.serve(call);
+            case POST_OBJECT -> ((PostForm) call.raw()).respond(writes.put(call), configuration.scheme());
             case GET_BUCKET_TAGGING -> tagging.ofBucket(call);
             case PUT_BUCKET_TAGGING -> tagging.putOfBucket(call);
             case DELETE_BUCKET_TAGGING -> tagging.deleteOfBucket(call);
@@ -175,8 +291,7 @@ final class S3Service implements GatewayServer.Operations {
             case PUT_OBJECT_TAGGING -> tagging.putOfObject(call);
             case DELETE_OBJECT_TAGGING -> tagging.deleteOfObject(call);
             case GET_OBJECT_ATTRIBUTES -> descriptions.handle(call);
-            case GET_OBJECT -> reads.get(call);
-            case HEAD_OBJECT -> reads.head(call);
+            case GET_OBJECT, HEAD_OBJECT -> read(call);
             case PUT_OBJECT -> writes.put(call);
             case COPY_OBJECT -> copies.handle(call);
             case RESTORE_OBJECT -> restores.handle(call);

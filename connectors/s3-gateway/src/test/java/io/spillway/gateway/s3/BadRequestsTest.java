@@ -147,8 +147,8 @@ class BadRequestsTest {
                 "NotImplemented");
         assertError(new RawRequest("PUT", "/bucket/k").header("x-spillway-storage-policy", "unknown").body("x"), 400,
                 "InvalidArgument");
-        assertError(new RawRequest("DELETE", "/bucket?cors="), 501, "NotImplemented");
-        assertError(new RawRequest("POST", "/bucket"), 501, "NotImplemented");
+        assertError(new RawRequest("PUT", "/bucket?accelerate="), 501, "NotImplemented");
+        assertError(new RawRequest("POST", "/bucket"), 412, "PreconditionFailed");
         assertError(new RawRequest("PUT", "/bucket/k").header("x-amz-meta-a", "v".repeat(2049)).body("x"), 400,
                 "MetadataTooLarge");
     }

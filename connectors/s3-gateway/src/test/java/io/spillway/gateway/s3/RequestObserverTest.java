@@ -63,14 +63,14 @@ class RequestObserverTest {
     @Test
     void aRefusalNamesWhatWasRefused() throws Exception {
         RawConnection.Answer answer = RawConnection.exchange(gateway,
-                new RawRequest("PUT", "/bucket/k").header("x-amz-website-redirect-location", "/x").body("x"));
+                new RawRequest("PUT", "/bucket/k").header("x-amz-write-offset-bytes", "/x").body("x"));
         assertThat(answer.body())
-                .contains("<Message>The header x-amz-website-redirect-location of PutObject is not implemented<");
+                .contains("<Message>The header x-amz-write-offset-bytes of PutObject is not implemented<");
         assertThat(next()).satisfies(put -> {
             assertThat(put.status()).isEqualTo(501);
             assertThat(put.failure()).contains(new RequestObserver.Failure("NotImplemented",
-                    "The header x-amz-website-redirect-location of PutObject is not implemented",
-                    Optional.of("x-amz-website-redirect-location")));
+                    "The header x-amz-write-offset-bytes of PutObject is not implemented",
+                    Optional.of("x-amz-write-offset-bytes")));
         });
         assertThat(RawConnection.exchange(gateway, new RawRequest("GET", "/bucket?list-type=2&fancy=1")).body())
                 .contains("<Message>The query parameter fancy of ListObjectsV2 is not implemented<");

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 import software.amazon.awssdk.services.s3.S3Client;
@@ -88,6 +89,16 @@ class SdkFeaturesTest {
                 .filter(Objects::nonNull).toList();
         assertThat(given).hasSize(1).isEqualTo(kept);
         assertThat(head.checksumType()).isEqualTo(ChecksumType.FULL_OBJECT);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"SHA512", "XXHASH64", "XXHASH3", "XXHASH128"})
+    void newerChecksumsAgreeWithTheSdk(String algorithm) {
+        for (int repeats : new int[]{0, 1, 50_000}) {
+            var put = s3.putObject(b -> b.bucket(bucket).key("k").checksumAlgorithm(algorithm),
+                    RequestBody.fromString("some bytes".repeat(repeats)));
+            assertThat(put.getValueForField("Checksum" + algorithm, String.class)).isPresent();
+        }
     }
 
     @Test
@@ -275,7 +286,8 @@ class SdkFeaturesTest {
     void bucketsAnswerAsInS3() {
         assertThat(s3.getBucketLocation(b -> b.bucket(bucket)).locationConstraintAsString()).isNullOrEmpty();
         assertThat(s3.headBucket(b -> b.bucket(bucket)).bucketRegion()).isEqualTo(GatewayFixture.REGION);
-        assertError(() -> s3.createBucket(b -> b.bucket(bucket)), 409, "BucketAlreadyOwnedByYou");
+        assertError(() -> s3.createBucket(b -> b.bucket(bucket).objectLockEnabledForBucket(true)), 409,
+                "BucketAlreadyOwnedByYou");
         assertError(() -> s3.createBucket(b -> b.bucket("elsewhere-" + bucket)
                 .createBucketConfiguration(c -> c.locationConstraint("eu-west-1"))), 400,
                 "IllegalLocationConstraintException");

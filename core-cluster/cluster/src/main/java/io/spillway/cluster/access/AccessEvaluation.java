@@ -132,6 +132,11 @@ public final class AccessEvaluation {
         if (denial.isPresent()) {
             return new Decision(Effect.EXPLICIT_DENY, denial.get() + " denies it");
         }
+        if (bucket.requesterPays() && !isOf(resource.owner())
+                && (caller.isAnonymous() || !keys.get("s3:x-amz-request-payer").contains("requester"))) {
+            return new Decision(Effect.IMPLICIT_DENY,
+                    "a Requester Pays bucket needs a signed request with x-amz-request-payer");
+        }
         if (session.filter(List::isEmpty).isPresent()) {
             return new Decision(Effect.IMPLICIT_DENY, "no session policy allows it");
         }

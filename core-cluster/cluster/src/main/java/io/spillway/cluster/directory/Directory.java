@@ -6,6 +6,9 @@ import io.spillway.cluster.api.change.Origin;
 import io.spillway.cluster.api.format.FormatLevels;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.HexId;
+import io.spillway.cluster.api.object.Containers;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
 
 /**
  * The directory of a namespace. {@link #propose} carries every mutation; an answer other than
@@ -45,6 +48,9 @@ public interface Directory extends ContainerEntries, ContainerRows {
     default long registryChanges() {
         return 0;
     }
+
+    /** Returns a bucket's capacity as its quota and its account's quota limit it, regardless of disks. */
+    Containers.Capacity capacityByQuota(ContainerEntry container) throws ObjectStoreException;
 
     /** The format level in force. */
     FormatLevels levels();

@@ -13,6 +13,7 @@ import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
+import io.spillway.cluster.api.object.Checksum;
 import io.spillway.cluster.api.object.Containers.StoredLifecycle;
 import io.spillway.cluster.api.object.Containers.Versioning;
 import io.spillway.cluster.api.object.ObjectLock;
@@ -56,6 +57,10 @@ public record Section(List<Epoch> epochs, long from, long to, Instant complete, 
 
     /** The lowest format level at which a site can store all of it. */
     public FormatLevel minimumLevel() {
+        if (items.stream().anyMatch(
+                item -> item instanceof Item.Version version && Checksum.needLevel24(version.head().checksums()))) {
+            return FormatLevel.V24;
+        }
         boolean namesTarget = settings.flatMap(Settings::lifecycle).filter(StoredLifecycle::namesTarget).isPresent();
         return namesTarget || settings.flatMap(Settings::documents).isPresent() ? FormatLevel.V24 : FormatLevel.BASE;
     }

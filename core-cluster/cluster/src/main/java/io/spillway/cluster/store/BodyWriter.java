@@ -77,6 +77,7 @@ final class BodyWriter {
         if (announced > order.limit()) {
             throw new ObjectStoreException.TooLarge("a body of " + announced + " bytes", order.limit());
         }
+        node.requireStorable(order.checksums());
         ByteBuffer buffer = node.writeBuffer();
         RunningChecksums checksums = new RunningChecksums(order.checksums());
         try (MetachunkSequence metachunks = new MetachunkSequence(node, order, write, source.length())) {

@@ -19,6 +19,7 @@ import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
 import io.spillway.cluster.directory.Directory;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.Refusal;
+import io.spillway.cluster.placement.DataSecurity;
 
 /** The containers of one node's store. */
 abstract class ClusterContainers implements Containers {
@@ -75,6 +76,18 @@ abstract class ClusterContainers implements Containers {
     public void deleteContainer(RequestContext context, ContainerName name) throws ObjectStoreException {
         ContainerEntry container = access.enter(context, Action.DELETE_CONTAINER, name);
         Proposals.applied(directory.deleteContainer(container.ref()), Subject.of(name));
+    }
+
+    @Override
+    public Capacity capacity(ContainerName name) throws ObjectStoreException {
+        ContainerEntry container = directory.findContainer(name)
+                .orElseThrow(() -> new ObjectStoreException.NoSuchContainer(name));
+        DataSecurity security = node.settings().policies()
+                .choose(Optional.empty(), container.storagePolicy(), node.conscience().nodes()).policy().security();
+        long free = node.conscience().scores().stream().filter(volume -> volume.score() > 0)
+                .mapToLong(volume -> volume.status().freeBytes()).sum();
+        Capacity quota = directory.capacityByQuota(container);
+        return new Capacity(quota.used(), Math.min(quota.available(), free / security.volumes() * security.needed()));
     }
 
     @Override

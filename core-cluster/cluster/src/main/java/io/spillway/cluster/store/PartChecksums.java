@@ -1,14 +1,13 @@
 package io.spillway.cluster.store;
 
-import java.security.MessageDigest;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
+import java.util.stream.Collectors;
 
 import io.spillway.cluster.api.object.Checksum;
 import io.spillway.cluster.api.object.Checksum.ChecksumAlgorithm;
+import io.spillway.cluster.api.object.ChecksumDigest;
 import io.spillway.cluster.api.object.Crc64Nvme;
 import io.spillway.cluster.api.object.MultipartUploads.PartStat;
 
@@ -18,9 +17,8 @@ final class PartChecksums {
 
     /** Hex MD5 of the parts' MD5s, a dash, and their number. */
     static String etag(List<PartStat> parts) {
-        MessageDigest md5 = RunningChecksums.digest("MD5");
-        parts.forEach(part -> md5.update(HexFormat.of().parseHex(part.etag())));
-        return HexFormat.of().formatHex(md5.digest()) + "-" + parts.size();
+        byte[] md5s = HexFormat.of().parseHex(parts.stream().map(PartStat::etag).collect(Collectors.joining()));
+        return HexFormat.of().formatHex(ChecksumDigest.of(ChecksumAlgorithm.MD5, md5s)) + "-" + parts.size();
     }
 
     /** The object's checksum; none if a part lacks its own. */
@@ -38,10 +36,9 @@ final class PartChecksums {
     }
 
     private static byte[] composite(ChecksumAlgorithm algorithm, List<Checksum> ofParts) {
-        RunningChecksums checksums = new RunningChecksums(Set.of(algorithm));
+        ChecksumDigest checksums = ChecksumDigest.start(algorithm);
         ofParts.forEach(part -> checksums.update(part.bytes(), 0, algorithm.length()));
-        Map<ChecksumAlgorithm, byte[]> values = checksums.finish();
-        return Optional.ofNullable(values.get(algorithm)).orElseThrow();
+        return checksums.finish();
     }
 
     private static byte[] fullObject(ChecksumAlgorithm algorithm, List<PartStat> parts, List<Checksum> ofParts) {
@@ -51,7 +48,7 @@ final class PartChecksums {
             long part = Long.parseUnsignedLong(ofParts.get(i).value(), 16);
             value = i == 0 ? part : combination.combine(value, part, parts.get(i).size());
         }
-        return RunningChecksums.bigEndian(value, algorithm.length());
+        return ChecksumDigest.bigEndian(value, algorithm.length());
     }
 
     /** How checksums of this kind are put together; none for a hash, which needs all the bytes again. */
@@ -60,7 +57,7 @@ final class PartChecksums {
             case CRC32 -> Optional.of(CrcCombination.CRC32);
             case CRC32C -> Optional.of(CrcCombination.CRC32C);
             case CRC64NVME -> Optional.of(CrcCombination.CRC64NVME);
-            case MD5, SHA1, SHA256 -> Optional.empty();
+            case MD5, SHA1, SHA256, SHA512, XXHASH64, XXHASH3, XXHASH128 -> Optional.empty();
         };
     }
 

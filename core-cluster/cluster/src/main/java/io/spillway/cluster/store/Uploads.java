@@ -70,6 +70,7 @@ final class Uploads implements MultipartUploads {
         StoragePolicies.Chosen policy = node.settings().policies().choose(request.storagePolicy(),
                 container.storagePolicy(), node.conscience().nodes());
         node.requireAllowed(request.lock().retention());
+        node.requireStorable(request.checksums());
         UploadId id = new UploadId(node.newVersion().value());
         UploadHead head = new UploadHead(request.key(),
                 access.stored(container).ofNewUpload(context, request.attributes()), request.tags(),
@@ -94,7 +95,7 @@ final class Uploads implements MultipartUploads {
     @Override
     public PartStat putPart(RequestContext context, UploadRef ref, int number, ObjectSource source)
             throws ObjectStoreException, IOException {
-        try (PendingPart part = begin(context, ref, number)) {
+        try (PendingPart part = begin(context, ref, number, source.announced())) {
             ClusterObjectStore.requireLockable(rows, part.write().container(), part.lock(), source);
             return part.commit(bodies.write(context, source, part.order(), part.write()));
         }
@@ -103,7 +104,8 @@ final class Uploads implements MultipartUploads {
     @Override
     public PartStat copyPart(RequestContext context, UploadRef ref, int number, ObjectRef source,
             Optional<ByteRange> range) throws ObjectStoreException {
-        try (PendingPart part = begin(context, ref, number); ObjectContent content = reads.get(context, source)) {
+        try (PendingPart part = begin(context, ref, number, Optional.empty());
+                ObjectContent content = reads.get(context, source)) {
             ByteRange wanted = range.orElse(new ByteRange(0, content.stat().size()));
             if (wanted.end() > content.stat().size()) {
                 throw new ObjectStoreException.RangeOutsideObject(wanted, content.stat());
@@ -112,14 +114,15 @@ final class Uploads implements MultipartUploads {
         }
     }
 
-    private PendingPart begin(RequestContext context, UploadRef ref, int number) throws ObjectStoreException {
+    private PendingPart begin(RequestContext context, UploadRef ref, int number, Optional<ChecksumAlgorithm> announced)
+            throws ObjectStoreException {
         if (number < 1 || number > MAX_PART_NUMBER) {
             throw new IllegalArgumentException("a part's number is 1 to " + MAX_PART_NUMBER + ", not " + number);
         }
         ContainerEntry container = access.enter(context, Action.WRITE_OBJECT, ref);
         UploadHead head = open(container, ref).head();
         Set<ChecksumAlgorithm> checksums = EnumSet.noneOf(ChecksumAlgorithm.class);
-        head.checksum().ifPresent(checksums::add);
+        head.checksum().or(() -> announced).ifPresent(checksums::add);
         BodyWriter.Order order = new BodyWriter.Order(node.settings().policies().get(head.storagePolicy()), number,
                 checksums,
                 ObjectWriter.MAX_PUT_BYTES, Provenance.of(ref.id()));

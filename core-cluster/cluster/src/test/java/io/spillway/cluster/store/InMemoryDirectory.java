@@ -1,6 +1,6 @@
 package io.spillway.cluster.store;
 
-import java.security.MessageDigest;
+import java.io.ByteArrayOutputStream;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -27,6 +27,9 @@ import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.StoragePolicyName;
 import io.spillway.cluster.api.name.VersionId;
+import io.spillway.cluster.api.object.Checksum.ChecksumAlgorithm;
+import io.spillway.cluster.api.object.ChecksumDigest;
+import io.spillway.cluster.api.object.Containers;
 import io.spillway.cluster.api.object.Containers.StoredLifecycle;
 import io.spillway.cluster.api.object.Containers.Versioning;
 import io.spillway.cluster.api.object.MultipartUploads.PartStat;
@@ -243,13 +246,18 @@ final class InMemoryDirectory implements Directory {
     }
 
     private static String digest(List<Metachunk> metachunks) {
-        MessageDigest sha256 = RunningChecksums.digest("SHA-256");
-        metachunks.forEach(metachunk -> sha256.update(metachunk.blocks().bytes()));
-        return HexFormat.of().formatHex(sha256.digest());
+        ByteArrayOutputStream blocks = new ByteArrayOutputStream();
+        metachunks.forEach(metachunk -> blocks.writeBytes(metachunk.blocks().bytes()));
+        return HexFormat.of().formatHex(ChecksumDigest.of(ChecksumAlgorithm.SHA256, blocks.toByteArray()));
     }
 
     private Instant now() {
         return clock.instant().truncatedTo(ChronoUnit.MILLIS);
+    }
+
+    @Override
+    public Containers.Capacity capacityByQuota(ContainerEntry container) {
+        throw new AssertionError();
     }
 
     @Override

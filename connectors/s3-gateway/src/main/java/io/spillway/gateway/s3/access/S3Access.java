@@ -124,8 +124,11 @@ public final class S3Access {
                 request.head().headers().has("authorization")
                         ? "REST-HEADER"
                         : presignedV4 || request.isPresignedV2() ? "REST-QUERY-STRING" : "POST");
-        keys.add("s3:signatureversion", request.isPresignedV2() ? "AWS" : "AWS4-HMAC-SHA256");
-        query.get("X-Amz-Date").filter(_ -> presignedV4).ifPresent(date -> keys.add("s3:signatureAge",
-                Duration.between(SIGNED_AT.parse(date, Instant::from), now).toMillis()));
+        keys.add("s3:signatureversion", request.isVersion2() ? "AWS" : "AWS4-HMAC-SHA256");
+        boolean formV4 = !request.head().headers().has("authorization") && !presignedV4 && !request.isVersion2();
+        query.get("X-Amz-Date").filter(_ -> presignedV4)
+                .or(() -> request.head().headers().get("x-amz-date").filter(_ -> formV4))
+                .ifPresent(date -> keys.add("s3:signatureAge",
+                        Duration.between(SIGNED_AT.parse(date, Instant::from), now).toMillis()));
     }
 }

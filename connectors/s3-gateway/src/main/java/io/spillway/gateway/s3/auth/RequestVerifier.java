@@ -1,5 +1,7 @@
 package io.spillway.gateway.s3.auth;
 
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
 import java.time.Clock;
 import java.time.DateTimeException;
 import java.time.Duration;
@@ -7,8 +9,10 @@ import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 import io.spillway.cluster.api.account.AccessKeys;
 import io.spillway.cluster.api.account.AccessKeys.AccessKey;
@@ -68,6 +72,62 @@ public final class RequestVerifier {
         RequestHead meant = claim.expires().isPresent() ? head.withHeadersOfQuery() : head;
         return new VerifiedRequest(meant, key.principal(), payload,
                 chunks(payload, signing, claim));
+    }
+
+    /**
+    * Verifies the signature of a form's policy. A form with neither is anonymous.
+    *
+    * @param head with the form's {@code x-amz-} fields as headers
+    */
+    public VerifiedRequest verifyForm(RequestHead head, Map<String, String> fields) throws S3Exception {
+        boolean v4 = Stream.of("x-amz-algorithm", "x-amz-credential", "x-amz-signature").anyMatch(fields::containsKey);
+        if (!v4 && Stream.of("policy", "awsaccesskeyid", "signature").noneMatch(fields::containsKey)) {
+            return VerifiedRequest.anonymous(head);
+        }
+        String policy = field(fields, "policy");
+        String signature = field(fields, v4 ? "x-amz-signature" : "signature");
+        if (v4) {
+            SignatureClaim.Scope scope = formScope(fields);
+            AccessKey key = key(head, scope.keyId());
+            if (!signingKeys.of(key, scope).verifies(policy, signature)) {
+                throw mismatch(key.id());
+            }
+            return new VerifiedRequest(head, key.principal(), new Payload.Unsigned(), Optional.empty());
+        }
+        if (!presignedV2) {
+            throw S3Exception.invalidRequest("Signature Version 2 is disabled (s3.presigned-v2); use AWS4-HMAC-SHA256");
+        }
+        AccessKey key = key(head, field(fields, "awsaccesskeyid"));
+        if (!MessageDigest.isEqual(SignatureV2.sign(key.secret(), policy),
+                signature.getBytes(StandardCharsets.UTF_8))) {
+            throw mismatch(key.id());
+        }
+        return new VerifiedRequest(
+                new RequestHead(head.method(), head.path(), head.query(),
+                        head.headers().with(Map.of(VerifiedRequest.FORM_V2, ""))),
+                key.principal(), new Payload.Unsigned(), Optional.empty());
+    }
+
+    private SignatureClaim.Scope formScope(Map<String, String> fields) throws S3Exception {
+        String algorithm = field(fields, "x-amz-algorithm");
+        if (!algorithm.equals(SignatureClaim.ALGORITHM)) {
+            throw S3Exception.invalidArgument("x-amz-algorithm", algorithm, "Only AWS4-HMAC-SHA256 is supported");
+        }
+        String date = field(fields, "x-amz-date");
+        try {
+            var _ = LocalDateTime.parse(date, TIMESTAMP);
+        } catch (DateTimeException _) {
+            throw S3Exception.invalidArgument("x-amz-date", date, "The date must have the form yyyyMMdd'T'HHmmss'Z'");
+        }
+        String credential = field(fields, "x-amz-credential");
+        String expected = date.substring(0, date.indexOf('T')) + "/" + region + "/s3/aws4_request";
+        return SignatureClaim.Scope.parse(credential).filter(scope -> scope.text().equals(expected)).orElseThrow(
+                () -> S3Exception.invalidArgument("x-amz-credential", credential, "Expecting <YOUR-AKID>/" + expected));
+    }
+
+    private static String field(Map<String, String> fields, String name) throws S3Exception {
+        return Optional.ofNullable(fields.get(name)).orElseThrow(() -> S3Exception.invalidArgument(name, "",
+                "Bucket POST must contain a field named '" + name + "' before the file."));
     }
 
     /** The address names neither a region nor a day, and holds until the second that it says. */

@@ -67,7 +67,7 @@ final class SignatureV2 {
                 .append(String.join("&", parameters)).toString();
     }
 
-    private static byte[] sign(Secret secret, String text) {
+    static byte[] sign(Secret secret, String text) {
         try {
             Mac mac = Mac.getInstance(HMAC);
             mac.init(new SecretKeySpec(secret.reveal().getBytes(StandardCharsets.UTF_8), HMAC));

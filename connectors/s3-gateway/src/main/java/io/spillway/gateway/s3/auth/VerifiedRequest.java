@@ -12,6 +12,18 @@ import io.spillway.gateway.s3.request.RequestHead;
  */
 public record VerifiedRequest(RequestHead head, Principal.AccountPrincipal principal, Payload payload,
         Optional<ChunkSignatures> chunks) {
+    /** Marks a form signed by Version 2. It is no legal header name, so no client can send it. */
+    static final String FORM_V2 = ":form-v2";
+
+    public static VerifiedRequest anonymous(RequestHead head) {
+        return new VerifiedRequest(head, Principal.AccountPrincipal.ANONYMOUS, new Payload.Unsigned(),
+                Optional.empty());
+    }
+
+    public boolean isVersion2() {
+        return isPresignedV2() || head.headers().has(FORM_V2);
+    }
+
     public boolean isPresignedV2() {
         return head.query().has(SignatureV2.KEY_ID);
     }

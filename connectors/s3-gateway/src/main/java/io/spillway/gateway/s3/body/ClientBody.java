@@ -29,10 +29,10 @@ public final class ClientBody implements ObjectSource {
 
     private final BodyReader reader;
     private final Optional<AwsChunkedReader> chunked;
-    private final long length;
+    private final OptionalLong length;
     private final ExpectedChecksums checksums;
 
-    private ClientBody(BodyReader reader, Optional<AwsChunkedReader> chunked, long length,
+    private ClientBody(BodyReader reader, Optional<AwsChunkedReader> chunked, OptionalLong length,
             ExpectedChecksums checksums) {
         this.reader = reader;
         this.chunked = chunked;
@@ -69,7 +69,10 @@ public final class ClientBody implements ObjectSource {
     private static ClientBody plain(BodyReader reader, Headers headers, ExpectedChecksums checksums)
             throws S3Exception {
         requireNoTrailer(checksums);
-        return new ClientBody(reader, Optional.empty(), length(headers, "content-length"), checksums);
+        boolean streamed = !headers.has("content-length")
+                && headers.get("transfer-encoding").orElse("").equalsIgnoreCase("chunked");
+        return new ClientBody(reader, Optional.empty(),
+                streamed ? OptionalLong.empty() : OptionalLong.of(length(headers, "content-length")), checksums);
     }
 
     private static ClientBody chunked(VerifiedRequest request, BodyReader raw, ExpectedChecksums checksums,
@@ -80,7 +83,7 @@ public final class ClientBody implements ObjectSource {
         long length = length(request.head().headers(), "x-amz-decoded-content-length");
         AwsChunkedReader reader = new AwsChunkedReader(raw, length,
                 new AwsChunkedReader.Framing(request.chunks(), trailer, checksums.inTrailer()));
-        return new ClientBody(reader, Optional.of(reader), length, checksums);
+        return new ClientBody(reader, Optional.of(reader), OptionalLong.of(length), checksums);
     }
 
     private static void requireNoTrailer(ExpectedChecksums checksums) throws S3Exception {
@@ -110,10 +113,6 @@ public final class ClientBody implements ObjectSource {
         return !checksums.values().isEmpty() || checksums.inTrailer().isPresent();
     }
 
-    public ExpectedChecksums checksums() {
-        return checksums;
-    }
-
     /**
      * The whole body, its checksums verified here, for a request whose body does not go to the store. Memory is taken for
      * what has come, not for what is announced.
@@ -121,12 +120,9 @@ public final class ClientBody implements ObjectSource {
      * @param heap holds afterwards what the body, its parsed form and the answer about it may need
      */
     public byte[] readSmall(int limit, HeapBudget.Share heap) throws S3Exception, IOException {
-        if (length > limit) {
-            throw new S3Exception(S3ErrorCode.MAX_MESSAGE_LENGTH_EXCEEDED, "Your request was too big.")
-                    .detail("MaxMessageLengthBytes", Integer.toString(limit));
-        }
+        requireAtMost(length.orElse(0), limit);
         // One byte more than announced, so that the end is always read and its checks run.
-        int most = (int) length + 1;
+        int most = (int) length.orElse(limit) + 1;
         ByteBuffer bytes = ByteBuffer.allocate(Math.min(most, FIRST_PIECE));
         boolean more = true;
         while (more && bytes.position() < most) {
@@ -137,19 +133,33 @@ public final class ClientBody implements ObjectSource {
             }
             more = read(bytes) >= 0;
         }
-        if (bytes.position() != length) {
+        long received = bytes.position();
+        requireAtMost(received, limit);
+        if (received != length.orElse(received)) {
             throw new S3Exception(S3ErrorCode.INCOMPLETE_BODY,
                     "You did not provide the number of bytes specified by the Content-Length HTTP header");
         }
-        heap.hold(length * HEAP_PER_BYTE);
-        byte[] body = Arrays.copyOf(bytes.array(), (int) length);
+        heap.hold(received * HEAP_PER_BYTE);
+        byte[] body = Arrays.copyOf(bytes.array(), (int) received);
         SmallChecksums.verify(body, expected());
         return body;
     }
 
+    private static void requireAtMost(long bytes, int limit) throws S3Exception {
+        if (bytes > limit) {
+            throw new S3Exception(S3ErrorCode.MAX_MESSAGE_LENGTH_EXCEEDED, "Your request was too big.")
+                    .detail("MaxMessageLengthBytes", Integer.toString(limit));
+        }
+    }
+
+    @Override
+    public Optional<ChecksumAlgorithm> announced() {
+        return checksums.additional();
+    }
+
     @Override
     public OptionalLong length() {
-        return OptionalLong.of(length);
+        return length;
     }
 
     @Override
@@ -162,7 +172,8 @@ public final class ClientBody implements ObjectSource {
         Map<ChecksumAlgorithm, byte[]> expected = new EnumMap<>(ChecksumAlgorithm.class);
         expected.putAll(checksums.values());
         chunked.flatMap(AwsChunkedReader::trailer)
-                .ifPresent(value -> expected.put(checksums.inTrailer().orElseThrow(), value));
+                .ifPresent(
+                        value -> expected.merge(checksums.inTrailer().orElseThrow(), value, ExpectedChecksums::both));
         return expected;
     }
 

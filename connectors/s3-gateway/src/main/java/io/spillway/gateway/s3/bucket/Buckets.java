@@ -5,6 +5,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
+import io.spillway.cluster.api.access.Acl;
+import io.spillway.cluster.api.access.BucketAccess;
 import io.spillway.cluster.api.name.StoragePolicyName;
 import io.spillway.cluster.api.object.Containers;
 import io.spillway.cluster.api.object.Containers.ContainerStat;
@@ -47,16 +49,34 @@ public final class Buckets {
         RequestAttributes.requireOrdinaryBucket(call.headers());
         Optional<StoragePolicyName> policy = RequestAttributes.storagePolicy(call.headers());
         Map<String, String> documents = access.ofNewBucket(call);
-        if (LockRules.ofNewBucket(call.headers())) {
-            containers.createLockingContainer(call.context(), call.bucket(), policy);
-        } else {
-            containers.createContainer(call.context(), call.bucket(), policy);
+        try {
+            if (LockRules.ofNewBucket(call.headers())) {
+                containers.createLockingContainer(call.context(), call.bucket(), policy);
+            } else {
+                containers.createContainer(call.context(), call.bucket(), policy);
+            }
+        } catch (ObjectStoreException.ContainerExists e) {
+            if (!e.byCaller() || !region.equals(UNNAMED_REGION) || policy.isPresent() || !tags.equals(Tags.NONE)
+                    || wouldChange(call)) {
+                throw e;
+            }
+            return S3Response.of(200).with("location", "/" + call.bucket());
         }
         access.initialise(call, documents);
         if (!tags.equals(Tags.NONE)) {
             containers.tagContainer(call.context(), call.bucket(), tags);
         }
         return S3Response.of(200).with("location", "/" + call.bucket());
+    }
+
+    /** In us-east-1, S3 accepts a repeated creation and resets the ACL. Here it succeeds only if nothing would change. */
+    private static boolean wouldChange(S3Call call) throws S3Exception, ObjectStoreException {
+        BucketAccess existing = call.configuration().access();
+        String ownership = existing.ownership().orElse(BucketAccess.Ownership.ObjectWriter).name();
+        return LockRules.ofNewBucket(call.headers())
+                || !call.header("x-amz-object-ownership").orElse(ownership).equals(ownership)
+                || call.context().access().acl().filter(acl -> !acl.equals(Acl.Canned.PRIVATE)).isPresent()
+                || !existing.effective(existing.storedAcl(), call.owner()).equals(Acl.privateTo(call.owner()));
     }
 
     public S3Response head(S3Call call) throws ObjectStoreException {

@@ -1,6 +1,5 @@
 package io.spillway.gateway.s3.checksum;
 
-import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
@@ -12,14 +11,15 @@ import io.spillway.gateway.s3.error.S3Exception;
 
 /** How S3 names checksum algorithms and writes their values. */
 public final class ChecksumNames {
-    /** The algorithms of {@code x-amz-checksum-*}; MD5 has a header of its own. */
-    public static final List<ChecksumAlgorithm> ADDITIONAL = Arrays.stream(ChecksumAlgorithm.values())
-            .filter(algorithm -> algorithm != ChecksumAlgorithm.MD5).toList();
+    /** The algorithms of {@code x-amz-checksum-*}. */
+    public static final List<ChecksumAlgorithm> ADDITIONAL = List.of(ChecksumAlgorithm.values());
+    private static final List<String> HEADERS = ADDITIONAL.stream()
+            .map(algorithm -> "x-amz-checksum-" + algorithm.name().toLowerCase(Locale.ROOT)).toList();
 
     private ChecksumNames() {}
 
     public static String header(ChecksumAlgorithm algorithm) {
-        return "x-amz-checksum-" + algorithm.name().toLowerCase(Locale.ROOT);
+        return HEADERS.get(algorithm.ordinal());
     }
 
     public static String element(ChecksumAlgorithm algorithm) {

@@ -1,5 +1,6 @@
 package io.spillway.gateway.s3.checksum;
 
+import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.Locale;
 import java.util.Map;
@@ -16,9 +17,11 @@ import io.spillway.gateway.s3.request.Headers;
  *
  * @param values from headers
  * @param inTrailer the algorithm whose value comes in the trailer
+ * @param additional the algorithm of the {@code x-amz-checksum-} header or trailer, which the object keeps
  */
-public record ExpectedChecksums(Map<ChecksumAlgorithm, byte[]> values, Optional<ChecksumAlgorithm> inTrailer) {
-    public static final ExpectedChecksums NONE = new ExpectedChecksums(Map.of(), Optional.empty());
+public record ExpectedChecksums(Map<ChecksumAlgorithm, byte[]> values, Optional<ChecksumAlgorithm> inTrailer,
+        Optional<ChecksumAlgorithm> additional) {
+    public static final ExpectedChecksums NONE = new ExpectedChecksums(Map.of(), Optional.empty(), Optional.empty());
     private static final String TRAILER = "x-amz-trailer";
     private static final String SDK_ALGORITHM = "x-amz-sdk-checksum-algorithm";
 
@@ -37,17 +40,17 @@ public record ExpectedChecksums(Map<ChecksumAlgorithm, byte[]> values, Optional<
                     + " not allowed.");
         }
         requireNamed(headers, values, inTrailer);
+        Optional<ChecksumAlgorithm> additional = inTrailer.or(() -> values.keySet().stream().findFirst());
         Optional<String> md5 = headers.single("content-md5");
         if (md5.isPresent()) {
-            values.put(ChecksumAlgorithm.MD5, md5(md5.get()));
+            values.merge(ChecksumAlgorithm.MD5, md5(md5.get()), ExpectedChecksums::both);
         }
-        return new ExpectedChecksums(Map.copyOf(values), inTrailer);
+        return new ExpectedChecksums(Map.copyOf(values), inTrailer, additional);
     }
 
-    /** The one checksum besides MD5 that the client gives, which the object keeps. */
-    public Optional<ChecksumAlgorithm> additional() {
-        return inTrailer
-                .or(() -> values.keySet().stream().filter(algorithm -> algorithm != ChecksumAlgorithm.MD5).findFirst());
+    /** Combines Content-MD5 with {@code x-amz-checksum-md5}. If they differ, no body matches the result. */
+    public static byte[] both(byte[] first, byte[] second) {
+        return Arrays.equals(first, second) ? first : new byte[0];
     }
 
     private static Optional<ChecksumAlgorithm> trailer(Headers headers) throws S3Exception {

@@ -68,6 +68,19 @@ public enum S3ErrorCode {
     OBJECT_LOCK_CONFIGURATION_NOT_FOUND("ObjectLockConfigurationNotFoundError", 404), //
     INVALID_OBJECT_STATE("InvalidObjectState", 403), //
     INVALID_TAG("InvalidTag", 400), //
+    NO_SUCH_CORS_CONFIGURATION("NoSuchCORSConfiguration", 404), //
+    ACCESS_FORBIDDEN("AccessForbidden", 403), //
+    MALFORMED_POST_REQUEST("MalformedPOSTRequest", 400), //
+    MAX_POST_PRE_DATA_LENGTH_EXCEEDED("MaxPostPreDataLengthExceededError", 400), //
+    INVALID_POLICY_DOCUMENT("InvalidPolicyDocument", 400), //
+    NO_SUCH_CONFIGURATION("NoSuchConfiguration", 404), //
+    REPLICATION_CONFIGURATION_NOT_FOUND("ReplicationConfigurationNotFoundError", 404), //
+    NO_SUCH_WEBSITE_CONFIGURATION("NoSuchWebsiteConfiguration", 404), //
+    INVALID_REDIRECT_LOCATION("InvalidRedirectLocation", 400), //
+    INVALID_TARGET_BUCKET_FOR_LOGGING("InvalidTargetBucketForLogging", 400), //
+    ID_MISMATCH("IdMismatch", 400), //
+    TOO_MANY_CONFIGURATIONS("TooManyConfigurations", 400), //
+    INVALID_S3_DESTINATION_BUCKET("InvalidS3DestinationBucket", 400), //
     NO_SUCH_TAG_SET("NoSuchTagSet", 404), //
     NO_SUCH_LIFECYCLE("NoSuchLifecycleConfiguration", 404), //
     /** Written without a body: a precondition says that the client has the object already. */

@@ -5,6 +5,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Clock;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -48,6 +49,7 @@ import io.spillway.gateway.s3.auth.VerifiedRequest;
 import io.spillway.gateway.s3.body.BodyReader;
 import io.spillway.gateway.s3.body.HeapBudget;
 import io.spillway.gateway.s3.error.S3Exception;
+import io.spillway.gateway.s3.form.PostForm;
 import io.spillway.gateway.s3.operation.S3Call;
 import io.spillway.gateway.s3.operation.S3Response;
 import io.spillway.gateway.s3.request.RequestHead;
@@ -66,6 +68,12 @@ public final class GatewayServer implements AutoCloseable {
     public interface Operations {
         /** Looks at the signature; quick, and before any byte of the body is asked for. */
         VerifiedRequest verify(RequestHead head) throws S3Exception;
+
+        /** Reads and verifies the fields of a form upload; empty for any other request. */
+        Optional<PostForm> form(RequestHead head, BodyReader body) throws S3Exception, IOException;
+
+        /** Returns the CORS headers that any response to the request carries. */
+        Map<String, String> corsHeaders(RequestHead head);
 
         /** Finds out what a verified request asks for that came from an address; quick too. */
         S3Call route(VerifiedRequest request, BodyReader body, HeapBudget.Share heap, String requestId,

@@ -8,6 +8,7 @@ import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.RequestContext.Principal;
 import io.spillway.gateway.s3.operation.S3Operation;
+import io.spillway.gateway.s3.request.RequestHead;
 
 /** Is told of every request once, when it is over: for the request log and for metrics. */
 @FunctionalInterface
@@ -30,10 +31,11 @@ public interface RequestObserver {
      * @param received bytes of the request's body as they came, framing included
      * @param sent bytes of the answer's body
      * @param duration from the request's head to the answer's end
+     * @param head present if the operation is; it holds signatures, which must not be logged
      */
     record Request(String id, Optional<Principal.AccountPrincipal> caller, Optional<S3Operation> operation,
             Optional<ContainerName> bucket, Optional<ObjectKey> key, int status, Optional<Failure> failure,
-            long received, long sent, Duration duration, InetSocketAddress client) {
+            long received, long sent, Duration duration, InetSocketAddress client, Optional<RequestHead> head) {
         public static final int NO_ANSWER = 499;
     }
 

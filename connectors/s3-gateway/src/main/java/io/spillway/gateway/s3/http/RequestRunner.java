@@ -32,6 +32,7 @@ import io.spillway.gateway.s3.error.S3ErrorCode;
 import io.spillway.gateway.s3.error.S3Exception;
 import io.spillway.gateway.s3.error.StoreErrors;
 import io.spillway.gateway.s3.fair.FairShares;
+import io.spillway.gateway.s3.form.PostForm;
 import io.spillway.gateway.s3.operation.S3Call;
 import io.spillway.gateway.s3.operation.S3Response;
 import io.spillway.gateway.s3.request.Headers;
@@ -61,7 +62,7 @@ final class RequestRunner {
     private final GatewayServer.Operations operations;
     private final RequestObserver observer;
     private final GatewayLimits limits;
-    private final ResponseHeads heads;
+    private final ResponseHeads commonHeads;
     private final AtomicLong ids;
     private final FairShares places;
     /** A target that hangs keeps its readers waiting, and nobody else. */
@@ -73,7 +74,7 @@ final class RequestRunner {
         this.operations = operations;
         this.observer = observer;
         this.limits = limits;
-        this.heads = new ResponseHeads(operations.site(), clock);
+        this.commonHeads = new ResponseHeads(operations.site(), clock, Map.of());
         // The ids never repeat within a process, and hardly between two.
         this.ids = new AtomicLong(clock.millis() << 20);
         this.places = new FairShares(limits.requests(), 1);
@@ -124,6 +125,7 @@ final class RequestRunner {
         private final String id = HexFormat.of().withUpperCase().toHexDigits(ids.getAndIncrement() * ID_STEP);
         private final long start = System.nanoTime();
         private ResponseWriter writer;
+        private ResponseHeads heads = commonHeads;
         private Optional<Principal.AccountPrincipal> caller = Optional.empty();
         private Optional<S3Call> call = Optional.empty();
         /** Where this request has a place. */
@@ -178,14 +180,17 @@ final class RequestRunner {
             if (isOfSite()) {
                 return answerSite();
             }
-            VerifiedRequest verified = operations
-                    .verify(RequestHead.parse(request.method().name(), request.uri(), headers(request)));
+            RequestHead head = RequestHead.parse(request.method().name(), request.uri(), headers(request));
+            heads = heads.with(operations.corsHeaders(head));
+            VerifiedRequest signed = operations.verify(head);
+            Optional<PostForm> form = operations.form(head, exchange.body());
+            VerifiedRequest verified = form.map(PostForm::request).orElse(signed);
             if (!verified.principal().isAnonymous()) {
                 caller = Optional.of(verified.principal());
                 exchange.connection().known();
             }
             try (HeapBudget.Share heap = documents.new Share(verified.principal().account())) {
-                return perform(operations.route(verified, exchange.body(), heap, id,
+                return perform(operations.route(verified, form.isPresent() ? form.get() : exchange.body(), heap, id,
                         exchange.connection().client().getAddress()));
             }
         }
@@ -372,7 +377,8 @@ final class RequestRunner {
                 observer.ended(new RequestObserver.Request(id, caller, call.map(S3Call::operation),
                         call.flatMap(routed -> routed.path().inBucket()), call.flatMap(routed -> routed.path().ofKey()),
                         status, failure, exchange.body().received(), writer.sent(),
-                        Duration.ofNanos(System.nanoTime() - start), exchange.connection().client()));
+                        Duration.ofNanos(System.nanoTime() - start), exchange.connection().client(),
+                        call.map(routed -> routed.request().head())));
             } catch (RuntimeException e) {
                 LOG.error("request {} could not be written to the request log", id, e);
             }

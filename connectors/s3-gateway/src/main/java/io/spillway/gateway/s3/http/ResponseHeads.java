@@ -22,10 +22,17 @@ final class ResponseHeads {
 
     private final SiteDoor site;
     private final Clock clock;
+    private final Map<String, String> extra;
 
-    ResponseHeads(SiteDoor site, Clock clock) {
+    ResponseHeads(SiteDoor site, Clock clock, Map<String, String> extra) {
+        this.extra = extra;
         this.site = site;
         this.clock = clock;
+    }
+
+    /** Returns heads that also carry these headers, on success and on failure. */
+    ResponseHeads with(Map<String, String> headers) {
+        return headers.isEmpty() ? this : new ResponseHeads(site, clock, headers);
     }
 
     HttpResponse head(S3Response response, String requestId, boolean keepAlive) {
@@ -33,6 +40,7 @@ final class ResponseHeads {
                 HttpResponseStatus.valueOf(response.status()));
         head.headers().set("x-amz-request-id", requestId).set("x-amz-id-2", HOST_ID)
                 .set(HttpHeaderNames.DATE, HttpDates.header(clock.instant())).set(HttpHeaderNames.SERVER, "Spillway");
+        extra.forEach(head.headers()::set);
         site.asOf().ifPresent(time -> head.headers().set("x-spillway-as-of", time));
         for (Map.Entry<String, String> header : response.headers().entrySet()) {
             head.headers().set(header.getKey(), header.getValue());

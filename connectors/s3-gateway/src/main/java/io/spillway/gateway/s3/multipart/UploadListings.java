@@ -1,6 +1,7 @@
 package io.spillway.gateway.s3.multipart;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -49,16 +50,16 @@ public final class UploadListings {
         }
         page.checksum().ifPresent(algorithm -> xml.element("ChecksumAlgorithm", algorithm.name())
                 .element("ChecksumType", page.kind().name()));
-        page.parts().forEach(part -> part(xml, part));
+        page.parts().forEach(part -> part(xml, part, page.checksum().isPresent() ? part.checksums() : List.of()));
         return UploadParameters.dated(S3Response.xml(xml),
                 uploads.deadline(call.context(), UploadParameters.upload(call)));
     }
 
-    private static void part(XmlOutput xml, PartStat part) {
+    private static void part(XmlOutput xml, PartStat part, List<Checksum> checksums) {
         xml.open("Part").element("PartNumber", part.number())
                 .element("LastModified", HttpDates.xml(part.modified()))
                 .element("ETag", ObjectHeaders.quoted(part.etag())).element("Size", part.size());
-        for (Checksum checksum : part.checksums()) {
+        for (Checksum checksum : checksums) {
             xml.element(ChecksumNames.element(checksum.algorithm()), ChecksumNames.encode(checksum, 0));
         }
         xml.close();

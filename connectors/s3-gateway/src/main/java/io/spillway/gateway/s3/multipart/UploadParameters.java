@@ -98,8 +98,7 @@ final class UploadParameters {
         return switch (algorithm) {
             case CRC32, CRC32C -> true;
             case CRC64NVME -> kind == Checksum.Kind.FULL_OBJECT;
-            case SHA1, SHA256 -> kind == Checksum.Kind.COMPOSITE;
-            case MD5 -> false;
+            case MD5, SHA1, SHA256, SHA512, XXHASH64, XXHASH3, XXHASH128 -> kind == Checksum.Kind.COMPOSITE;
         };
     }
 }

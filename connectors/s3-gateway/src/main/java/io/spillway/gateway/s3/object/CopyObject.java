@@ -1,5 +1,7 @@
 package io.spillway.gateway.s3.object;
 
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -40,7 +42,7 @@ public final class CopyObject {
             throw S3Exception.invalidRequest("The specified copy source is larger than the maximum allowable size"
                     + " for a copy source: " + ObjectWriter.MAX_PUT_BYTES);
         }
-        Optional<ObjectAttributes> replacement = replacement(call);
+        Optional<ObjectAttributes> replacement = replacement(call, source.stat().attributes().visible());
         Optional<StoragePolicyName> policy = RequestAttributes.storagePolicy(call.headers());
         Set<ChecksumAlgorithm> checksums = checksums(call);
         boolean ontoItself = source.stat().ref().container().equals(call.bucket())
@@ -72,10 +74,19 @@ public final class CopyObject {
         }
     }
 
-    private static Optional<ObjectAttributes> replacement(S3Call call) throws S3Exception {
-        return RequestAttributes.replaces(call.headers(), RequestAttributes.METADATA_DIRECTIVE)
-                ? Optional.of(RequestAttributes.of(call.headers()))
-                : Optional.empty();
+    private static Optional<ObjectAttributes> replacement(S3Call call, ObjectAttributes source) throws S3Exception {
+        if (RequestAttributes.replaces(call.headers(), RequestAttributes.METADATA_DIRECTIVE)) {
+            return Optional.of(RequestAttributes.of(call.headers()));
+        }
+        // A copy never inherits a website redirect.
+        String redirect = RequestAttributes.WEBSITE_REDIRECT;
+        Map<String, String> headers = new HashMap<>(source.headers());
+        if (call.headers().has(redirect)) {
+            headers.put(redirect, RequestAttributes.of(call.headers()).headers().getOrDefault(redirect, ""));
+        } else if (headers.remove(redirect) == null) {
+            return Optional.empty();
+        }
+        return Optional.of(new ObjectAttributes(headers, source.metadata()));
     }
 
     /** A header with tags says nothing unless the directive asks for it, as in S3. */

@@ -9,6 +9,7 @@ import io.spillway.cluster.api.object.Checksum;
 import io.spillway.cluster.api.object.ObjectReader;
 import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.object.StoredPartChecksums;
 import io.spillway.gateway.s3.checksum.ChecksumNames;
 import io.spillway.gateway.s3.date.HttpDates;
 import io.spillway.gateway.s3.error.S3Exception;
@@ -16,7 +17,7 @@ import io.spillway.gateway.s3.operation.S3Call;
 import io.spillway.gateway.s3.operation.S3Response;
 import io.spillway.gateway.s3.xml.XmlOutput;
 
-/** GetObjectAttributes: what HeadObject tells, as a document, and the sizes of the parts. */
+/** GetObjectAttributes: what HeadObject tells, as a document, and the sizes and checksums of the parts. */
 public final class DescribeObject {
     private static final String WANTED = "x-amz-object-attributes";
     private static final Set<String> KNOWN = Set.of("ETag", "Checksum", "ObjectParts", "StorageClass", "ObjectSize");
@@ -37,8 +38,7 @@ public final class DescribeObject {
         if (wanted.contains("ETag")) {
             xml.element("ETag", stat.etag());
         }
-        List<Checksum> checksums = stat.checksums().stream()
-                .filter(checksum -> ChecksumNames.ADDITIONAL.contains(checksum.algorithm())).toList();
+        List<Checksum> checksums = stat.checksums();
         if (wanted.contains("Checksum") && !checksums.isEmpty()) {
             xml.open("Checksum");
             for (Checksum checksum : checksums) {
@@ -48,7 +48,7 @@ public final class DescribeObject {
             xml.element("ChecksumType", checksums.getFirst().kind().name()).close();
         }
         if (wanted.contains("ObjectParts") && !stat.partSizes().isEmpty()) {
-            parts(xml, stat.partSizes(), after, limit);
+            parts(xml, stat, after, limit);
         }
         if (wanted.contains("StorageClass")) {
             xml.element("StorageClass", stat.storageClass());
@@ -59,14 +59,21 @@ public final class DescribeObject {
         return S3Response.xml(xml).with("last-modified", HttpDates.header(stat.modified())).of(stat.publicId());
     }
 
-    private static void parts(XmlOutput xml, List<Long> sizes, int after, int limit) {
+    private static void parts(XmlOutput xml, ObjectStat stat, int after, int limit) {
+        List<Long> sizes = stat.partSizes();
+        List<Checksum> checksums = StoredPartChecksums.of(stat);
         int first = Math.min(after, sizes.size());
         int last = Math.min(first + limit, sizes.size());
         xml.open("ObjectParts").element("PartsCount", sizes.size()).element("PartNumberMarker", after)
                 .element("NextPartNumberMarker", last).element("MaxParts", limit)
                 .element("IsTruncated", last < sizes.size());
         for (int part = first; part < last; part++) {
-            xml.open("Part").element("PartNumber", part + 1).element("Size", sizes.get(part)).close();
+            xml.open("Part").element("PartNumber", part + 1).element("Size", sizes.get(part));
+            if (!checksums.isEmpty()) {
+                Checksum checksum = checksums.get(part);
+                xml.element(ChecksumNames.element(checksum.algorithm()), ChecksumNames.encode(checksum, 0));
+            }
+            xml.close();
         }
         xml.close();
     }

@@ -80,10 +80,8 @@ public final class ObjectHeaders {
     public static Map<String, String> checksums(List<Checksum> checksums, int parts) {
         Map<String, String> headers = new LinkedHashMap<>();
         for (Checksum checksum : checksums) {
-            if (ChecksumNames.ADDITIONAL.contains(checksum.algorithm())) {
-                headers.put(ChecksumNames.header(checksum.algorithm()), ChecksumNames.encode(checksum, parts));
-                headers.put("x-amz-checksum-type", checksum.kind().name());
-            }
+            headers.put(ChecksumNames.header(checksum.algorithm()), ChecksumNames.encode(checksum, parts));
+            headers.put("x-amz-checksum-type", checksum.kind().name());
         }
         return headers;
     }

@@ -1,15 +1,18 @@
 package io.spillway.gateway.s3.object;
 
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
 import io.spillway.cluster.api.object.ArchivedObjects;
+import io.spillway.cluster.api.object.Checksum;
 import io.spillway.cluster.api.object.ObjectContent;
 import io.spillway.cluster.api.object.ObjectContent.ByteRange;
 import io.spillway.cluster.api.object.ObjectReader;
 import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.object.StoredPartChecksums;
 import io.spillway.gateway.s3.error.S3Exception;
 import io.spillway.gateway.s3.operation.S3Call;
 import io.spillway.gateway.s3.operation.S3Response;
@@ -80,11 +83,16 @@ public final class ReadObject {
         if (status(selection, stat) == 206) {
             headers.put("content-range", RangeHeader.contentRange(range.orElseThrow(), stat.size()));
         }
-        if (selection instanceof Selection.Part(var _, int parts) && parts > 0) {
+        if (selection instanceof Selection.Part(var _, int _, int parts) && parts > 0) {
             headers.put("x-amz-mp-parts-count", Integer.toString(parts));
         }
         boolean whole = range.map(ByteRange::length).orElse(stat.size()) == stat.size();
-        if (checksumMode(call) && whole) {
+        boolean wanted = checksumMode(call);
+        List<Checksum> ofParts = call.query().has("partNumber") ? StoredPartChecksums.of(stat) : List.of();
+        if (wanted && !ofParts.isEmpty() && selection instanceof Selection.Part part) {
+            headers.putAll(ObjectHeaders.checksums(List.of(ofParts.get(part.number() - 1)), 0));
+            headers.put("x-amz-checksum-type", stat.checksums().getFirst().kind().name());
+        } else if (wanted && whole) {
             headers.putAll(ObjectHeaders.checksums(stat.checksums(), stat.partSizes().size()));
         }
         return headers;

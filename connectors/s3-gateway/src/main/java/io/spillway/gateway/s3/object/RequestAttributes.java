@@ -20,6 +20,7 @@ import io.spillway.gateway.s3.request.Headers;
 /** What a request says of the object that it makes. */
 public final class RequestAttributes {
     public static final String METADATA_DIRECTIVE = "x-amz-metadata-directive";
+    public static final String WEBSITE_REDIRECT = "x-amz-website-redirect-location";
     static final String METADATA = "x-amz-meta-";
     static final List<String> CONTENT_HEADERS = List.of("content-type", "cache-control", "content-disposition",
             "content-encoding", "content-language", "expires");
@@ -77,6 +78,15 @@ public final class RequestAttributes {
             if (!value.isEmpty()) {
                 kept.put(name, requireAscii(name, value));
             }
+        }
+        Optional<String> redirect = headers.single(WEBSITE_REDIRECT);
+        if (redirect.isPresent()) {
+            if (!redirect.get().matches("(/|https?://)[ -~]*") || redirect.get().length() > MAX_METADATA_BYTES) {
+                throw new S3Exception(S3ErrorCode.INVALID_REDIRECT_LOCATION,
+                        "The website redirect location must have a prefix of 'http://' or 'https://' or '/',"
+                                + " and at most 2 KiB of ASCII.");
+            }
+            kept.put(WEBSITE_REDIRECT, redirect.get());
         }
         return kept;
     }

@@ -16,7 +16,7 @@ sealed interface Selection {
     record Range(ByteRange range) implements Selection {}
 
     /** A part of the object as it was uploaded. */
-    record Part(ByteRange range, int parts) implements Selection {}
+    record Part(ByteRange range, int number, int parts) implements Selection {}
 
     static Selection of(S3Call call, ObjectStat stat) throws S3Exception {
         Optional<String> header = call.header("range");
@@ -46,6 +46,6 @@ sealed interface Selection {
                     .detail("PartNumberRequested", text).detail("ActualPartCount", Integer.toString(sizes.size()));
         }
         long offset = sizes.subList(0, number - 1).stream().mapToLong(Long::longValue).sum();
-        return new Part(new ByteRange(offset, sizes.get(number - 1)), stat.partSizes().size());
+        return new Part(new ByteRange(offset, sizes.get(number - 1)), number, stat.partSizes().size());
     }
 }

@@ -3,7 +3,6 @@ package io.spillway.gateway.s3.object;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 import io.spillway.cluster.api.object.Checksum.ChecksumAlgorithm;
 import io.spillway.cluster.api.object.ObjectStat;
@@ -12,6 +11,7 @@ import io.spillway.cluster.api.object.ObjectWriter;
 import io.spillway.cluster.api.object.ObjectWriter.Deletion;
 import io.spillway.cluster.api.object.ObjectWriter.PutRequest;
 import io.spillway.gateway.s3.body.ClientBody;
+import io.spillway.gateway.s3.checksum.ChecksumNames;
 import io.spillway.gateway.s3.error.S3Exception;
 import io.spillway.gateway.s3.lock.LockRules;
 import io.spillway.gateway.s3.operation.S3Call;
@@ -31,7 +31,10 @@ public final class WriteObject {
 
     public S3Response put(S3Call call) throws S3Exception, ObjectStoreException, IOException {
         ClientBody body = call.body();
-        Set<ChecksumAlgorithm> kept = body.checksums().additional().stream().collect(Collectors.toSet());
+        Optional<String> named = call.header("x-amz-checksum-algorithm");
+        Set<ChecksumAlgorithm> kept = body.announced().isEmpty() && named.isPresent()
+                ? Set.of(ChecksumNames.parse("x-amz-checksum-algorithm", named.get()))
+                : body.announced().map(Set::of).orElse(Set.of());
         PutRequest request = new PutRequest(call.bucket(), call.key(), RequestAttributes.of(call.headers()),
                 TagRules.ofNewObject(call.headers()), kept,
                 RequestAttributes.storagePolicy(call.headers()), RequestAttributes.condition(call.headers()),

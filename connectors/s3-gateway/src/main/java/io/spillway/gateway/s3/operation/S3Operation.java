@@ -39,6 +39,27 @@ public enum S3Operation {
     GET_BUCKET_NOTIFICATION_CONFIGURATION("GET", Level.BUCKET, "notification", "", ""), //
     GET_BUCKET_TAGGING("GET", Level.BUCKET, "tagging", "", ""), //
     GET_BUCKET_LIFECYCLE_CONFIGURATION("GET", Level.BUCKET, "lifecycle", "withUpdatedAt", ""), //
+    GET_BUCKET_CORS("GET", Level.BUCKET, "cors", "", ""), //
+    GET_BUCKET_WEBSITE("GET", Level.BUCKET, "website", "", ""), //
+    GET_BUCKET_REPLICATION("GET", Level.BUCKET, "replication", "", ""), //
+    GET_BUCKET_INVENTORY_CONFIGURATION("GET", Level.BUCKET, "inventory id", "", ""), //
+    GET_BUCKET_LOGGING("GET", Level.BUCKET, "logging", "", ""), //
+    GET_BUCKET_REQUEST_PAYMENT("GET", Level.BUCKET, "requestPayment", "", ""), //
+    PUT_BUCKET_CORS("PUT", Level.BUCKET, "cors", "", Parts.BODY), //
+    PUT_BUCKET_WEBSITE("PUT", Level.BUCKET, "website", "", Parts.BODY), //
+    PUT_BUCKET_REPLICATION("PUT", Level.BUCKET, "replication", "", Parts.BODY), //
+    PUT_BUCKET_INVENTORY_CONFIGURATION("PUT", Level.BUCKET, "inventory id", "", Parts.BODY), //
+    PUT_BUCKET_LOGGING("PUT", Level.BUCKET, "logging", "", Parts.BODY), //
+    PUT_BUCKET_REQUEST_PAYMENT("PUT", Level.BUCKET, "requestPayment", "", Parts.BODY), //
+    DELETE_BUCKET_CORS("DELETE", Level.BUCKET, "cors", "", ""), //
+    DELETE_BUCKET_WEBSITE("DELETE", Level.BUCKET, "website", "", ""), //
+    DELETE_BUCKET_REPLICATION("DELETE", Level.BUCKET, "replication", "", ""), //
+    DELETE_BUCKET_INVENTORY_CONFIGURATION("DELETE", Level.BUCKET, "inventory id", "", ""), //
+    LIST_BUCKET_INVENTORY_CONFIGURATIONS("GET", Level.BUCKET, "inventory", "", ""), //
+    GET_BUCKET_ACCELERATE_CONFIGURATION("GET", Level.BUCKET, "accelerate", "", ""), //
+    GET_BUCKET_ANALYTICS_CONFIGURATION("GET", Level.BUCKET, "analytics", "id", ""), //
+    GET_BUCKET_METRICS_CONFIGURATION("GET", Level.BUCKET, "metrics", "id", ""), //
+    GET_BUCKET_INTELLIGENT_TIERING_CONFIGURATION("GET", Level.BUCKET, "intelligent-tiering", "id", ""), //
     LIST_MULTIPART_UPLOADS("GET", Level.BUCKET, "uploads", Parts.LIST_UPLOADS, ""), //
     LIST_OBJECT_VERSIONS("GET", Level.BUCKET, "versions",
             Parts.LIST + "key-marker version-id-marker " + Parts.MINIO_LIST, Parts.LISTED), //
@@ -60,6 +81,9 @@ public enum S3Operation {
     DELETE_BUCKET("DELETE", Level.BUCKET, "", "", ""), //
     DELETE_OBJECTS("POST", Level.BUCKET, "delete", "", Parts.BODY + Parts.BYPASS), //
 
+    POST_OBJECT("POST", Level.BUCKET, "", "", Parts.BODY), //
+    PREFLIGHT("OPTIONS", Level.UNROUTED, "", "", ""), //
+    WEBSITE("GET", Level.UNROUTED, "", "", ""), //
     LIST_PARTS("GET", Level.KEY, "uploadId", "max-parts part-number-marker encoding-type", ""), //
     GET_OBJECT_RETENTION("GET", Level.KEY, "retention", "versionId", ""), //
     GET_OBJECT_LEGAL_HOLD("GET", Level.KEY, "legal-hold", "versionId", ""), //
@@ -85,7 +109,9 @@ public enum S3Operation {
 
     /** What the path names. */
     private enum Level {
-        SERVICE, BUCKET, KEY
+        SERVICE, BUCKET, KEY,
+        /** Of operations that the method or the host selects, whatever the path. */
+        UNROUTED
     }
 
     /** Groups of query parameters and headers that operations take, each name followed by a space. */
@@ -101,17 +127,15 @@ public enum S3Operation {
                 + " AWSAccessKeyId Signature Expires"
                 + " x-amz-date x-amz-content-sha256 x-amz-user-agent x-amz-security-token x-amz-te x-amz-api-version"
                 + " x-amz-sdk-checksum-algorithm x-amz-checksum-crc32 x-amz-checksum-crc32c x-amz-checksum-crc64nvme"
-                + " x-amz-checksum-sha1 x-amz-checksum-sha256"
+                + " x-amz-checksum-sha1 x-amz-checksum-sha256 x-amz-checksum-sha512 x-amz-checksum-md5"
+                + " x-amz-checksum-xxhash64 x-amz-checksum-xxhash3 x-amz-checksum-xxhash128"
                 + " x-amz-checksum-mode x-amz-request-payer x-amz-expected-bucket-owner");
         /** Parameters that ask for an operation which the gateway does not have, with the end of its name. */
         static final Map<String, String> MISSING = Map.ofEntries(Map.entry("accelerate", "AccelerateConfiguration"),
-                Map.entry("analytics", "AnalyticsConfiguration"), Map.entry("cors", "Cors"),
+                Map.entry("analytics", "AnalyticsConfiguration"),
                 Map.entry("encryption", "Encryption"),
                 Map.entry("intelligent-tiering", "IntelligentTieringConfiguration"),
-                Map.entry("inventory", "InventoryConfiguration"), Map.entry("logging", "Logging"),
-                Map.entry("metrics", "MetricsConfiguration"), Map.entry("replication", "Replication"),
-                Map.entry("requestPayment", "RequestPayment"), Map.entry("torrent", "Torrent"),
-                Map.entry("website", "Website"));
+                Map.entry("metrics", "MetricsConfiguration"), Map.entry("torrent", "Torrent"));
         static final String LIST = "prefix delimiter max-keys encoding-type ";
         static final String LISTED = "x-amz-optional-object-attributes ";
         /** MinIO's clients ask for metadata in a listing, and do without it where S3 passes the parameter over. */
@@ -126,7 +150,7 @@ public enum S3Operation {
         static final String ACL = "x-amz-acl x-amz-grant-read x-amz-grant-write x-amz-grant-read-acp"
                 + " x-amz-grant-write-acp x-amz-grant-full-control ";
         /** Of a new object. */
-        static final String ATTRIBUTES = ACL + "x-amz-meta- x-amz-object-lock-mode"
+        static final String ATTRIBUTES = ACL + "x-amz-meta- x-amz-website-redirect-location x-amz-object-lock-mode"
                 + " x-amz-object-lock-retain-until-date x-amz-object-lock-legal-hold x-amz-tagging x-amz-storage-class"
                 + " x-spillway-storage-policy ";
         static final String BYPASS = "x-amz-bypass-governance-retention ";
@@ -185,6 +209,9 @@ public enum S3Operation {
             case ResourcePath.Bucket _ -> Level.BUCKET;
             case ResourcePath.Key _ -> Level.KEY;
         };
+        if (level != Level.SERVICE && head.method().equals(PREFLIGHT.method)) {
+            return PREFLIGHT;
+        }
         for (S3Operation operation : values()) {
             if (operation.level == level && operation.method.equals(head.method()) && operation.hasRequired(head)) {
                 return operation;
@@ -230,6 +257,11 @@ public enum S3Operation {
     /** The query parameters, or the header, that select it. */
     public Set<String> selectors() {
         return required;
+    }
+
+    /** The operation whose headers and permissions apply: a form is a PutObject, and a website's page a GetObject. */
+    public S3Operation actsAs() {
+        return this == POST_OBJECT ? PUT_OBJECT : this == WEBSITE ? GET_OBJECT : this;
     }
 
     public String method() {

@@ -24,10 +24,15 @@ public final class Headers {
     }
 
     /** These headers, and others instead of any that have their names. */
-    Headers with(Map<String, String> others) {
+    public Headers with(Map<String, String> others) {
         Headers all = new Headers(others.entrySet());
         values.forEach(all.values::putIfAbsent);
         return all;
+    }
+
+    /** Whether a text is a token of RFC 9110, and so can name a header. */
+    public static boolean isName(String text) {
+        return text.matches("[\\w!#$%&'*+.^`|~-]+");
     }
 
     public SortedSet<String> names() {

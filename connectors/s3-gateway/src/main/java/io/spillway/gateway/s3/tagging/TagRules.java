@@ -6,11 +6,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 import io.spillway.cluster.api.object.Tags;
 import io.spillway.gateway.s3.error.S3ErrorCode;
 import io.spillway.gateway.s3.error.S3Exception;
 import io.spillway.gateway.s3.request.Headers;
+import io.spillway.gateway.s3.request.PercentCoding;
 import io.spillway.gateway.s3.request.Query;
 import io.spillway.gateway.s3.xml.XmlInput;
 
@@ -56,6 +58,13 @@ public enum TagRules {
                     "The header 'x-amz-tagging' shall be encoded as UTF-8 then"
                             + " URLEncoded URL query parameters without tag name duplicates.");
         }
+    }
+
+    /** Converts a form's {@code Tagging} document to the value of {@code x-amz-tagging}. */
+    public static String asHeader(byte[] document) throws S3Exception {
+        return OBJECT.read(document).pairs().entrySet().stream()
+                .map(tag -> PercentCoding.encode(tag.getKey()) + "=" + PercentCoding.encode(tag.getValue()))
+                .collect(Collectors.joining("&"));
     }
 
     /** The tags in the {@code Tags} element of a CreateBucket request. */

@@ -7,24 +7,34 @@ import java.util.Optional;
 
 /** Writes an answer, element by element, into one buffer: a listing's keys can be six times as long there. */
 public final class XmlOutput {
+    private static final String DECLARATION = "<?xml version=\"1.0\" encoding=\"UTF-8\"?>";
     private static final String NAMESPACE = " xmlns=\"http://s3.amazonaws.com/doc/2006-03-01/\"";
 
-    private final StringBuilder text = new StringBuilder("<?xml version=\"1.0\" encoding=\"UTF-8\"?>");
+    private final StringBuilder text = new StringBuilder();
     private final Deque<String> open = new ArrayDeque<>();
 
-    private XmlOutput(String root, String attributes) {
-        text.append('<').append(root).append(attributes).append('>');
+    private XmlOutput(String prolog, String root, String attributes) {
+        text.append(prolog).append('<').append(root).append(attributes).append('>');
         open.push(root);
     }
 
     /** A result, in S3's namespace. */
     public static XmlOutput result(String root) {
-        return new XmlOutput(root, NAMESPACE);
+        return new XmlOutput(DECLARATION, root, NAMESPACE);
     }
 
     /** An error, which has no namespace. */
     public static XmlOutput error() {
-        return new XmlOutput("Error", "");
+        return plain("Error");
+    }
+
+    /** A document without a namespace. */
+    public static XmlOutput plain(String root) {
+        return new XmlOutput(DECLARATION, root, "");
+    }
+
+    public static XmlOutput html() {
+        return new XmlOutput("<!DOCTYPE html>", "html", "");
     }
 
     public XmlOutput open(String element) {

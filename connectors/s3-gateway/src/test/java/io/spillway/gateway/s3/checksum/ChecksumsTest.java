@@ -4,6 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 import io.spillway.cluster.api.object.Checksum.ChecksumAlgorithm;
+import io.spillway.cluster.api.object.ChecksumDigest;
 import io.spillway.gateway.s3.error.S3Exception;
 import org.junit.jupiter.api.Test;
 
@@ -15,9 +16,9 @@ class ChecksumsTest {
     @Test
     void knownValues() {
         byte[] digits = "123456789".getBytes(StandardCharsets.US_ASCII);
-        assertThat(SmallChecksums.of(ChecksumAlgorithm.CRC64NVME, digits)).asHexString().isEqualTo("AE8B14860A799888");
-        assertThat(SmallChecksums.of(ChecksumAlgorithm.CRC32, digits)).asHexString().isEqualTo("CBF43926");
-        assertThat(SmallChecksums.of(ChecksumAlgorithm.CRC32C, digits)).asHexString().isEqualTo("E3069283");
+        assertThat(ChecksumDigest.of(ChecksumAlgorithm.CRC64NVME, digits)).asHexString().isEqualTo("AE8B14860A799888");
+        assertThat(ChecksumDigest.of(ChecksumAlgorithm.CRC32, digits)).asHexString().isEqualTo("CBF43926");
+        assertThat(ChecksumDigest.of(ChecksumAlgorithm.CRC32C, digits)).asHexString().isEqualTo("E3069283");
     }
 
     @Test

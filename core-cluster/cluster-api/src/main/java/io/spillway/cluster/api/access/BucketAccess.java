@@ -17,10 +17,11 @@ import io.spillway.policy.access.MalformedPolicyException;
  * @param blocks empty once deleted
  */
 public record BucketAccess(Optional<AccessPolicy> policy, Optional<Ownership> ownership, Optional<Set<Block>> blocks,
-        Optional<String> storedAcl) {
+        Optional<String> storedAcl, boolean requesterPays) {
     public static final String POLICY = "policy";
     public static final String OWNERSHIP = "ownership";
     public static final String PUBLIC_ACCESS = "public-access-block";
+    public static final String REQUESTER_PAYS = "request-payment";
     /** The document of a setting that was deleted. */
     public static final String DELETED = "deleted";
     public static final BucketAccess DEFAULT = of(Map.of());
@@ -42,7 +43,7 @@ public record BucketAccess(Optional<AccessPolicy> policy, Optional<Ownership> ow
                 unlessDeleted(documents.getOrDefault(PUBLIC_ACCESS, encode(EnumSet.allOf(Block.class))))
                         .map(text -> Stream.of(Block.values()).filter(block -> text.contains(block.name()))
                                 .collect(Collectors.toUnmodifiableSet())),
-                Optional.ofNullable(documents.get(Acl.NAME)));
+                Optional.ofNullable(documents.get(Acl.NAME)), documents.containsKey(REQUESTER_PAYS));
     }
 
     private static Optional<String> unlessDeleted(String document) {

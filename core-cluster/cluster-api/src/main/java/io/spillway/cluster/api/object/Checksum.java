@@ -1,6 +1,7 @@
 package io.spillway.cluster.api.object;
 
 import java.util.HexFormat;
+import java.util.List;
 
 /**
  * A checksum of an object as the client asked for it.
@@ -21,18 +22,28 @@ public record Checksum(ChecksumAlgorithm algorithm, String value, Kind kind) {
         }
     }
 
+    public static boolean needLevel24(List<Checksum> checksums) {
+        return checksums.stream().anyMatch(checksum -> checksum.algorithm.needsLevel24());
+    }
+
     public byte[] bytes() {
         return HexFormat.of().parseHex(value);
     }
 
     /** The checksums that a client may give and get. MD5 is computed for every object, since it is the ETag. */
     public enum ChecksumAlgorithm {
-        MD5(16), CRC32(4), CRC32C(4), CRC64NVME(8), SHA1(20), SHA256(32);
+        MD5(16), CRC32(4), CRC32C(4), CRC64NVME(8), SHA1(20), SHA256(32), SHA512(64), XXHASH64(8), XXHASH3(
+                8), XXHASH128(16);
 
         private final int length;
 
         ChecksumAlgorithm(int length) {
             this.length = length;
+        }
+
+        /** Whether format 23 cannot read this algorithm's name. */
+        public boolean needsLevel24() {
+            return compareTo(SHA256) > 0;
         }
 
         /** Bytes of a value. */

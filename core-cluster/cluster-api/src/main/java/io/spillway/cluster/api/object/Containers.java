@@ -45,6 +45,16 @@ public interface Containers {
      */
     void deleteContainer(RequestContext context, ContainerName name) throws ObjectStoreException;
 
+    /** Returns a bucket's capacity without authorising the caller. */
+    Capacity capacity(ContainerName name) throws ObjectStoreException;
+
+    /**
+     * Bytes of objects, without redundancy.
+     *
+     * @param available an estimate of what can still be written
+     */
+    record Capacity(long used, long available) {}
+
     Tags containerTags(RequestContext context, ContainerName name) throws ObjectStoreException;
 
     /** Gives the container these tags instead of those that it had. */

@@ -3,6 +3,7 @@ package io.spillway.cluster.api.object;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 
 import io.spillway.cluster.api.object.Checksum.ChecksumAlgorithm;
@@ -31,5 +32,10 @@ public interface ObjectSource {
     /** Whether the client sends any checksum of the bytes, known before they come: what is locked needs one, as in S3. */
     default boolean isChecked() {
         return true;
+    }
+
+    /** The checksum that the client wants stored and returned, known before the bytes arrive. */
+    default Optional<ChecksumAlgorithm> announced() {
+        return Optional.empty();
     }
 }

@@ -22,6 +22,9 @@ final class Digests {
             case MD5 -> digest("MD5", bytes);
             case SHA1 -> digest("SHA-1", bytes);
             case SHA256 -> digest("SHA-256", bytes);
+            case SHA512 -> digest("SHA-512", bytes);
+            // The tests of the gateway compare these with the AWS SDK.
+            case XXHASH64, XXHASH3, XXHASH128 -> ChecksumDigest.of(algorithm, bytes);
             case CRC32 -> crc32(bytes);
             case CRC32C -> crc32c(bytes);
             case CRC64NVME -> crc64(bytes);

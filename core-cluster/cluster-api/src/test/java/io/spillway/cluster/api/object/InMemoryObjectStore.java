@@ -106,6 +106,11 @@ public final class InMemoryObjectStore implements ObjectStore {
     }
 
     @Override
+    public Capacity capacity(ContainerName name) {
+        throw new AssertionError("only a real store has disks");
+    }
+
+    @Override
     public synchronized Tags containerTags(RequestContext context, ContainerName name) throws ObjectStoreException {
         return enter(context, Action.STAT_CONTAINER, name).tags;
     }

@@ -11,10 +11,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
+import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.Containers.Versioning;
 import io.spillway.cluster.api.object.MultipartUploads.UploadId;
+import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
+import io.spillway.cluster.api.object.StoredPartChecksums;
 import io.spillway.cluster.directory.ContainerCommand.AbortUpload;
 import io.spillway.cluster.directory.ContainerCommand.BeginUpload;
 import io.spillway.cluster.directory.ContainerCommand.CommitPart;
@@ -124,7 +127,11 @@ final class UploadCommands {
             offset += part.size();
         }
         UploadHead head = upload.head();
-        ObjectHead object = new ObjectHead(head.key(), offset, command.etag(), head.attributes(), head.tags(),
+        ObjectAttributes attributes = command.checksums().isEmpty() || !tx.header().level.isAtLeast(FormatLevel.V24)
+                ? head.attributes()
+                : StoredPartChecksums.add(head.attributes(),
+                        chosen.stream().flatMap(part -> part.checksums().stream()).toList());
+        ObjectHead object = new ObjectHead(head.key(), offset, command.etag(), attributes, head.tags(),
                 command.checksums(), head.storagePolicy(), chosen.stream().map(Part::size).toList(), head.lock());
         ObjectCommands.putCurrent(tx, version, object, MetachunkTable.blocks(tx.file(), version), former,
                 command.graces());

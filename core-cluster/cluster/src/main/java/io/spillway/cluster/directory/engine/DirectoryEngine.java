@@ -35,6 +35,7 @@ import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.StoragePolicyName;
 import io.spillway.cluster.api.name.VersionId;
+import io.spillway.cluster.api.object.Containers;
 import io.spillway.cluster.api.object.Containers.StoredLifecycle;
 import io.spillway.cluster.api.object.Containers.Versioning;
 import io.spillway.cluster.api.object.MultipartUploads.PartStat;
@@ -546,6 +547,15 @@ public final class DirectoryEngine implements Directory, AutoCloseable {
     /** The limits that an account has of its own. */
     public Map<Limit, Long> ownLimits(AccountName account) {
         return group.files().namespace().limits(account);
+    }
+
+    @Override
+    public Containers.Capacity capacityByQuota(ContainerEntry container) throws ObjectStoreException {
+        ContainerQuota quota = quota(container.ref());
+        long ofAccount = limits(container.account()).getOrDefault(Limit.BYTES, Long.MAX_VALUE)
+                - holdings(container.account()).getOrDefault(Limit.BYTES, 0L);
+        long ofBucket = quota.mostBytes().orElse(Long.MAX_VALUE) - quota.bytes();
+        return new Containers.Capacity(quota.bytes(), Math.max(0, Math.min(ofAccount, ofBucket)));
     }
 
     /** What a container holds and may hold. */

@@ -1,0 +1,67 @@
+package io.spillway.appliance.wiring;
+
+import java.time.Clock;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+import io.micronaut.context.annotation.Factory;
+import io.spillway.appliance.configuration.Configuration;
+import io.spillway.appliance.metrics.Metrics;
+import io.spillway.cluster.ClusterNode;
+import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.schedule.PeriodicTask;
+import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
+import io.spillway.cluster.directory.engine.DirectoryEngine;
+import io.spillway.gateway.s3.report.AccessLogs;
+import io.spillway.gateway.s3.report.BucketCatalog;
+import io.spillway.gateway.s3.report.InventoryScheduler;
+import io.spillway.gateway.s3.report.ReportDelivery;
+import io.spillway.replication.SitePair;
+import jakarta.inject.Singleton;
+/** Schedules the delivery of server access logs and inventory reports. */
+@Factory
+final class BucketReportFactory {
+    private static final Duration DRAIN = Duration.ofSeconds(5);
+
+    @Singleton
+    AccessLogs accessLogs(Configuration configuration, ClusterNode cluster, SitePair pair, Metrics metrics, Clock clock,
+            ShutdownStack shutdown) {
+        DirectoryEngine directory = cluster.directory();
+        BucketCatalog buckets = new LocalCatalog(directory);
+        AccessLogs logs = new AccessLogs(new ReportDelivery(cluster.store(), clock), buckets,
+                configuration.s3().region(), clock, metrics::accessLogRecordDropped);
+        InventoryScheduler inventories = new InventoryScheduler(cluster.store(), buckets, directory.texts(), clock,
+                metrics::inventoryFailed);
+        List<PeriodicTask> tasks = List.of(
+                PeriodicTask.of("access-logs", Duration.ofSeconds(1), logs::deliverDue).start(),
+                PeriodicTask.diskBound("inventory", Duration.ofMinutes(10), () -> {
+                    if (directory.leads() && pair.asOf().isEmpty()) {
+                        inventories.writeDue();
+                    }
+                }).start());
+        shutdown.<AutoCloseable>add("bucket reports", () -> {
+            PeriodicTask.drain(tasks, DRAIN);
+            logs.deliverAll();
+        });
+        return logs;
+    }
+
+    private record LocalCatalog(DirectoryEngine directory) implements BucketCatalog {
+        @Override
+        public List<ContainerName> names() {
+            return directory.accounts().stream().flatMap(account -> directory.containersOf(account).stream())
+                    .map(ContainerEntry::name).toList();
+        }
+
+        @Override
+        public Optional<BucketCatalog.Settings> find(ContainerName bucket) throws ObjectStoreException {
+            Optional<ContainerEntry> entry = directory.findContainer(bucket);
+            return entry.isEmpty()
+                    ? Optional.empty()
+                    : Optional.of(new BucketCatalog.Settings(entry.get().account(),
+                            directory.documents().applied(entry.get().ref())));
+        }
+    }
+}

@@ -1,0 +1,118 @@
+package io.spillway.gateway.s3.report;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+
+import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.object.Containers;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.gateway.s3.error.S3ErrorCode;
+import io.spillway.gateway.s3.error.S3Exception;
+import io.spillway.gateway.s3.operation.BucketDocument;
+import io.spillway.gateway.s3.operation.S3Call;
+import io.spillway.gateway.s3.operation.S3Response;
+import io.spillway.gateway.s3.request.ResourcePath;
+import io.spillway.gateway.s3.xml.XmlElement;
+import io.spillway.gateway.s3.xml.XmlOutput;
+/** A bucket's inventory configurations. Each is a document of its own, so concurrent changes to different ones are safe. */
+public final class BucketInventory {
+    private static final String KIND = "inventory";
+    private static final String ARN = "arn:aws:s3:::";
+    /** One page of S3's listing. */
+    private static final int MAX_CONFIGURATIONS = 100;
+    private static final BucketDocument DOCUMENT = new BucketDocument(KIND, """
+            InventoryConfiguration: Id IsEnabled Destination Filter? IncludedObjectVersions OptionalFields? Schedule
+            Destination: S3BucketDestination
+            S3BucketDestination: AccountId? Bucket Format Prefix? Encryption?
+            Encryption: SSE-S3? SSE-KMS?
+            SSE-KMS: KeyId
+            Filter: Prefix?
+            OptionalFields: Field*
+            Schedule: Frequency
+            Id = [A-Za-z0-9._-]{1,64}
+            IsEnabled = true|false
+            Format = CSV|ORC|Parquet
+            IncludedObjectVersions = All|Current
+            Frequency = Daily|Weekly
+            """);
+
+    private final Containers containers;
+
+    public BucketInventory(Containers containers) {
+        this.containers = containers;
+    }
+
+    public S3Response list(S3Call call) throws ObjectStoreException {
+        containers.statContainer(call.context(), call.bucket());
+        XmlOutput xml = XmlOutput.result("ListInventoryConfigurationsResult");
+        all(containers.configuration(call.bucket()).documents()).forEach(inventory -> inventory.writeTo(xml));
+        return S3Response.xml(xml.element("IsTruncated", false));
+    }
+
+    public S3Response get(S3Call call) throws S3Exception, ObjectStoreException {
+        return S3Response.xml(DOCUMENT.parse(containers.setting(call.context(), call.bucket(), kind(call))
+                .orElseThrow(() -> new S3Exception(S3ErrorCode.NO_SUCH_CONFIGURATION,
+                        "The specified configuration does not exist.")))
+                .document());
+    }
+
+    public S3Response put(S3Call call) throws S3Exception, ObjectStoreException, IOException {
+        XmlElement inventory = DOCUMENT.receive(call);
+        if (!inventory.optional("Id").equals(call.query().get("id"))) {
+            throw new S3Exception(S3ErrorCode.ID_MISMATCH,
+                    "Document ID does not match the specified configuration ID.");
+        }
+        destinationBucket(inventory);
+        InventoryField.of(inventory);
+        if (!destination(inventory).required("Format").equals("CSV")) {
+            throw new S3Exception(S3ErrorCode.NOT_IMPLEMENTED, "ORC and Parquet reports are not implemented; use CSV");
+        }
+        if (destination(inventory).find("Encryption").isPresent()) {
+            throw new S3Exception(S3ErrorCode.NOT_IMPLEMENTED,
+                    "Encryption is not implemented here; set default encryption on the destination bucket");
+        }
+        Map<String, String> documents = containers.configuration(call.bucket()).documents();
+        if (!documents.containsKey(kind(call)) && all(documents).size() >= MAX_CONFIGURATIONS) {
+            throw new S3Exception(S3ErrorCode.TOO_MANY_CONFIGURATIONS,
+                    "A bucket can have at most " + MAX_CONFIGURATIONS + " inventory configurations.");
+        }
+        containers.configure(call.context(), call.bucket(), kind(call), Optional.of(BucketDocument.text(inventory)));
+        return S3Response.of(204);
+    }
+
+    public S3Response delete(S3Call call) throws S3Exception, ObjectStoreException {
+        get(call);
+        containers.configure(call.context(), call.bucket(), kind(call), Optional.empty());
+        return S3Response.of(204);
+    }
+
+    static List<XmlElement> all(Map<String, String> documents) {
+        return documents.entrySet().stream().filter(document -> document.getKey().startsWith(KIND))
+                .map(document -> DOCUMENT.parse(document.getValue()))
+                .sorted(Comparator.comparing(inventory -> inventory.required("Id"))).toList();
+    }
+
+    static XmlElement destination(XmlElement inventory) {
+        return inventory.find("Destination", "S3BucketDestination").orElseThrow();
+    }
+
+    static ContainerName destinationBucket(XmlElement inventory) throws S3Exception {
+        String arn = destination(inventory).required("Bucket");
+        if (!arn.startsWith(ARN)) {
+            throw new S3Exception(S3ErrorCode.INVALID_S3_DESTINATION_BUCKET,
+                    "Invalid bucket ARN; write " + ARN + "BUCKET.");
+        }
+        return ResourcePath.container(arn.substring(ARN.length()));
+    }
+
+    /** An ID may be longer than a kind, and has a larger alphabet. */
+    private static String kind(S3Call call) {
+        return KIND + "-"
+                + UUID.nameUUIDFromBytes(call.query().get("id").orElseThrow().getBytes(StandardCharsets.UTF_8));
+    }
+}

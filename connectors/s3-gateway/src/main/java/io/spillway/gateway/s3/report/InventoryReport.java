@@ -1,0 +1,163 @@
+package io.spillway.gateway.s3.report;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.StringJoiner;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.zip.GZIPOutputStream;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.name.VersionId;
+import io.spillway.cluster.api.object.ObjectReader.ListRequest;
+import io.spillway.cluster.api.object.ObjectReader.VersionListRequest;
+import io.spillway.cluster.api.object.ObjectReader.VersionListing;
+import io.spillway.cluster.api.object.ObjectStat;
+import io.spillway.cluster.api.object.ObjectStore;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.object.RequestContext;
+import io.spillway.cluster.api.object.RequestContext.Principal;
+import io.spillway.gateway.s3.date.HttpDates;
+import io.spillway.gateway.s3.error.S3ErrorCode;
+import io.spillway.gateway.s3.error.S3Exception;
+import io.spillway.gateway.s3.request.PercentCoding;
+import io.spillway.gateway.s3.xml.XmlElement;
+
+/** Writes one inventory report in S3's layout: gzipped CSV files, the manifest, and last the manifest's checksum. */
+final class InventoryReport {
+    static final String SERVICE = "s3.amazonaws.com";
+    /** Of one data file before compression; it is built in memory. */
+    private static final int FILE_BYTES = 4 << 20;
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+    private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH-mm'Z'")
+            .withZone(ZoneOffset.UTC);
+
+    private final ObjectStore store;
+    private final Clock clock;
+    private final ReportDelivery delivery;
+    private final ReportDelivery.Route route;
+    private final XmlElement inventory;
+    private final Set<InventoryField> fields;
+    private final boolean allVersions;
+    private final String folder;
+    private final StringBuilder rows = new StringBuilder();
+    private final List<ObjectStat> files = new ArrayList<>();
+
+    InventoryReport(ObjectStore store, Clock clock, ContainerName bucket, XmlElement inventory)
+            throws S3Exception, ObjectStoreException {
+        this.store = store;
+        this.clock = clock;
+        this.inventory = inventory;
+        delivery = new ReportDelivery(store, clock);
+        route = new ReportDelivery.Route(SERVICE, store.configuration(bucket).owner(), bucket,
+                BucketInventory.destinationBucket(inventory));
+        fields = InventoryField.of(inventory);
+        allVersions = inventory.required("IncludedObjectVersions").equals("All");
+        folder = BucketInventory.destination(inventory).optional("Prefix").filter(prefix -> !prefix.isEmpty())
+                .map(prefix -> prefix + "/").orElse("") + bucket + "/" + inventory.required("Id") + "/";
+    }
+
+    void write() throws S3Exception, ObjectStoreException, IOException {
+        String owner = store.configuration(route.destination()).owner().value();
+        if (!BucketInventory.destination(inventory).optional("AccountId").orElse(owner).equals(owner)) {
+            throw new S3Exception(S3ErrorCode.ACCESS_DENIED, "AccountId does not own the destination bucket");
+        }
+        Instant begun = clock.instant();
+        String prefix = inventory.optional("Filter", "Prefix").orElse("");
+        VersionListing page = new VersionListing(List.of(), List.of(), Optional.of(""), Optional.empty());
+        while (page.nextKey().isPresent()) {
+            page = store.listVersions(context(), route.source(), new VersionListRequest(prefix, "",
+                    page.nextKey().get(), page.nextVersion(), page.nextPosition(), ListRequest.MAX_LIMIT));
+            for (VersionListing.Entry entry : page.entries()) {
+                if (allVersions || (entry.latest() && entry instanceof VersionListing.Version)) {
+                    addRow(entry);
+                }
+            }
+            if (rows.length() >= FILE_BYTES || (page.nextKey().isEmpty() && !rows.isEmpty())) {
+                writeFile();
+            }
+        }
+        String manifest = folder + TIME.format(begun) + "/manifest";
+        String md5 = delivery.put(route, manifest + ".json", "application/json", manifest(begun)).etag();
+        delivery.put(route, manifest + ".checksum", "text/plain", (md5 + "\n").getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Keys are URL-encoded, so no value needs CSV escaping. */
+    private void addRow(VersionListing.Entry entry) throws ObjectStoreException {
+        StringJoiner row = new StringJoiner("\",\"", "\"", "\"\n").add(route.source().value())
+                .add(PercentCoding.encodeKey(entry.key().value()));
+        if (allVersions) {
+            row.add(entry.id().equals(VersionId.NULL) ? "" : entry.id().toString())
+                    .add(Boolean.toString(entry.latest()))
+                    .add(Boolean.toString(entry instanceof VersionListing.Marker));
+        }
+        switch (entry) {
+            case VersionListing.Marker deleted -> fields.forEach(field -> row
+                    .add(field == InventoryField.LAST_MODIFIED ? HttpDates.xml(deleted.marker().modified()) : ""));
+            case VersionListing.Version version -> {
+                try {
+                    ObjectStat stat = fields.stream().allMatch(InventoryField::isListed)
+                            ? version.stat()
+                            : store.stat(context(), version.stat().ref());
+                    fields.forEach(field -> row.add(field.value(stat)));
+                } catch (ObjectStoreException.NoSuchVersion _) {
+                    return; // Deleted since it was listed.
+                }
+            }
+        }
+        rows.append(row);
+    }
+
+    private void writeFile() throws S3Exception, ObjectStoreException, IOException {
+        ByteArrayOutputStream compressed = new ByteArrayOutputStream();
+        try (GZIPOutputStream gzip = new GZIPOutputStream(compressed)) {
+            gzip.write(rows.toString().getBytes(StandardCharsets.UTF_8));
+        }
+        rows.setLength(0);
+        files.add(delivery.put(route, folder + "data/" + UUID.randomUUID() + ".csv.gz", "application/gzip",
+                compressed.toByteArray()));
+    }
+
+    private byte[] manifest(Instant begun) throws IOException {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (JsonGenerator json = new JsonFactory().createGenerator(bytes).useDefaultPrettyPrinter()) {
+            json.writeStartObject();
+            json.writeStringField("sourceBucket", route.source().value());
+            json.writeStringField("destinationBucket", BucketInventory.destination(inventory).required("Bucket"));
+            json.writeStringField("version", "2016-11-30");
+            json.writeStringField("creationTimestamp", Long.toString(begun.toEpochMilli()));
+            json.writeStringField("fileFormat", "CSV");
+            json.writeStringField("fileSchema",
+                    "Bucket, Key" + (allVersions ? ", VersionId, IsLatest, IsDeleteMarker" : "")
+                            + fields.stream().map(field -> ", " + field).collect(Collectors.joining()));
+            json.writeArrayFieldStart("files");
+            for (ObjectStat file : files) {
+                json.writeStartObject();
+                json.writeStringField("key", file.ref().key().value());
+                json.writeNumberField("size", file.size());
+                json.writeStringField("MD5checksum", file.etag());
+                json.writeEndObject();
+            }
+            json.writeEndArray();
+            json.writeEndObject();
+        }
+        return bytes.toByteArray();
+    }
+
+    private RequestContext context() {
+        return new RequestContext(new Principal.SystemPrincipal("inventory"), "inventory",
+                clock.instant().plus(TIMEOUT));
+    }
+}

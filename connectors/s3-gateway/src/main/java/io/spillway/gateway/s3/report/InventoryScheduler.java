@@ -1,0 +1,98 @@
+package io.spillway.gateway.s3.report;
+
+import java.io.IOException;
+import java.time.Clock;
+import java.time.DayOfWeek;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.time.temporal.TemporalAdjusters;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.object.ObjectStore;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.registry.KeptTexts;
+import io.spillway.gateway.s3.error.S3Exception;
+import io.spillway.gateway.s3.xml.XmlElement;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Writes each enabled inventory once per UTC day, or per week from Sunday. Checkpoints survive a change of leader. */
+public final class InventoryScheduler {
+    private static final Logger LOG = LoggerFactory.getLogger(InventoryScheduler.class);
+    private static final String CHECKPOINT = "s3-inventory/";
+    private static final Duration RETRY = Duration.ofHours(1);
+
+    private final ObjectStore store;
+    private final BucketCatalog buckets;
+    private final KeptTexts checkpoints;
+    private final Clock clock;
+    private final Runnable failed;
+    private final Map<String, Instant> retries = new HashMap<>();
+
+    /** @param failed called for each report that could not be written */
+    public InventoryScheduler(ObjectStore store, BucketCatalog buckets, KeptTexts checkpoints, Clock clock,
+            Runnable failed) {
+        this.store = store;
+        this.buckets = buckets;
+        this.checkpoints = checkpoints;
+        this.clock = clock;
+        this.failed = failed;
+    }
+
+    /** Writes the reports that are due. Call it on the leader, from one thread at a time. */
+    public void writeDue() throws ObjectStoreException {
+        retries.values().removeIf(clock.instant()::isAfter);
+        Set<String> obsolete = new HashSet<>(checkpoints.all(CHECKPOINT).keySet());
+        for (ContainerName bucket : buckets.names()) {
+            for (XmlElement inventory : inventories(bucket)) {
+                String name = CHECKPOINT + bucket + "/" + inventory.required("Id");
+                obsolete.remove(name);
+                if (inventory.required("IsEnabled").equals("true") && !retries.containsKey(name)) {
+                    writeIfDue(name, bucket, inventory);
+                }
+            }
+        }
+        for (String name : obsolete) {
+            checkpoints.forget(name);
+        }
+    }
+
+    /** One damaged bucket must not stop the reports of the others. */
+    private List<XmlElement> inventories(ContainerName bucket) {
+        try {
+            return buckets.find(bucket).map(found -> BucketInventory.all(found.documents())).orElse(List.of());
+        } catch (ObjectStoreException e) {
+            LOG.debug("The inventory configurations of bucket {} are unavailable: {}", bucket, e.getMessage());
+            return List.of();
+        }
+    }
+
+    private void writeIfDue(String name, ContainerName bucket, XmlElement inventory) {
+        LocalDate today = LocalDate.ofInstant(clock.instant(), ZoneOffset.UTC);
+        String period = (inventory.required("Schedule", "Frequency").equals("Daily")
+                ? today
+                : today.with(TemporalAdjusters.previousOrSame(DayOfWeek.SUNDAY))).toString();
+        if (checkpoints.find(name).equals(Optional.of(period))) {
+            return;
+        }
+        try {
+            new InventoryReport(store, clock, bucket, inventory).write();
+            checkpoints.keep(name, period);
+        } catch (S3Exception | ObjectStoreException | IOException e) {
+            failed.run();
+            retries.put(name, clock.instant().plus(RETRY));
+            LOG.warn(
+                    "Inventory {} of bucket {} failed: {}. Check that the destination is writable and that its policy"
+                            + " allows s3:PutObject to the service {}; retrying in 1 hour",
+                    inventory.required("Id"), bucket, e.getMessage(), InventoryReport.SERVICE);
+        }
+    }
+}

@@ -1,0 +1,86 @@
+package io.spillway.gateway.s3.report;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+
+import io.spillway.cluster.api.access.AccessRequest;
+import io.spillway.cluster.api.access.Identity;
+import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.object.Checksum.ChecksumAlgorithm;
+import io.spillway.cluster.api.object.KeyRights;
+import io.spillway.cluster.api.object.ObjectSource;
+import io.spillway.cluster.api.object.ObjectStat;
+import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
+import io.spillway.cluster.api.object.ObjectStore;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.object.ObjectWriter.PutRequest;
+import io.spillway.cluster.api.object.ObjectWriter.WriteCondition;
+import io.spillway.cluster.api.object.RequestContext;
+import io.spillway.cluster.api.object.RequestContext.Principal;
+import io.spillway.gateway.s3.error.S3Exception;
+import io.spillway.gateway.s3.request.ResourcePath;
+/** Writes reports as a service principal, so that the destination's bucket policy must allow them, as in S3. */
+public final class ReportDelivery {
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+    private final ObjectStore store;
+    private final Clock clock;
+
+    public ReportDelivery(ObjectStore store, Clock clock) {
+        this.store = store;
+        this.clock = clock;
+    }
+
+    /** A service that reports on a source bucket, and the bucket to which it writes. */
+    record Route(String service, AccountName account, ContainerName source, ContainerName destination) {}
+
+    ObjectStat put(Route route, String key, String contentType, byte[] content)
+            throws S3Exception, ObjectStoreException, IOException {
+        Identity identity = new Identity.Iam(List.of(route.service), List.of(), Optional.empty(),
+                Map.of("aws:sourcearn", List.of("arn:aws:s3:::" + route.source), "aws:sourceaccount",
+                        List.of(route.account.value())));
+        var principal = new Principal.AccountPrincipal(store.configuration(route.destination).owner(), route.service,
+                KeyRights.ALL, identity);
+        AccessRequest access = new AccessRequest(List.of("s3:PutObject"), Optional.empty(), keys -> {
+            keys.add("s3:x-amz-acl", "bucket-owner-full-control");
+            keys.add("aws:SecureTransport", "true");
+        }, Optional.empty());
+        return store.put(
+                new RequestContext(principal, route.service, Optional.empty(), clock.instant().plus(TIMEOUT), access),
+                new PutRequest(route.destination, ResourcePath.key(key),
+                        new ObjectAttributes(Map.of("content-type", contentType), Map.of()), Set.of(), Optional.empty(),
+                        WriteCondition.ALWAYS),
+                new Content(ByteBuffer.wrap(content)));
+    }
+
+    private record Content(ByteBuffer bytes) implements ObjectSource {
+        @Override
+        public OptionalLong length() {
+            return OptionalLong.of(bytes.limit());
+        }
+
+        @Override
+        public int read(ByteBuffer target) {
+            if (!bytes.hasRemaining()) {
+                return -1;
+            }
+            int count = Math.min(target.remaining(), bytes.remaining());
+            target.put(bytes.slice(bytes.position(), count));
+            bytes.position(bytes.position() + count);
+            return count;
+        }
+
+        @Override
+        public Map<ChecksumAlgorithm, byte[]> expected() {
+            return Map.of();
+        }
+    }
+}
