@@ -16,7 +16,8 @@ from botocore.config import Config
 from botocore.exceptions import ClientError
 
 ENDPOINT = sys.argv[1]
-s3 = boto3.client("s3", endpoint_url=ENDPOINT, region_name="us-east-1")
+# boto3 would retry BadDigest for many seconds.
+s3 = boto3.client("s3", endpoint_url=ENDPOINT, region_name="us-east-1", config=Config(retries={"max_attempts": 0}))
 v4 = boto3.client("s3", endpoint_url=ENDPOINT, region_name="us-east-1", config=Config(signature_version="s3v4"))
 request = partial(urllib3.PoolManager().request, redirect=False, retries=False)
 

@@ -8,14 +8,17 @@ import java.util.Map;
 import java.util.Optional;
 
 import io.spillway.cluster.api.change.Origin;
+import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.object.Checksum;
 import io.spillway.cluster.api.object.Checksum.ChecksumAlgorithm;
 import io.spillway.cluster.api.object.MultipartUploads;
 import io.spillway.cluster.api.object.MultipartUploads.ObjectClaim;
 import io.spillway.cluster.api.object.MultipartUploads.PartStat;
 import io.spillway.cluster.api.object.ObjectStat;
+import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.object.RequestContext;
+import io.spillway.cluster.api.object.StoredPartChecksums;
 import io.spillway.cluster.directory.ContainerCommand;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
 import io.spillway.cluster.directory.ContainerRows;
@@ -118,11 +121,16 @@ final class UploadCompletion {
         }
     }
 
-    private static ObjectHead head(UploadHead upload, List<PartStat> parts) {
+    private ObjectHead head(UploadHead upload, List<PartStat> parts) {
         List<Checksum> checksums = upload.checksum()
                 .flatMap(algorithm -> PartChecksums.of(algorithm, upload.kind(), parts)).stream().toList();
+        ObjectAttributes attributes = checksums.isEmpty()
+                || !node.directory().levels().current().isAtLeast(FormatLevel.V24)
+                        ? upload.attributes()
+                        : StoredPartChecksums.add(upload.attributes(),
+                                parts.stream().flatMap(part -> part.checksums().stream()).toList());
         return new ObjectHead(upload.key(), parts.stream().mapToLong(PartStat::size).sum(), PartChecksums.etag(parts),
-                upload.attributes(), upload.tags(), checksums, upload.storagePolicy(),
+                attributes, upload.tags(), checksums, upload.storagePolicy(),
                 parts.stream().map(PartStat::size).toList());
     }
 
