@@ -86,6 +86,9 @@ final class MeasureCommand implements Callable<Integer> {
     @Option(names = "--nodes", defaultValue = "3", description = "for the part MINIO: nodes on each side; default: ${DEFAULT-VALUE}")
     private int nodes;
 
+    @Option(names = "--encrypted", description = "for the part MINIO: both sides encrypt every object at rest")
+    private boolean encrypted;
+
     @Option(names = "--storage-policy", description = "for the part MINIO: such as erasure(2+1); also measures GET with one node stopped")
     private Optional<String> storagePolicy = Optional.empty();
 
@@ -153,7 +156,7 @@ final class MeasureCommand implements Callable<Integer> {
             case SITES -> new SecondSite(bed, objects.orElse(100_000L), moved.orElse(16L));
             case NODES -> new SeveralNodes(bed, Duration.ofSeconds(seconds));
             case REVERSE -> new ReverseLookup(bed, objects.orElse(10_000_000L));
-            case MINIO -> new MinioComparison(bed, minio, nodes, storagePolicy, Duration.ofSeconds(seconds));
+            case MINIO -> new MinioComparison(bed, minio, nodes, storagePolicy, encrypted, Duration.ofSeconds(seconds));
             case REPAIR -> new LostVolume(bed, objects.orElse(20_000L));
             case WAITING -> new WaitingObjects(bed, objects.orElse(10_000_000L));
             case IMPORT -> new Imports(bed, rclone, objects.orElse(100_000L), moved.orElse(4L));

@@ -7,8 +7,10 @@ import java.net.NetworkInterface;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -29,7 +31,16 @@ final class Minio implements AutoCloseable {
                 .toList();
     }
 
-    static Minio start(Path program, Path folder, int nodes) throws IOException, InterruptedException {
+    /** The environment with which MinIO encrypts every object under a static key, without a key server. */
+    static Map<String, String> encryption() {
+        byte[] key = new byte[32];
+        new SecureRandom().nextBytes(key);
+        return Map.of("MINIO_KMS_SECRET_KEY", "bench:" + Base64.getEncoder().encodeToString(key),
+                "MINIO_KMS_AUTO_ENCRYPTION", "on");
+    }
+
+    static Minio start(Path program, Path folder, int nodes, Map<String, String> environment)
+            throws IOException, InterruptedException {
         if (NetworkInterface.getByInetAddress(InetAddress.ofLiteral(HOST)) == null) {
             throw new IOException(
                     "MinIO needs a network namespace with the address " + HOST + "; use bench/run.sh --only minio");
@@ -37,7 +48,7 @@ final class Minio implements AutoCloseable {
         Minio minio = new Minio(nodes);
         try {
             for (URI endpoint : minio.endpoints) {
-                minio.launch(program, Files.createDirectories(folder).toAbsolutePath(), endpoint);
+                minio.launch(program, Files.createDirectories(folder).toAbsolutePath(), endpoint, environment);
             }
             for (URI endpoint : minio.endpoints) {
                 awaitReady(endpoint);
@@ -49,7 +60,7 @@ final class Minio implements AutoCloseable {
         }
     }
 
-    private void launch(Path program, Path folder, URI endpoint) throws IOException {
+    private void launch(Path program, Path folder, URI endpoint, Map<String, String> environment) throws IOException {
         List<String> command = new ArrayList<>(List.of(program.toString(), "server", "--quiet", "--certs-dir",
                 folder.resolve("certs").toString(), "--address", endpoint.getAuthority()));
         endpoints.forEach(node -> command
@@ -58,6 +69,7 @@ final class Minio implements AutoCloseable {
         // MINIO_CI_CD allows drives on the root file system.
         builder.environment().putAll(Map.of("MINIO_ROOT_USER", credentials.accessKey(), "MINIO_ROOT_PASSWORD",
                 credentials.secretKey(), "MINIO_CI_CD", "on", "MINIO_UPDATE", "off", "MINIO_BROWSER", "off"));
+        builder.environment().putAll(environment);
         Process process = builder.start();
         Runtime.getRuntime().addShutdownHook(new Thread(process::destroyForcibly));
         processes.add(process);

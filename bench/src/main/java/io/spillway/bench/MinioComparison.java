@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -13,9 +14,11 @@ import io.spillway.bench.Measurement.Figure;
  * Spillway against as many MinIO nodes, in alternating turns on the same cores and disk.
  *
  * @param policy Spillway's storage policy, such as {@code erasure(2+1)}; empty for its default
+ * @param encrypted whether both sides encrypt every object with SSE-S3
  * @param time of each load
  */
-record MinioComparison(Bed bed, Path program, int nodes, Optional<String> policy, Duration time) implements Scenario {
+record MinioComparison(Bed bed, Path program, int nodes, Optional<String> policy, boolean encrypted,
+        Duration time) implements Scenario {
     private static final List<Workload> WORKLOADS = List.of(new Workload(Size.parse("4KiB"), 16),
             new Workload(Size.parse("1MiB"), 16), new Workload(Size.parse("64MiB"), 4));
     private static final int TURNS = 3;
@@ -46,12 +49,16 @@ record MinioComparison(Bed bed, Path program, int nodes, Optional<String> policy
 
     @Override
     public void round(Report report) throws IOException, InterruptedException {
-        List<String> settings = policy
+        List<String> settings = new ArrayList<>(policy
                 .map(named -> List.of("storage-policies.measured=" + named, "storage-policy.default=measured"))
-                .orElse(List.of());
+                .orElse(List.of()));
+        if (encrypted) {
+            settings.add("encryption.always=yes");
+        }
         bed.withFolder("minio", folder -> {
             try (Nodes cluster = Nodes.start(bed.launcher(), folder, nodes, settings);
-                    Minio minio = Minio.start(program, folder.resolve("minio"), nodes)) {
+                    Minio minio = Minio.start(program, folder.resolve("minio"), nodes,
+                            encrypted ? Minio.encryption() : Map.of())) {
                 List<Appliance> all = cluster.all().stream().map(Nodes.Node::appliance).toList();
                 Servers ours = Servers.of("Spillway", all);
                 warmUp(minio.servers());

@@ -126,7 +126,8 @@ public class NodePages {
             if (job.job().equals("balance")) {
                 return Words.size(run.count("bytes")) + " moved";
             }
-            String made = Words.count(run.count("made") + run.count("replaced")) + " rebuilt";
+            String made = Words.count(run.count("made") + run.count("replaced"))
+                    + (job.job().equals("encrypt") ? " encrypted" : " rebuilt");
             long waiting = run.count("waiting") + run.count("leaving");
             long lost = run.count("lost") + run.count("damaged");
             return Words.count(run.count("examined")) + " checked, " + made

@@ -25,6 +25,7 @@ import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.directory.engine.DirectoryEngine;
 import io.spillway.cluster.upkeep.Balancer;
+import io.spillway.cluster.upkeep.EncryptionJob;
 import io.spillway.cluster.upkeep.Job;
 import io.spillway.cluster.upkeep.Repair;
 import io.spillway.cluster.upkeep.Verification;
@@ -36,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 @Requires(beans = ClusterMembership.class)
 @ExecuteOn(TaskExecutors.BLOCKING)
 class JobController {
-    private static final List<String> JOBS = List.of(Repair.NAME, Verification.NAME, Balancer.NAME);
+    private static final List<String> JOBS = List.of(Repair.NAME, Verification.NAME, Balancer.NAME, EncryptionJob.NAME);
 
     private final ClusterMembership nodes;
 

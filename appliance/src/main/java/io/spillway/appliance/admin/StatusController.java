@@ -111,6 +111,12 @@ public class StatusController {
     }
 
     private Stream<StatusAnswer.Warning> unconfirmed() {
+        if (keys.dependsOnMasterKey() && !targets.list().isEmpty()) {
+            return Stream.of(new StatusAnswer.Warning("recovery key",
+                    "There is none, so restoring objects with server-side encryption needs a copy of master.key."
+                            + " Create a recovery key: spillway recovery renew",
+                    census.latest().map(TierStatistics.Count::at).orElse(Instant.EPOCH), 1));
+        }
         return keys.recovery().filter(recovery -> recovery.confirmed().isEmpty()).stream()
                 .map(recovery -> new StatusAnswer.Warning("recovery key",
                         "It has not been confirmed. If this node is lost, its encrypted objects are lost"

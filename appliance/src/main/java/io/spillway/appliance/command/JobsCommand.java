@@ -17,10 +17,11 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "jobs", description = {"Shows and controls the background repair, scrub and balance jobs.",
+@Command(name = "jobs", description = {"Shows and controls the background repair, scrub, balance and encryption jobs.",
         "\"repair\" rebuilds missing replicas and fragments, and moves misplaced ones.",
         "\"verify\" scrubs every chunk, by default monthly, and replaces damaged ones.",
-        "\"balance\" fills new disks and nodes, by default at 50 MiB/s."}, synopsisSubcommandLabel = "[pause | resume | pace]", footer = {
+        "\"balance\" fills new disks and nodes, by default at 50 MiB/s.",
+        "\"encrypt\" encrypts existing objects, if encryption.existing is set."}, synopsisSubcommandLabel = "[pause | resume | pace]", footer = {
                 "%nExamples:", "  spillway jobs", "  spillway jobs pause repair", "  spillway jobs pace repair 20MiB"})
 final class JobsCommand implements Callable<Integer> {
     /** Enough to tell nodes apart. */
@@ -66,21 +67,21 @@ final class JobsCommand implements Callable<Integer> {
 
     @Command(name = "pause", description = "Pauses a job on all nodes.", footer = {"%nExample:",
             "  spillway jobs pause repair"})
-    int pause(@Parameters(paramLabel = "JOB", description = "repair, verify or balance") String job,
+    int pause(@Parameters(paramLabel = "JOB", description = "repair, verify, balance or encrypt") String job,
             @Mixin ApplianceOptions appliance) throws Exception {
         return order(job, Map.of("paused", true), appliance, job + " is paused until: spillway jobs resume " + job);
     }
 
     @Command(name = "resume", description = "Resumes a paused job.", footer = {"%nExample:",
             "  spillway jobs resume repair"})
-    int resume(@Parameters(paramLabel = "JOB", description = "repair, verify or balance") String job,
+    int resume(@Parameters(paramLabel = "JOB", description = "repair, verify, balance or encrypt") String job,
             @Mixin ApplianceOptions appliance) throws Exception {
         return order(job, Map.of("paused", false), appliance, job + " is resumed");
     }
 
     @Command(name = "pace", description = "Sets a job's read rate limit, in bytes per second on each node.", footer = {
             "%nExample:", "  spillway jobs pace repair 20MiB"})
-    int pace(@Parameters(paramLabel = "JOB", description = "repair, verify or balance") String job,
+    int pace(@Parameters(paramLabel = "JOB", description = "repair, verify, balance or encrypt") String job,
             @Parameters(paramLabel = "BYTES", converter = BillOptions.SizeConverter.class, description = "Such as 20MiB; 0B for the job's default.") DataSize pace,
             @Mixin ApplianceOptions appliance) throws Exception {
         return order(job, Map.of("bytesPerSecond", pace.bytes()), appliance,

@@ -92,7 +92,8 @@ final class QuotaCommands {
         @Command(name = "shred", description = {
                 "Destroys an account's encryption key: its objects in encrypted targets, and the backups of"
                         + " its buckets there, become permanently unreadable.",
-                "Its access keys, object names and local data remain. Asks for confirmation.",
+                "So do its SSE-S3 and SSE-KMS objects, local ones included, unless their keys are in Vault.",
+                "Its access keys, object names and other local data remain. Asks for confirmation.",
                 "It is refused while an object of the account is locked (S3 object lock)."}, footer = {
                         "%nExamples:", "  spillway account shred research"})
         int shred(@Parameters(paramLabel = "ACCOUNT", description = "The account's name.") String account,
@@ -100,6 +101,7 @@ final class QuotaCommands {
                 throws Exception {
             try (AdminClient client = appliance.connect()) {
                 confirmation.requireWord("All objects of account " + account
+                        + " that use the built-in key store (SSE-S3, SSE-KMS) or"
                         + " that are stored only in encrypted targets will be lost permanently. No backup or recovery"
                         + " key can restore them.", account);
                 String answered = client.json(AccountCalls.shred(account));
@@ -119,7 +121,8 @@ final class QuotaCommands {
                             ? ""
                             : ", and so does what it has in targets without encryption: "
                                     + String.join(", ", shredded.plain()))
-                            + ". Delete those objects to be rid of them.");
+                            + ". Delete those objects to be rid of them."
+                            + " Objects that used the built-in key store (SSE-S3, SSE-KMS) are unreadable everywhere.");
         }
 
         private static String text(AccountAnswer... accounts) {

@@ -16,7 +16,8 @@ import io.spillway.gateway.s3.http.GatewayLimits;
  *
  * @param settings every key as it was written, and where
  */
-public record Configuration(NodeConfiguration node, StoreConfiguration store, TierConfiguration tier,
+public record Configuration(NodeConfiguration node, StoreConfiguration store, EncryptionConfiguration encryption,
+        TierConfiguration tier,
         S3Configuration s3, AdminConfiguration admin, LogConfiguration log, TransferConfiguration transfer,
         BootstrapConfiguration bootstrap, List<Setting> settings) {
     public Configuration {
@@ -101,6 +102,7 @@ public record Configuration(NodeConfiguration node, StoreConfiguration store, Ti
             Settings all = new Settings(inOrder);
             try {
                 return new Configuration(NodeConfiguration.from(all), StoreConfiguration.from(all),
+                        EncryptionConfiguration.from(all),
                         TierConfiguration.from(all), S3Configuration.from(all), AdminConfiguration.from(all),
                         LogConfiguration.from(all), TransferConfiguration.from(all), BootstrapConfiguration.from(all),
                         all.all());

@@ -109,6 +109,26 @@ final class Keys {
             ValueType.optional(ValueType.text("amount", "[0-9]{1,6}([.][0-9]{1,6})?",
                     "write an amount of money, such as 20 or 12.50")),
             "", "Your local storage cost per TiB-month. If unset, cost estimates show no break-even point.");
+    static final Key<Boolean> ENCRYPT_ALWAYS = new Key<>("encryption.always", SINGLE, ValueType.YES_OR_NO, "no",
+            "Encrypts every new object, with SSE-S3 unless the request or its bucket chooses otherwise. Set it on all nodes.");
+    static final Key<Boolean> ENCRYPT_EXISTING = new Key<>("encryption.existing", SINGLE, ValueType.YES_OR_NO, "no",
+            "Runs a daily job that applies default encryption to existing local objects in unversioned buckets.");
+    static final Key<Optional<String>> VAULT_ADDRESS = new Key<>("encryption.vault.address", SINGLE,
+            ValueType.optional(
+                    ValueType.text("URL", "https?://([A-Za-z0-9.-]+|\\[[0-9a-fA-F:]+])(:\\d{1,5})?/v1(/[\\w.-]+)+",
+                            "write the URL of the transit engine, such as https://vault.example.com:8200/v1/transit")),
+            "",
+            "The URL of Vault's transit engine, such as https://vault.example.com:8200/v1/transit. SSE-KMS key IDs then name its keys.");
+    static final Key<Optional<Path>> VAULT_TOKEN_FILE = new Key<>("encryption.vault.token-file", SINGLE, ValueType.FILE,
+            "",
+            "A file with the Vault token. It is read for each request, so the token can be replaced at any time.");
+    static final Key<Optional<Path>> VAULT_CA = new Key<>("encryption.vault.ca", SINGLE, ValueType.FILE, "",
+            "A PEM file with additional certificate authorities for Vault.");
+    static final Key<Optional<String>> VAULT_KEY = new Key<>("encryption.vault.key", SINGLE,
+            ValueType.optional(ValueType.text("name", "\\w[\\w.-]*", "write the name of a transit key")), "",
+            "The Vault key for SSE-S3, and for SSE-KMS without a key ID. If unset, those use the built-in key store.");
+    static final Key<Boolean> SSE_C_OVER_HTTP = new Key<>("s3.sse-c-over-http", SINGLE, ValueType.YES_OR_NO, "no",
+            "Accepts customer-provided keys (SSE-C) without TLS, for a proxy in front that terminates it.");
     static final Key<Path> IMPORT_FOLDERS = new Key<>(TransferConfiguration.IMPORT_FOLDERS, LIST, ValueType.PATH, "",
             "Folders from which operators may import through the API or the dashboard. A local command line may name any folder.");
     static final Key<Path> EXPORT_FOLDERS = new Key<>(TransferConfiguration.EXPORT_FOLDERS, LIST, ValueType.PATH, "",
@@ -207,6 +227,7 @@ final class Keys {
     /** In the order of the table. */
     static final List<Key<?>> ALL = List.of(DATA, VOLUMES, BUCKETS, PROFILE, SLOTS, STORAGE_POLICIES,
             DEFAULT_STORAGE_POLICY,
+            ENCRYPT_ALWAYS, ENCRYPT_EXISTING, VAULT_ADDRESS, VAULT_TOKEN_FILE, VAULT_CA, VAULT_KEY, SSE_C_OVER_HTTP,
             METACHUNK_SIZE, INLINE_MAX,
             IDLE_UPLOADS, KEPT_CHANGES, LONGEST_RETENTION, VERIFY_EVERY, ACCOUNT_BUCKETS, ACCOUNT_UPLOADS,
             ACCOUNT_OBJECTS,

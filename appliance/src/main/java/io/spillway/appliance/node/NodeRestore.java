@@ -111,7 +111,7 @@ public final class NodeRestore {
     public Restored run(RestoreSource from, KeptKeys kept, Purpose purpose)
             throws DataDirectoryException, StartException, TierException, CredentialsException {
         ClusterId cluster = from.cluster();
-        RecoveredKeys keys = from.unlock(kept.recoveryKey(), kept.missing());
+        RecoveredKeys keys = unlock(from, kept);
         Optional<Path> masterKey = kept.masterKey();
         NodeConfiguration node = configuration.node();
         List<VolumeIdentity> volumes = volumesOf(cluster, node);
@@ -143,6 +143,25 @@ public final class NodeRestore {
             throw new StartException("nothing was restored: " + e.getMessage() + "; run it again when that is fixed",
                     e);
         }
+    }
+
+    /** A node without a recovery key has wrapped its keys for one that is derived from its master key. */
+    private static RecoveredKeys unlock(RestoreSource from, KeptKeys kept)
+            throws CredentialsException, TierException, StartException {
+        if (kept.recoveryKey().isEmpty() && kept.masterKey().isPresent()) {
+            try {
+                for (RecoveryKey derived : RecoveryKey.derivedFrom(kept.masterKey().get())) {
+                    try {
+                        return from.unlock(Optional.of(derived), kept.missing());
+                    } catch (CredentialsException _) {
+                        // The attempt without a key, below, names what is missing.
+                    }
+                }
+            } catch (IOException e) {
+                throw new StartException("--master-key " + kept.masterKey().get() + " cannot be read: " + e, e);
+            }
+        }
+        return from.unlock(kept.recoveryKey(), kept.missing());
     }
 
     private Restored restore(Restore restore, Path data, NodeIdentity identity, RestoreSource from, RecoveredKeys keys,

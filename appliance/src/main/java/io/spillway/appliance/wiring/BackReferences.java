@@ -11,6 +11,7 @@ import io.spillway.replication.SitePair;
 import io.spillway.tier.engine.TieringEngine;
 import io.spillway.tier.read.CloudRemoteChunks;
 import io.spillway.tier.read.ReadableTargets.ReadableTarget;
+import io.spillway.tiering.keys.AccountKeys;
 import io.spillway.tiering.target.OpenTargets;
 import jakarta.inject.Singleton;
 
@@ -23,18 +24,24 @@ final class BackReferences {
     private final Supplier<OpenTargets> targets;
     private final Supplier<TieringEngine> engine;
     private final Supplier<SitePair> sitePair;
+    private final Supplier<AccountKeys> accountKeys;
 
     BackReferences(BeanProvider<OpenTargets> targets, BeanProvider<TieringEngine> engine,
-            BeanProvider<SitePair> sitePair) {
+            BeanProvider<SitePair> sitePair, BeanProvider<AccountKeys> accountKeys) {
         // Memoised to keep bean lookups off the data path.
         this.targets = SupplierUtil.memoized(targets::get);
         this.engine = SupplierUtil.memoized(engine::get);
         this.sitePair = SupplierUtil.memoized(sitePair::get);
+        this.accountKeys = SupplierUtil.memoized(accountKeys::get);
     }
 
     /** Looks all beans up now, because S3 requests still drain after the context has stopped. */
     void resolve() {
-        List.of(targets, engine, sitePair).forEach(bean -> Objects.requireNonNull(bean.get()));
+        List.of(targets, engine, sitePair, accountKeys).forEach(bean -> Objects.requireNonNull(bean.get()));
+    }
+
+    AccountKeys accountKeys() {
+        return accountKeys.get();
     }
 
     SitePair sitePair() {

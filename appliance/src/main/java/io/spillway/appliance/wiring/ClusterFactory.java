@@ -1,24 +1,31 @@
 package io.spillway.appliance.wiring;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import javax.net.ssl.SSLContext;
 
 import io.micronaut.context.annotation.Factory;
 import io.spillway.appliance.configuration.Configuration;
+import io.spillway.appliance.configuration.EncryptionConfiguration;
 import io.spillway.appliance.configuration.StoreConfiguration;
 import io.spillway.appliance.node.AdoptedVolumes;
 import io.spillway.appliance.node.Bootstrap;
 import io.spillway.appliance.node.NodeFolders;
 import io.spillway.appliance.node.StartException;
+import io.spillway.cloud.api.network.Network;
+import io.spillway.cloud.api.network.Route;
 import io.spillway.cluster.ClusterConfiguration;
 import io.spillway.cluster.ClusterConfiguration.Storage;
 import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.account.UsageCounter;
+import io.spillway.cluster.api.encryption.KeyService;
 import io.spillway.cluster.api.name.Shell;
 import io.spillway.cluster.api.object.Authoriser;
 import io.spillway.cluster.api.view.ClusterView;
@@ -27,10 +34,13 @@ import io.spillway.cluster.chunk.VolumeOwner;
 import io.spillway.cluster.datadirectory.NodeIdentity;
 import io.spillway.cluster.directory.engine.GroupMember;
 import io.spillway.cluster.directory.sqlite.DamagedFileException;
+import io.spillway.cluster.encryption.EncryptionSettings;
 import io.spillway.cluster.store.AccountAuthoriser;
 import io.spillway.cluster.view.NodeView;
 import io.spillway.membership.ClusterMembership;
 import io.spillway.replication.failover.SiteAuthoriser;
+import io.spillway.tiering.keys.BuiltInKeyService;
+import io.spillway.tiering.keys.VaultKeyService;
 import jakarta.inject.Singleton;
 
 /** Assembles the object store and its cluster membership. */
@@ -68,12 +78,36 @@ final class ClusterFactory {
         try {
             membership.prepare(configuration.node().data().resolve(NodeFolders.DIRECTORY));
             ClusterNode cluster = shutdown.add("object store", ClusterNode.open(settings(membership.member()),
-                    new ClusterNode.Surroundings(authoriser, above.clientReads(), clock, random)));
+                    new ClusterNode.Surroundings(authoriser, above.clientReads(), clock, System::nanoTime, random,
+                            encryption(above))));
             membership.enter(cluster);
             return cluster;
         } catch (ChunkException.VolumeRefused | IOException | DamagedFileException e) {
             boolean damaged = e instanceof DamagedFileException || e.getCause() instanceof DamagedFileException;
             throw new StartException(e.getMessage() + (damaged ? remedy(membership) : ""), e);
+        }
+    }
+
+    private EncryptionSettings encryption(BackReferences above) throws StartException {
+        EncryptionConfiguration encryption = configuration.encryption();
+        Optional<EncryptionConfiguration.Vault> vault = encryption.vault();
+        return new EncryptionSettings(Optional.of(new BuiltInKeyService(above::accountKeys)),
+                vault.isPresent() ? Optional.of(vault(vault.get())) : Optional.empty(),
+                vault.flatMap(EncryptionConfiguration.Vault::key), encryption.always(), encryption.existing());
+    }
+
+    private KeyService vault(EncryptionConfiguration.Vault vault) throws StartException {
+        try {
+            SSLContext tls = SSLContext.getInstance("TLS");
+            tls.init(null,
+                    vault.authorities().isEmpty()
+                            ? null
+                            : new Network(Route.SDK_DEFAULT,
+                                    Network.certificates(Files.readString(vault.authorities().get()))).trustManagers(),
+                    null);
+            return shutdown.add("Vault client", new VaultKeyService(vault.address(), vault.tokenFile(), tls));
+        } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
+            throw new StartException("encryption.vault.ca must name a PEM file with certificates: " + e, e);
         }
     }
 

@@ -68,7 +68,8 @@ final class GatewayFactory {
         try {
             return S3Gateway.start(new S3GatewayConfiguration(address.host(), address.port(), s3.domain(), s3.region(),
                     s3.tls(), s3.presignedV2(),
-                    configuration.gatewayLimits(), s3.ownership()), store, keys, classes, site, observer, clock);
+                    configuration.gatewayLimits(), s3.ownership(), configuration.encryption().customerKeysOverHttp()),
+                    store, keys, classes, site, observer, clock);
         } catch (CertificateException e) {
             throw new StartException("s3.tls: " + e.getMessage(), e);
         } catch (IOException e) {

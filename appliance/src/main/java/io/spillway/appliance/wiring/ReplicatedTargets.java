@@ -40,6 +40,11 @@ public record ReplicatedTargets(TargetRecords records, AccountKeys accountKeys, 
     }
 
     @Override
+    public String sseKeys(Set<AccountName> accounts) {
+        return accountKeys.shareSse(accounts);
+    }
+
+    @Override
     public void takeKeys(String keys, Set<AccountName> shared) throws IOException {
         accountKeys.takeOver(keys, shared);
     }

@@ -45,6 +45,8 @@ import io.spillway.cluster.directory.engine.DirectoryEngine;
 import io.spillway.cluster.directory.engine.GroupMember;
 import io.spillway.cluster.directory.rebuild.RestoreLosses;
 import io.spillway.cluster.directory.rebuild.RestoredMark;
+import io.spillway.cluster.encryption.EncryptionSettings;
+import io.spillway.cluster.encryption.ObjectEncryption;
 import io.spillway.cluster.erasure.StripeBuffers;
 import io.spillway.cluster.link.NodeCall;
 import io.spillway.cluster.store.ArrivingChunks;
@@ -55,7 +57,9 @@ import io.spillway.cluster.store.OpenReads;
 import io.spillway.cluster.store.ReadNotes;
 import io.spillway.cluster.store.RecalledChunks;
 import io.spillway.cluster.store.StoreSettings;
+import io.spillway.cluster.store.VersionRewrites;
 import io.spillway.cluster.upkeep.Balancer;
+import io.spillway.cluster.upkeep.EncryptionJob;
 import io.spillway.cluster.upkeep.Job;
 import io.spillway.cluster.upkeep.LocalCollector;
 import io.spillway.cluster.upkeep.Marks;
@@ -103,6 +107,8 @@ public final class ClusterNode implements AutoCloseable {
     private final LocalCollector collector;
     private final Repair repair;
     private final Balancer balancer;
+    private final VersionRewrites rewrites;
+    private final EncryptionJob encryptionJob;
     private final Verification verification;
     private final ArrivingChunks arriving;
     private final RestoreLosses restoreLosses;
@@ -119,7 +125,12 @@ public final class ClusterNode implements AutoCloseable {
      * @param random unguessable, for many threads
      */
     public record Surroundings(Authoriser authoriser, RemoteChunks remote, Clock clock, LongSupplier ticks,
-            RandomGenerator random) {
+            RandomGenerator random, EncryptionSettings encryption) {
+        public Surroundings(Authoriser authoriser, RemoteChunks remote, Clock clock, LongSupplier ticks,
+                RandomGenerator random) {
+            this(authoriser, remote, clock, ticks, random, EncryptionSettings.NONE);
+        }
+
         public Surroundings(Authoriser authoriser, RemoteChunks remote, Clock clock, RandomGenerator random) {
             this(authoriser, remote, clock, System::nanoTime, random);
         }
@@ -197,21 +208,29 @@ public final class ClusterNode implements AutoCloseable {
         repair = new Repair(directory, conscience, storage.policies(), self, around.clock(), around.random());
         balancer = new Balancer(directory, conscience, storage.policies(), self, around.clock(), around.random());
         verification = new Verification(directory, conscience, repair, self, services.verifyEvery(), around.clock());
-        store = new ClusterObjectStore(local, new QuotaCheck(clients, directory, collector::stillRead),
-                notes);
-        readers = remote -> new ClusterObjectStore(local.reading(remote), around.authoriser(), notes);
+        var encryption = new ObjectEncryption(directory, around.encryption());
+        Authoriser quotas = new QuotaCheck(clients, directory, collector::stillRead);
+        store = new ClusterObjectStore(local, quotas, notes, encryption);
+        readers = remote -> new ClusterObjectStore(local.reading(remote), around.authoriser(), notes, encryption)
+                .storedBytes();
+        rewrites = new VersionRewrites(local, quotas, encryption);
+        encryptionJob = new EncryptionJob(directory, encryption, rewrites, self, around.clock());
         localChunks = new RecalledChunks(local);
         arriving = closing.opened(new ArrivingChunks(local));
         configuration.member().ifPresent(this::look);
         restoreLosses = new RestoreLosses(directory.texts(), configuration.directory());
         readRestoreLosses();
         sweeper = new VolumeSweeper(directory.texts());
-        List<PeriodicTask> tasks = maintenance(storage, notes);
+        List<PeriodicTask> tasks = new ArrayList<>(maintenance(storage, notes));
+        if (around.encryption().existing()) {
+            tasks.add(onLeader(EncryptionJob.NAME, COLLECT_EVERY, encryptionJob::runIfDue));
+        }
         closing.opened(() -> PeriodicTask.drain(tasks, STOP_TIMEOUT));
         tasks.forEach(PeriodicTask::start);
         closing.opened(sweeper);
         closing.opened(repair);
         closing.opened(balancer);
+        closing.opened(encryptionJob);
         closing.opened(verification);
     }
 
@@ -305,9 +324,13 @@ public final class ClusterNode implements AutoCloseable {
         return clients.isRecent();
     }
 
-    /** The store's reads for the node's own work, which goes another way to bytes in targets than clients do. */
+    /** Reads stored bytes for tiering and replication: an encrypted object yields its ciphertext. */
     public ObjectReader reader(RemoteChunks remote) {
         return readers.apply(remote);
+    }
+
+    public VersionRewrites rewrites() {
+        return rewrites;
     }
 
     /** Where recalled bytes go. */
@@ -336,6 +359,7 @@ public final class ClusterNode implements AutoCloseable {
         jobs.put(Repair.NAME, repair.progress());
         jobs.put(Verification.NAME, verification.progress());
         jobs.put(Balancer.NAME, balancer.progress());
+        jobs.put(EncryptionJob.NAME, encryptionJob.progress());
         return jobs;
     }
 

@@ -13,12 +13,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.encryption.Envelope;
+import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
@@ -278,8 +281,7 @@ public final class DivergentWrites {
 
     private Message.LeftPiece piece(DivergentVersion left, long from) throws IOException {
         Message.ReadLeft wanted = new Message.ReadLeft(left.container().ref(), left.bucket(), left.key(),
-                left.version(),
-                from);
+                left.version(), from, Optional.of(directory.levels().current().number()));
         if ((left.here() ? answer(wanted) : ask(wanted)) instanceof Message.LeftPiece found) {
             return found;
         }
@@ -349,6 +351,11 @@ public final class DivergentWrites {
         WriteCondition condition = latest ? asItIs(left) : WriteCondition.IF_ABSENT;
         Coming bytes = new Coming(left);
         ObjectHead head = bytes.head;
+        if (Envelope.isIn(head.attributes())) {
+            members.node().rewrites().putCiphertext(as(left.container().account()), left.bucket(),
+                    head.with(key, head.attributes()), condition, bytes);
+            return;
+        }
         ObjectStat _ = members.node().store().put(as(left.container().account()),
                 new PutRequest(left.bucket(), key, head.attributes(), head.tags(),
                         head.checksums().stream().map(Checksum::algorithm).collect(Collectors.toSet()),
@@ -380,6 +387,9 @@ public final class DivergentWrites {
         Coming(DivergentVersion left) throws IOException {
             this.left = left;
             Message.LeftPiece first = next();
+            if (first.keys().isPresent()) {
+                members.targets().takeKeys(first.keys().get(), Set.of());
+            }
             this.head = first.head();
             this.piece = ByteBuffer.wrap(first.bytes());
         }
@@ -411,6 +421,10 @@ public final class DivergentWrites {
         /** What its client gave or got for it. */
         @Override
         public Map<ChecksumAlgorithm, byte[]> expected() {
+            if (Envelope.isIn(head.attributes())) {
+                // The checksums are those of the plaintext.
+                return Map.of();
+            }
             Map<ChecksumAlgorithm, byte[]> expected = new EnumMap<>(ChecksumAlgorithm.class);
             head.checksums().stream().filter(checksum -> checksum.kind() == Checksum.Kind.FULL_OBJECT)
                     .forEach(checksum -> expected.put(checksum.algorithm(), checksum.bytes()));
@@ -436,6 +450,10 @@ public final class DivergentWrites {
         try {
             ObjectVersion version = directory.kept(ask.container(), ask.key(), ask.version())
                     .filter(_ -> isLeft(ask)).orElseThrow(() -> new IOException("it is gone"));
+            boolean encrypted = Envelope.isIn(version.head().attributes());
+            if (encrypted && ask.level().orElse(0) < FormatLevel.V24.number()) {
+                throw new IOException("it is encrypted; upgrade the primary, then run there: spillway upgrade finish");
+            }
             long length = Math.min(PIECE_BYTES, version.head().size() - ask.from());
             byte[] bytes = new byte[(int) length];
             if (length > 0) {
@@ -446,7 +464,9 @@ public final class DivergentWrites {
                     ObjectUploader.fill(content, ByteBuffer.wrap(bytes));
                 }
             }
-            return new Message.LeftPiece(version.head(), version.modified(), bytes);
+            return new Message.LeftPiece(version.head(), version.modified(), bytes,
+                    directory.findContainer(ask.container()).filter(_ -> encrypted && ask.from() == 0)
+                            .map(container -> members.targets().sseKeys(Set.of(container.account()))));
         } catch (ObjectStoreException e) {
             throw new IOException(e.getMessage(), e);
         }

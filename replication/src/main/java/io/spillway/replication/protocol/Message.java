@@ -245,12 +245,12 @@ public sealed interface Message {
     record SettleChanges(ContainerRef container, List<Long> ids, DivergentChange.Scope scope) implements Said {}
 
     /** Asks for a piece of what was left behind, from a byte on. */
-    record ReadLeft(ContainerRef container, ContainerName bucket, ObjectKey key, VersionId version, long from)
-            implements
-                Said {}
+    record ReadLeft(ContainerRef container, ContainerName bucket, ObjectKey key, VersionId version, long from,
+            Optional<Integer> level) implements Said {}
 
+    /** @param keys for server-side encryption, with the first piece of an encrypted version */
     @SuppressWarnings("ArrayRecordComponent") // sent once, never compared
-    record LeftPiece(ObjectHead head, Instant modified, byte[] bytes) implements Answered {}
+    record LeftPiece(ObjectHead head, Instant modified, byte[] bytes, Optional<String> keys) implements Answered {}
 
     /** A person does not want these any more, or the writing site has {@code taken} them. */
     record DropLeft(ContainerRef container, List<VersionId> versions, boolean taken) implements Said {}

@@ -38,6 +38,11 @@ public interface LocalTargets {
         }
 
         @Override
+        public String sseKeys(Set<AccountName> accounts) {
+            return "";
+        }
+
+        @Override
         public void takeKeys(String keys, Set<AccountName> shared) {
             // Nothing is encrypted with them here.
         }
@@ -60,6 +65,9 @@ public interface LocalTargets {
      * equal as long as nothing changes.
      */
     String keys(Set<AccountName> accounts) throws IOException;
+
+    /** The accounts' keys for server-side encryption, in the form of {@link #keys}. The other site needs them even without a target. */
+    String sseKeys(Set<AccountName> accounts);
 
     /**
      * Has the other site's {@link #keys} besides its own.

@@ -40,6 +40,8 @@ public final class ChangeSender {
     private static final String LOWEST = "\u0001";
     /** Of one object: each time, it was overwritten meanwhile. */
     private static final int TRIES = 5;
+    /** The sizes and nonces of more parts may not fit a log entry beside a full section. */
+    private static final int MANY_PARTS = 1_000;
     /** Slots that are compared at a time; they fit a few sections if they differ. */
     private static final int COMPARED = 1_000;
     /** Until both are seen at the same position, while clients write. */
@@ -95,6 +97,9 @@ public final class ChangeSender {
 
         /** Tells the other site what bytes in targets are encrypted with. */
         void tellKeys() throws IOException;
+
+        /** Returns when the other site has stored the keys for server-side encryption. */
+        void sendSseKeys() throws IOException;
     }
 
     /** The format level of the other site, as it said last. */
@@ -159,6 +164,9 @@ public final class ChangeSender {
         while (next.isPresent()) {
             Section section = next.get();
             requireLevel(section);
+            if (section.encrypted().findAny().isPresent()) {
+                shared.sendSseKeys();
+            }
             boolean inOrder = strict.test(container);
             boolean mayLackKeys = !toldKeys;
             // Whether the next turn can go on from here. It does not know what could not be sent in this one.
@@ -426,8 +434,12 @@ public final class ChangeSender {
 
     private Optional<Section> next(ContainerRef container, Progress now, List<LateSlot> wanted,
             Map<VersionId, String> unsendable) throws ObjectStoreException {
-        return directory.stream().next(container,
-                new Ask(FOLLOWER, now.there(), wanted, unsendable, shared.both().orElse(Map.of()), now.most()));
+        Map<String, String> readable = shared.both().orElse(Map.of());
+        Optional<Section> full = stream().next(container,
+                new Ask(FOLLOWER, now.there(), wanted, unsendable, readable, now.most()));
+        return full.stream().flatMap(Section::encrypted).anyMatch(head -> head.partSizes().size() > MANY_PARTS)
+                ? stream().next(container, new Ask(FOLLOWER, now.there(), wanted, unsendable, readable, now.most() / 8))
+                : full;
     }
 
     private boolean anyArrived(Progress now) {
@@ -443,7 +455,7 @@ public final class ChangeSender {
         int needed = section.minimumLevel().number();
         if (levelThere < needed) {
             throw new IOException(
-                    "the bucket has settings of format level " + needed + ", and the other site has level "
+                    "the bucket has objects or settings of format level " + needed + ", and the other site has level "
                             + levelThere + "; upgrade that site, then run there: spillway upgrade finish");
         }
     }

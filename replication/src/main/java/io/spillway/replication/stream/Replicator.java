@@ -114,6 +114,7 @@ public final class Replicator implements AutoCloseable {
 
     public void levelThere(int level) {
         sender.levelThere(level);
+        targets.levelThere(level);
     }
 
     /** Has all that has changed sent, and answers up to which time nothing is missing there but what is late. */

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
+import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.replication.protocol.Link;
 import io.spillway.replication.protocol.Message;
@@ -23,6 +24,8 @@ final class SharedTargetSync implements ChangeSender.SharedTargets {
     private volatile @Nullable Map<String, String> readable;
     private volatile Set<AccountName> accounts = Set.of();
     private volatile Optional<String> keys = Optional.empty();
+    private volatile boolean takesSseKeys;
+    private volatile String sentSseKeys = "";
 
     SharedTargetSync(LocalTargets own, Link link) {
         this.own = own;
@@ -35,15 +38,31 @@ final class SharedTargetSync implements ChangeSender.SharedTargets {
         keys = currentKeys();
     }
 
-    /** The keys that the other site needs when it has buckets of these accounts; empty if it reads no target of this one. */
+    /** The keys that the other site needs when it has buckets of these accounts. */
     Optional<String> keysOf(Set<AccountName> owners) throws IOException {
         accounts = Set.copyOf(owners);
+        sentSseKeys = "";
         keys = currentKeys();
         return keys;
     }
 
     private Optional<String> currentKeys() throws IOException {
-        return both().filter(both -> !both.isEmpty()).isPresent() ? Optional.of(own.keys(accounts)) : Optional.empty();
+        String ofTargets = both().filter(both -> !both.isEmpty()).isPresent() ? own.keys(accounts) : "";
+        String all = ofTargets + "\n" + (takesSseKeys ? own.sseKeys(accounts) : "");
+        return Optional.of(all.strip()).filter(text -> !text.isEmpty());
+    }
+
+    void levelThere(int level) {
+        takesSseKeys = level >= FormatLevel.V24.number();
+    }
+
+    @Override
+    public void sendSseKeys() throws IOException {
+        String current = own.sseKeys(accounts);
+        if (!current.equals(sentSseKeys)) {
+            send(current);
+            sentSseKeys = current;
+        }
     }
 
     /** Tells the keys of now from others, without a call. */
@@ -53,7 +72,11 @@ final class SharedTargetSync implements ChangeSender.SharedTargets {
 
     @Override
     public void tellKeys() throws IOException {
-        if (link.say(new Message.TargetKeys(own.keys(accounts))) instanceof Message.Failed(String reason)) {
+        send(own.keys(accounts));
+    }
+
+    private void send(String shared) throws IOException {
+        if (link.say(new Message.TargetKeys(shared)) instanceof Message.Failed(String reason)) {
             throw new IOException(reason);
         }
     }

@@ -116,9 +116,10 @@ final class Mover {
         if (container.isEmpty()) {
             throw drop(state, "the version is gone");
         }
-        Target.Layout possible = layout == Target.Layout.NATIVE && context.packer().hidesCurrent(intent, target)
-                ? Target.Layout.PACKS
-                : layout;
+        Target.Layout possible = layout == Target.Layout.NATIVE && (context.packer().hidesCurrent(intent, target)
+                || context.packer().isEncrypted(intent, container.get()))
+                        ? Target.Layout.PACKS
+                        : layout;
         return context.attempts().next(intent, container.get(), target, possible, number);
     }
 

@@ -12,9 +12,11 @@ import java.util.Optional;
 import io.spillway.cloud.api.CloudKey;
 import io.spillway.cloud.api.CloudLabel;
 import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.encryption.Envelope;
 import io.spillway.cluster.api.location.Location;
 import io.spillway.cluster.api.location.Location.RemoteCopy;
 import io.spillway.cluster.api.name.ClusterId;
+import io.spillway.cluster.api.object.ObjectContent;
 import io.spillway.cluster.api.object.ObjectReader;
 import io.spillway.cluster.api.object.ObjectRef;
 import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
@@ -118,6 +120,19 @@ public final class Packer {
                 .filter(current -> !current.generation().equals(intent.generation()))
                 .filter(current -> current.intended() || current.target().filter(target.name()::equals).isPresent())
                 .isPresent();
+    }
+
+    /** Whether the stored bytes are ciphertext, which other programs would take for the object if it had its own name. */
+    boolean isEncrypted(Intent intent, Candidates.ContainerEntry container) throws ObjectStoreException {
+        ObjectRef exact = ObjectRef.current(container.name(), intent.generation().key())
+                .at(intent.generation().version());
+        // Unlike stat, this also finds an expired version.
+        try (ObjectContent content = objects.get(context(intent.id().value()), exact)) {
+            return Envelope.isIn(content.stat().attributes());
+        } catch (ObjectStoreException.NoSuchVersion _) {
+            // The move finds that out itself, and drops its intent.
+            return false;
+        }
     }
 
     /** The object version that is read from an entry of a pack; empty if none is any more. */

@@ -12,6 +12,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
+import javax.crypto.spec.SecretKeySpec;
 
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cloud.api.CloudKey;
@@ -30,6 +31,7 @@ import io.spillway.cluster.api.location.Location;
 import io.spillway.cluster.api.name.HexId;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.Containers.Versioning;
+import io.spillway.cluster.api.object.Encryption;
 import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.object.ObjectWriter.PutRequest;
@@ -563,5 +565,15 @@ class NativeLayoutTest extends EngineScenario {
         node.close();
         setup = next;
         node = TestNode.open(folder, setup);
+    }
+
+    @Test
+    void ciphertextNeverStandsUnderTheNameOfItsObject() throws Exception {
+        node.put("k", new byte[300_000]);
+        node.put("secret", new byte[300_000], new Encryption.Request(Optional.of(Encryption.CUSTOMER),
+                Optional.of(new SecretKeySpec(new byte[32], "AES")), Optional.empty()));
+        release();
+        assertThat(node.stat("secret").storageClass()).isNotEqualTo("STANDARD");
+        assertThat(natives()).containsExactly(K.value());
     }
 }

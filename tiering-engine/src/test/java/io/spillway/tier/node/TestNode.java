@@ -35,6 +35,7 @@ import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VolumeId;
+import io.spillway.cluster.api.object.Encryption;
 import io.spillway.cluster.api.object.KeyRights;
 import io.spillway.cluster.api.object.ObjectContent;
 import io.spillway.cluster.api.object.ObjectReader.ListRequest;
@@ -55,6 +56,7 @@ import io.spillway.cluster.chunk.DirectoryChunkVolume;
 import io.spillway.cluster.chunk.VolumeOwner;
 import io.spillway.cluster.chunk.VolumeOwner.VolumeIdentity;
 import io.spillway.cluster.placement.StoragePolicies;
+import io.spillway.cluster.store.ClusterObjectStore;
 import io.spillway.policy.Policy.PolicyVersion;
 import io.spillway.policy.bill.MovePrice;
 import io.spillway.policy.bill.RemoteLayout;
@@ -267,7 +269,7 @@ public final class TestNode implements AutoCloseable {
                 Compression.off());
         var directory = cluster.directory();
         var ports = new TieringPorts(TestPorts.directory(cluster, damaged, large, reads),
-                new TieringPorts.Store(cluster.store(), cluster.localChunks(),
+                new TieringPorts.Store(((ClusterObjectStore) cluster.store()).storedBytes(), cluster.localChunks(),
                         new LocalPool(() -> room, Duration.ofHours(1)), () -> clients),
                 new All(List.of(target, other, Target.pair(target, other, pair), third,
                         Target.pair(other, third, otherPair)), emptied, alone),
@@ -452,8 +454,15 @@ public final class TestNode implements AutoCloseable {
     }
 
     public ObjectStat put(String key, byte[] bytes) throws ObjectStoreException, IOException {
-        return cluster.store().put(context(), new PutRequest(BUCKET, new ObjectKey(key), ObjectAttributes.NONE,
-                Set.of(), Optional.empty(), WriteCondition.ALWAYS), new BytesSource(bytes));
+        return put(key, bytes, Encryption.Request.NONE);
+    }
+
+    public ObjectStat put(String key, byte[] bytes, Encryption.Request encryption)
+            throws ObjectStoreException, IOException {
+        return cluster.store().put(context().with(encryption),
+                new PutRequest(BUCKET, new ObjectKey(key), ObjectAttributes.NONE,
+                        Set.of(), Optional.empty(), WriteCondition.ALWAYS),
+                new BytesSource(bytes));
     }
 
     public void delete(String key) throws ObjectStoreException {

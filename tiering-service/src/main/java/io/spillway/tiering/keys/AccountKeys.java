@@ -44,6 +44,8 @@ public final class AccountKeys {
     /** Whose the key is that encrypts what belongs to no account. An account's name has no space. */
     static final String NAMESPACE = "the namespace";
     private static final String RECOVERY = "recovery";
+    /** Follows the account in the owner of a key for server-side encryption. Other keys encrypt what goes to targets. */
+    private static final String SSE = "/sse";
 
     private final Path data;
     private final Path folder;
@@ -70,7 +72,15 @@ public final class AccountKeys {
      *
      * @param recovery whom it is wrapped for
      */
-    record Kept(String owner, EncryptionKey key, PublicHalf recovery, String wrapped) {}
+    record Kept(String owner, EncryptionKey key, PublicHalf recovery, String wrapped) {
+        boolean isSse() {
+            return owner.endsWith(SSE);
+        }
+
+        String account() {
+            return isSse() ? owner.substring(0, owner.length() - SSE.length()) : owner;
+        }
+    }
 
     /**
      * The pair whose private half people keep.
@@ -187,6 +197,55 @@ public final class AccountKeys {
         return recovery;
     }
 
+    /** Whether objects are encrypted and only the master key opens the copies of their keys in targets. */
+    public boolean dependsOnMasterKey() {
+        return recovery.isEmpty() && !keys.isEmpty() && keys.values().stream().allMatch(Kept::isSse);
+    }
+
+    /** The pair that copies in targets are wrapped for; empty if there is nothing to copy, or the recovery file is lost. */
+    Optional<Recovery> wrapping() {
+        return dependsOnMasterKey() || keys.isEmpty() && !destroyed.isEmpty()
+                ? Optional.of(recoveryOrDerived())
+                : recovery;
+    }
+
+    /** The derived pair is never stored or confirmed, so it cannot displace a real recovery key or its copies. */
+    private Recovery recoveryOrDerived() {
+        return recovery.orElseGet(() -> {
+            RecoveryKey derived = RecoveryKey.derivedFrom(master).getFirst();
+            return new Recovery(derived.publicHalf(), new Secret(HexFormat.of().formatHex(derived.signing())),
+                    Instant.EPOCH, Optional.empty());
+        });
+    }
+
+    /** The account's keys for server-side encryption. Nodes and sites that begin at the same time each create one. */
+    synchronized List<Kept> sseKeys(AccountName account) throws IOException {
+        List<Kept> found = new ArrayList<>();
+        for (Kept kept : List.copyOf(keys.values())) {
+            if (kept.isSse() && kept.account().equals(account.value())) {
+                found.add(wrapped(kept));
+            }
+        }
+        return found;
+    }
+
+    /** Returns a key for server-side encryption that a majority of the nodes has, creating it if needed. */
+    EncryptionKey replicatedSseKey(AccountName account) throws IOException {
+        String owner = account.value() + SSE;
+        Kept key;
+        synchronized (this) {
+            key = keys.values().stream().filter(kept -> kept.owner().equals(owner)).findAny().orElse(null);
+            if (key == null) {
+                key = wrap(owner, EncryptionKey.create(random), recoveryOrDerived().publicHalf());
+                store(key);
+                keys.put(key.key().id(), key);
+            }
+        }
+        // Outside the lock: two nodes that send each other a key would wait for each other's readAgain.
+        spread.run();
+        return key.key();
+    }
+
     /** Makes the pair, the first time; its private half is in the answer and nowhere else. */
     public synchronized Optional<RecoveryKey> begin() throws IOException {
         return recovery.isPresent() ? Optional.empty() : Optional.of(renew());
@@ -239,7 +298,7 @@ public final class AccountKeys {
                 .min(Comparator.comparing(kept -> kept.key().id()));
         return known.isPresent()
                 ? wrapped(known.get())
-                : keep(owner, EncryptionKey.create(random), publicHalf());
+                : keep(owner, EncryptionKey.create(random), publicHalf(owner));
     }
 
     /** Every key, wrapped for the recovery key of now. */
@@ -265,22 +324,29 @@ public final class AccountKeys {
     }
 
     private Kept wrapped(Kept kept) throws IOException {
-        PublicHalf current = publicHalf();
+        PublicHalf current = publicHalf(kept.owner());
         return kept.recovery().equals(current) ? kept : keep(kept.owner(), kept.key(), current);
     }
 
-    private PublicHalf publicHalf() throws IOException {
+    private PublicHalf publicHalf(String owner) throws IOException {
+        if (owner.endsWith(SSE)) {
+            return recoveryOrDerived().publicHalf();
+        }
         return recovery.orElseThrow(() -> new IOException(
                 "this node has no recovery key, so nothing is encrypted; put the folder " + folder
                         + " back if it was lost, or else make one: spillway recovery renew"))
                 .publicHalf();
     }
 
-    private Kept keep(String owner, EncryptionKey key, PublicHalf current) throws IOException {
+    private Kept wrap(String owner, EncryptionKey key, PublicHalf current) {
         String secret = HexFormat.of().formatHex(key.secret());
         String wrapped = HexFormat.of().formatHex(
                 current.wrap((owner + "\n" + secret).getBytes(StandardCharsets.US_ASCII), key.id(), random));
-        Kept kept = new Kept(owner, key, current, wrapped);
+        return new Kept(owner, key, current, wrapped);
+    }
+
+    private Kept keep(String owner, EncryptionKey key, PublicHalf current) throws IOException {
+        Kept kept = wrap(owner, key, current);
         store(kept);
         spread.run();
         keys.put(key.id(), kept);
@@ -316,7 +382,7 @@ public final class AccountKeys {
     public synchronized boolean destroy(AccountName account) throws IOException {
         boolean any = false;
         for (Kept kept : List.copyOf(keys.values())) {
-            if (kept.owner().equals(account.value())) {
+            if (kept.account().equals(account.value())) {
                 destroy(kept.key().id());
                 any = true;
             }
@@ -353,6 +419,16 @@ public final class AccountKeys {
         recovery.ifPresent(
                 pair -> lines.add(String.join(" ", RECOVERY, pair.publicHalf().hex(), pair.signing().reveal(),
                         pair.made().toString(), pair.confirmed().map(Instant::toString).orElse("-"))));
+        return share(lines, owners);
+    }
+
+    /** Exports the keys for server-side encryption as {@link #share(Set)} does those for targets. */
+    public String shareSse(Set<AccountName> accounts) {
+        return share(new ArrayList<>(),
+                accounts.stream().map(account -> account.value() + SSE).collect(Collectors.toSet()));
+    }
+
+    private String share(List<String> lines, Set<String> owners) {
         keys.values().stream().filter(kept -> owners.contains(kept.owner()))
                 .map(kept -> String.join(" ", "key", kept.key().id(), HexFormat.of().formatHex(kept.key().secret()),
                         kept.owner()))
@@ -373,7 +449,7 @@ public final class AccountKeys {
             String[] words = line.split(" ", -1);
             if (words[0].equals("destroyed")) {
                 Kept known = keys.get(words[1]);
-                if (known == null || owners.contains(known.owner())) {
+                if (known == null || owners.contains(known.account())) {
                     destroy(words[1]);
                 }
             } else if (words[0].equals(RECOVERY) && recovery.map(pair -> pair.publicHalf().hex().equals(words[1])
@@ -381,7 +457,8 @@ public final class AccountKeys {
                 keep(new Recovery(new PublicHalf(words[1]), new Secret(words[2]), Instant.parse(words[3]),
                         words[4].equals("-") ? Optional.empty() : Optional.of(Instant.parse(words[4]))));
             } else if (words[0].equals("key") && !keys.containsKey(words[1]) && !destroyed.contains(words[1])) {
-                Kept _ = keep(words[3], new EncryptionKey(words[1], HexFormat.of().parseHex(words[2])), publicHalf());
+                Kept _ = keep(words[3], new EncryptionKey(words[1], HexFormat.of().parseHex(words[2])),
+                        publicHalf(words[3]));
             }
         }
     }
@@ -390,7 +467,10 @@ public final class AccountKeys {
     public synchronized void take(RecoveredKeys recovered) throws IOException {
         if (recovered.key().isPresent()) {
             PublicHalf current = recovered.key().get().publicHalf();
-            keep(recovered.key().get(), Optional.of(clock.instant()));
+            makeFolder();
+            if (RecoveryKey.derivedFrom(master).stream().noneMatch(derived -> derived.publicHalf().equals(current))) {
+                keep(recovered.key().get(), Optional.of(clock.instant()));
+            }
             for (String id : recovered.destroyed()) {
                 PrivateFile.write(folder.resolve(id + SecretFiles.TOMBSTONE_SUFFIX), "");
                 destroyed.add(id);

@@ -65,8 +65,9 @@ public record RecoveredKeys(Optional<RecoveryKey> key, Map<EncryptionKey, String
         }
         if (given.isEmpty() && !copies.isEmpty() && missing == Missing.REFUSED) {
             throw new CredentialsException(
-                    "the lost node has encrypted objects in other targets; name a file with the recovery key:"
-                            + " --recovery-key FILE. If it is lost, give those objects up: --without-recovery-key");
+                    "the lost node has encrypted objects in other targets, or with server-side encryption; name a file with the recovery key:"
+                            + " --recovery-key FILE. If the node never had one, name its master.key: --master-key FILE."
+                            + " If it is lost, give those objects up: --without-recovery-key");
         }
         if (given.isPresent() && !copies.isEmpty() && copies.stream().noneMatch(copy -> copy.target().equals(name))) {
             throw new CredentialsException(

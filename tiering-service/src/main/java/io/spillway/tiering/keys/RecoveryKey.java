@@ -1,8 +1,10 @@
 package io.spillway.tiering.keys;
 
+import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.MessageDigest;
@@ -14,6 +16,7 @@ import java.security.spec.XECPrivateKeySpec;
 import java.security.spec.XECPublicKeySpec;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Locale;
 import javax.crypto.Cipher;
 import javax.crypto.KDF;
@@ -21,6 +24,8 @@ import javax.crypto.KeyAgreement;
 import javax.crypto.SecretKey;
 import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.HKDFParameterSpec;
+
+import io.spillway.cluster.account.MasterKey;
 
 /**
  * The private half of a pair, which people keep and the appliance does not. Keys are wrapped with the public half: X25519
@@ -32,12 +37,23 @@ public final class RecoveryKey {
     private static final int CHECK_BYTES = 3;
     private static final String LETTERS = "ABCDEFGHIJKLMNOPQRSTUVWXYZ234567";
     private static final int GROUP = 4;
+    private static final String OF_MASTER_KEY = "spillway recovery of master key 1";
     private static final BigInteger BASE_POINT = BigInteger.valueOf(9);
 
     private final byte[] secret;
 
     private RecoveryKey(byte[] secret) {
         this.secret = secret;
+    }
+
+    /** The keys that stand in until the operator has a recovery key; the current one first. */
+    static List<RecoveryKey> derivedFrom(MasterKey master) {
+        return master.derive(OF_MASTER_KEY).stream().map(RecoveryKey::new).toList();
+    }
+
+    /** The stand-ins of a copy of master.key. */
+    public static List<RecoveryKey> derivedFrom(Path masterKey) throws IOException {
+        return MasterKey.derive(masterKey, OF_MASTER_KEY).stream().map(RecoveryKey::new).toList();
     }
 
     static RecoveryKey create(SecureRandom random) {

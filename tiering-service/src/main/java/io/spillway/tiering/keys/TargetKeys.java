@@ -73,6 +73,7 @@ public final class TargetKeys implements EncryptionKeys {
 
     @Override
     public Optional<EncryptionKey> of(AccountName account) throws CloudException, IOException {
+        bringSseKeys(account);
         return of(account.value());
     }
 
@@ -81,7 +82,7 @@ public final class TargetKeys implements EncryptionKeys {
     public Optional<EncryptionKey> ofNamespace() throws CloudException, IOException {
         if (System.nanoTime() - nextLook >= 0) {
             bringAll();
-        } else if (keys.recovery().isPresent()) {
+        } else if (keys.wrapping().isPresent()) {
             for (AccountKeys.Kept kept : keys.all()) {
                 bringOnce(kept);
             }
@@ -100,21 +101,29 @@ public final class TargetKeys implements EncryptionKeys {
 
     @Override
     public void hold(AccountName account) throws CloudException, IOException {
+        bringSseKeys(account);
         bringOnce(keys.of(account.value()));
+    }
+
+    /** A plain target needs them too, before it receives objects or backups that depend on them. */
+    private void bringSseKeys(AccountName account) throws CloudException, IOException {
+        for (AccountKeys.Kept kept : keys.sseKeys(account)) {
+            bringOnce(kept);
+        }
     }
 
     @Override
     public List<ExactRef> copiesFor(AccountName account) throws CloudException {
         List<AccountKeys.Kept> all;
         try {
-            all = keys.recovery().isPresent() ? keys.all() : List.of();
+            all = keys.wrapping().isPresent() ? keys.all() : List.of();
         } catch (IOException e) {
             throw new CloudException.Refused("looking for the encryption keys of " + account,
                     String.valueOf(e.getMessage()), e);
         }
         List<ExactRef> needed = new ArrayList<>();
         for (AccountKeys.Kept kept : all) {
-            if (kept.owner().equals(account.value()) || kept.owner().equals(AccountKeys.NAMESPACE)) {
+            if (kept.account().equals(account.value()) || kept.owner().equals(AccountKeys.NAMESPACE)) {
                 needed.addAll(copies(WrappedKey.folder(cluster, kept.key().id())));
             }
         }
@@ -144,7 +153,7 @@ public final class TargetKeys implements EncryptionKeys {
      * new one is confirmed.
      */
     public void bringAll() throws CloudException, IOException {
-        Optional<AccountKeys.Recovery> recovery = keys.recovery();
+        Optional<AccountKeys.Recovery> recovery = keys.wrapping();
         if (recovery.isEmpty()) {
             return;
         }
@@ -172,7 +181,7 @@ public final class TargetKeys implements EncryptionKeys {
     }
 
     private void bring(AccountKeys.Kept kept) throws CloudException, IOException {
-        AccountKeys.Recovery recovery = keys.recovery()
+        AccountKeys.Recovery recovery = keys.wrapping()
                 .filter(now -> now.publicHalf().equals(kept.recovery()))
                 .orElseThrow(() -> new IOException("the recovery key was renewed meanwhile; this is tried again"));
         WrappedKey copy = new WrappedKey(kept.key().id(), kept.recovery(), target, encryption, kept.wrapped());
@@ -213,7 +222,7 @@ public final class TargetKeys implements EncryptionKeys {
     public void remove(String id) throws CloudException, IOException {
         ownership.prove();
         removeCopies(id);
-        Optional<AccountKeys.Recovery> recovery = keys.recovery();
+        Optional<AccountKeys.Recovery> recovery = keys.wrapping();
         if (recovery.isPresent()) {
             tellDestroyed(id, recovery.get());
         }
@@ -224,7 +233,7 @@ public final class TargetKeys implements EncryptionKeys {
      * that is not here stay: they may be all that is left of it.
      */
     public void withdraw() throws CloudException {
-        if (keys.recovery().isEmpty()) {
+        if (keys.wrapping().isEmpty()) {
             return;
         }
         Set<String> ids = copies(WrappedKey.folder(cluster)).stream().map(copy -> WrappedKey.id(copy.key()))

@@ -16,15 +16,17 @@ import io.spillway.gateway.s3.http.GatewayLimits;
  * @param tls the files of its certificate; without them it speaks plain HTTP
  * @param presignedV2 whether addresses that were presigned by Signature Version 2 are accepted
  * @param ownership of new buckets that ask for none
+ * @param customerKeysOverHttp whether SSE-C is accepted without TLS
  */
 public record S3GatewayConfiguration(String host, int port, Optional<String> domain, String region,
-        Optional<Tls> tls, boolean presignedV2, GatewayLimits limits, BucketAccess.Ownership ownership) {
+        Optional<Tls> tls, boolean presignedV2, GatewayLimits limits, BucketAccess.Ownership ownership,
+        boolean customerKeysOverHttp) {
     /** PEM files; see {@code CertificateFiles}. */
     public record Tls(Path certificate, Path key) {}
 
     public static final S3GatewayConfiguration DEFAULT = new S3GatewayConfiguration("127.0.0.1", 9320,
             Optional.empty(), "us-east-1", Optional.empty(), true, GatewayLimits.DEFAULT,
-            BucketAccess.Ownership.BucketOwnerEnforced);
+            BucketAccess.Ownership.BucketOwnerEnforced, false);
 
     public S3GatewayConfiguration {
         if (host.isEmpty()) {
@@ -44,23 +46,27 @@ public record S3GatewayConfiguration(String host, int port, Optional<String> dom
     }
 
     public S3GatewayConfiguration withPort(int other) {
-        return new S3GatewayConfiguration(host, other, domain, region, tls, presignedV2, limits, ownership);
+        return new S3GatewayConfiguration(host, other, domain, region, tls, presignedV2, limits, ownership,
+                customerKeysOverHttp);
     }
 
     public S3GatewayConfiguration withDomain(String name) {
-        return new S3GatewayConfiguration(host, port, Optional.of(name), region, tls, presignedV2, limits, ownership);
+        return new S3GatewayConfiguration(host, port, Optional.of(name), region, tls, presignedV2, limits, ownership,
+                customerKeysOverHttp);
     }
 
     public S3GatewayConfiguration withLimits(GatewayLimits other) {
-        return new S3GatewayConfiguration(host, port, domain, region, tls, presignedV2, other, ownership);
+        return new S3GatewayConfiguration(host, port, domain, region, tls, presignedV2, other, ownership,
+                customerKeysOverHttp);
     }
 
     public S3GatewayConfiguration withTls(Path certificate, Path key) {
         return new S3GatewayConfiguration(host, port, domain, region, Optional.of(new Tls(certificate, key)),
-                presignedV2, limits, ownership);
+                presignedV2, limits, ownership, customerKeysOverHttp);
     }
 
     public S3GatewayConfiguration withoutPresignedV2() {
-        return new S3GatewayConfiguration(host, port, domain, region, tls, false, limits, ownership);
+        return new S3GatewayConfiguration(host, port, domain, region, tls, false, limits, ownership,
+                customerKeysOverHttp);
     }
 }

@@ -20,6 +20,8 @@ import io.spillway.gateway.s3.body.HeapBudget;
 import io.spillway.gateway.s3.bucket.Buckets;
 import io.spillway.gateway.s3.checksum.ExpectedChecksums;
 import io.spillway.gateway.s3.checksum.SmallChecksums;
+import io.spillway.gateway.s3.encryption.DefaultEncryption;
+import io.spillway.gateway.s3.encryption.EncryptionHeaders;
 import io.spillway.gateway.s3.error.S3Exception;
 import io.spillway.gateway.s3.http.GatewayServer;
 import io.spillway.gateway.s3.http.SiteDoor;
@@ -68,6 +70,7 @@ final class S3Service implements GatewayServer.Operations {
     private final RestoreObject restores;
     private final DeleteObjects deletes;
     private final Tagging tagging;
+    private final DefaultEncryption encryption;
     private final ObjectLocks locks;
     private final Notifications notifications;
     private final BucketLifecycle lifecycles;
@@ -94,6 +97,7 @@ final class S3Service implements GatewayServer.Operations {
         this.restores = new RestoreObject(store);
         this.deletes = new DeleteObjects(store);
         this.tagging = new Tagging(store);
+        this.encryption = new DefaultEncryption(store);
         this.locks = new ObjectLocks(store);
         this.notifications = new Notifications(store);
         this.lifecycles = new BucketLifecycle(store, classes);
@@ -128,6 +132,9 @@ final class S3Service implements GatewayServer.Operations {
     public S3Response answer(S3Call call) throws S3Exception, ObjectStoreException, IOException {
         call.operation().requireUnderstood(call.request().head());
         EarlyChecks.require(call, store);
+        if (configuration.tls().isEmpty() && !configuration.customerKeysOverHttp()) {
+            EncryptionHeaders.refuseCustomerKeys(call.headers());
+        }
         if (!call.operation().readsBody()) {
             SmallChecksums.verify(new byte[0], ExpectedChecksums.of(call.headers()).values());
         }
@@ -162,6 +169,9 @@ final class S3Service implements GatewayServer.Operations {
             case DELETE_OBJECTS -> deletes.handle(call);
             case GET_BUCKET_NOTIFICATION_CONFIGURATION -> notifications.get(call);
             case PUT_BUCKET_NOTIFICATION_CONFIGURATION -> notifications.put(call);
+            case GET_BUCKET_ENCRYPTION -> encryption.get(call);
+            case PUT_BUCKET_ENCRYPTION -> encryption.put(call);
+            case DELETE_BUCKET_ENCRYPTION -> encryption.delete(call);
             case GET_BUCKET_TAGGING -> tagging.ofBucket(call);
             case PUT_BUCKET_TAGGING -> tagging.putOfBucket(call);
             case DELETE_BUCKET_TAGGING -> tagging.deleteOfBucket(call);

@@ -141,7 +141,7 @@ class BadRequestsTest {
     void whatIsAskedForAndNotThere() throws IOException {
         assertError(new RawRequest("PUT", "/bucket/k").header("x-amz-acl", "everyone").body("x"), 400,
                 "InvalidArgument");
-        assertError(new RawRequest("PUT", "/bucket/k").header("x-amz-server-side-encryption", "AES256").body("x"),
+        assertError(new RawRequest("PUT", "/bucket/k").header("x-amz-server-side-encryption", "aws:kms:dsse").body("x"),
                 501, "NotImplemented");
         assertError(new RawRequest("PUT", "/bucket/k").header("if-none-match", "\"etag\"").body("x"), 501,
                 "NotImplemented");

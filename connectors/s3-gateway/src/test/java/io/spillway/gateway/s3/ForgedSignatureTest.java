@@ -46,6 +46,9 @@ class ForgedSignatureTest {
         routes.put(S3Operation.PUT_OBJECT_ACL, "/bucket/key?acl=");
         routes.put(S3Operation.GET_BUCKET_LOCATION, "/bucket?location=");
         routes.put(S3Operation.GET_BUCKET_VERSIONING, "/bucket?versioning=");
+        routes.put(S3Operation.GET_BUCKET_ENCRYPTION, "/bucket?encryption=");
+        routes.put(S3Operation.PUT_BUCKET_ENCRYPTION, "/bucket?encryption=");
+        routes.put(S3Operation.DELETE_BUCKET_ENCRYPTION, "/bucket?encryption=");
         routes.put(S3Operation.PUT_BUCKET_VERSIONING, "/bucket?versioning=");
         routes.put(S3Operation.GET_BUCKET_LIFECYCLE_CONFIGURATION, "/bucket?lifecycle=");
         routes.put(S3Operation.PUT_BUCKET_LIFECYCLE_CONFIGURATION, "/bucket?lifecycle=");

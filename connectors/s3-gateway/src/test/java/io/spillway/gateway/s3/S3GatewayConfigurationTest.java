@@ -20,7 +20,7 @@ class S3GatewayConfigurationTest {
                 Optional.empty(), "us-east-1", Optional.empty(), true, new GatewayLimits(1024, 64, 16_384,
                         new GatewayLimits.Patience(Duration.ofSeconds(10), Duration.ofSeconds(75),
                                 Duration.ofSeconds(30), Duration.ofHours(12), Duration.ofSeconds(10))),
-                BucketAccess.Ownership.BucketOwnerEnforced));
+                BucketAccess.Ownership.BucketOwnerEnforced, false));
     }
 
     @Test
@@ -41,7 +41,7 @@ class S3GatewayConfigurationTest {
 
     private static S3GatewayConfiguration with(String host, int port, Optional<String> domain, String region) {
         return new S3GatewayConfiguration(host, port, domain, region, Optional.empty(), true,
-                GatewayLimits.DEFAULT, BucketAccess.Ownership.BucketOwnerEnforced);
+                GatewayLimits.DEFAULT, BucketAccess.Ownership.BucketOwnerEnforced, false);
     }
 
     @Test

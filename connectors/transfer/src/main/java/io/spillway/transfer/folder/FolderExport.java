@@ -204,7 +204,7 @@ public final class FolderExport implements Transfer {
                 tally.report(Kind.VANISHED, name, "");
             } catch (ObjectStoreException.Archived _) {
                 reportArchived(tally);
-            } catch (ObjectStoreException.Damaged | ObjectStoreException.Shredded e) {
+            } catch (ObjectStoreException.Damaged | ObjectStoreException.Shredded | ObjectStoreException.KeyRefused e) {
                 tally.report(Kind.UNREADABLE, name, String.valueOf(e.getMessage()));
             } catch (IOException e) {
                 if (freeBytes() < object.get().size() + NEARLY_FULL) {

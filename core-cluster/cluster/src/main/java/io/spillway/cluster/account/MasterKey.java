@@ -19,7 +19,9 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import javax.crypto.Cipher;
+import javax.crypto.KDF;
 import javax.crypto.spec.GCMParameterSpec;
+import javax.crypto.spec.HKDFParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 import io.spillway.cluster.api.account.Secret;
@@ -187,6 +189,27 @@ public final class MasterKey {
                     "another node renews the master key as well, and all keys still open; renew it again");
         }
         keep(List.of(keys.getFirst()));
+    }
+
+    /** Derives 32 bytes from the current key and, during a rotation, from each other key. */
+    public List<byte[]> derive(String purpose) {
+        return keys.stream().map(key -> derive(key, purpose)).toList();
+    }
+
+    /** Derives from a copy of the key file, as {@link #derive(String)} does. */
+    public static List<byte[]> derive(Path copy, String purpose) throws IOException {
+        return mayBe(copy)
+                ? keys(Files.readAllBytes(copy)).stream().map(key -> derive(key, purpose)).toList()
+                : List.of();
+    }
+
+    private static byte[] derive(SecretKeySpec key, String purpose) {
+        try {
+            return KDF.getInstance("HKDF-SHA256").deriveData(HKDFParameterSpec.ofExtract().addIKM(key)
+                    .thenExpand(purpose.getBytes(StandardCharsets.UTF_8), KEY_BYTES));
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("every JDK 25 has HKDF-SHA256", e);
+        }
     }
 
     /** Seals a secret for one use: opened as anything else than what {@code purpose} says, it is refused. */

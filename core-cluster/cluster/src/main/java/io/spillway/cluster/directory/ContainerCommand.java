@@ -172,7 +172,18 @@ public sealed interface ContainerCommand extends Command {
 
     /** Stores a part instead of an earlier one of this number. Answers {@link Outcome.PartStored}. */
     record CommitPart(ContainerRef container, UploadId upload, WriteId write, int number, long size, String etag,
-            List<Checksum> checksums, List<Metachunk> metachunks) implements ContainerCommand {
+            List<Checksum> checksums, List<Metachunk> metachunks, Optional<String> nonce) implements ContainerCommand {
+        /** A part that is stored as plaintext. */
+        public CommitPart(ContainerRef container, UploadId upload, WriteId write, int number, long size, String etag,
+                List<Checksum> checksums, List<Metachunk> metachunks) {
+            this(container, upload, write, number, size, etag, checksums, metachunks, Optional.empty());
+        }
+
+        @Override
+        public FormatLevel minimumLevel() {
+            return nonce.isPresent() ? FormatLevel.V24 : FormatLevel.BASE;
+        }
+
         public CommitPart {
             checksums = List.copyOf(checksums);
             metachunks = List.copyOf(metachunks);
@@ -554,6 +565,22 @@ public sealed interface ContainerCommand extends Command {
 
     /** A commit whose version has the time that it had in another system. Answers {@link Outcome.Written}. */
     record ImportObject(CommitObject commit, Instant modified) implements ContainerCommand {
+        @Override
+        public ContainerRef container() {
+            return commit.container();
+        }
+
+        @Override
+        public FormatLevel minimumLevel() {
+            return FormatLevel.V24;
+        }
+    }
+
+    /**
+     * Replaces the current null version by its encrypted copy, which keeps its times. Refused if anything about the version has
+     * changed, or versioning is enabled. Answers {@link Outcome.Written}.
+     */
+    record EncryptObject(CommitObject commit, VersionId expected) implements ContainerCommand {
         @Override
         public ContainerRef container() {
             return commit.container();

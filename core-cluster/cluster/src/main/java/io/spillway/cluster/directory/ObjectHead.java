@@ -52,4 +52,8 @@ public record ObjectHead(ObjectKey key, long size, String etag, ObjectAttributes
                 attributes,
                 tags, checksums, storagePolicy, storageClass, partSizes, lock);
     }
+
+    public ObjectHead with(ObjectKey otherKey, ObjectAttributes otherAttributes) {
+        return new ObjectHead(otherKey, size, etag, otherAttributes, tags, checksums, storagePolicy, partSizes, lock);
+    }
 }

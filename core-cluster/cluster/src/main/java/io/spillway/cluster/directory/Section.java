@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 import io.spillway.cluster.api.change.ChangeLog.Mark;
+import io.spillway.cluster.api.encryption.Envelope;
 import io.spillway.cluster.api.event.NotificationRule;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.ClusterId;
@@ -57,7 +58,15 @@ public record Section(List<Epoch> epochs, long from, long to, Instant complete, 
     /** The lowest format level at which a site can store all of it. */
     public FormatLevel minimumLevel() {
         boolean namesTarget = settings.flatMap(Settings::lifecycle).filter(StoredLifecycle::namesTarget).isPresent();
-        return namesTarget || settings.flatMap(Settings::documents).isPresent() ? FormatLevel.V24 : FormatLevel.BASE;
+        return namesTarget || encrypted().findAny().isPresent() || settings.flatMap(Settings::documents).isPresent()
+                ? FormatLevel.V24
+                : FormatLevel.BASE;
+    }
+
+    /** The versions with server-side encryption. */
+    public Stream<ObjectHead> encrypted() {
+        return items.stream().filter(Item.Version.class::isInstance).map(item -> ((Item.Version) item).head())
+                .filter(head -> Envelope.isIn(head.attributes()));
     }
 
     /** Which site has given the positions from {@code first} on. Where two lists differ, two sites have both written. */

@@ -8,19 +8,24 @@ import java.util.EnumSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 
+import io.spillway.cluster.api.encryption.Envelope;
 import io.spillway.cluster.api.object.Checksum;
 import io.spillway.cluster.api.object.Checksum.ChecksumAlgorithm;
 import io.spillway.cluster.api.object.ObjectContent;
 import io.spillway.cluster.api.object.ObjectContent.ByteRange;
 import io.spillway.cluster.api.object.ObjectSource;
+import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.object.RequestContext;
 import io.spillway.cluster.chunk.BlockChecksums;
 import io.spillway.cluster.chunk.ChunkDescription.Provenance;
 import io.spillway.cluster.directory.Metachunk;
+import io.spillway.cluster.encryption.BodyKey;
+import io.spillway.cluster.encryption.KeyStream;
 import io.spillway.cluster.placement.StoragePolicies;
 
 /**
@@ -39,11 +44,17 @@ final class BodyWriter {
      *
      * @param part number, or 0
      * @param limit most bytes
+     * @param key empty to store the bytes as they come
      */
     record Order(StoragePolicies.Chosen policy, int part, Set<ChecksumAlgorithm> checksums, long limit,
-            Provenance provenance) {
+            Provenance provenance, Optional<BodyKey> key) {
         Order {
             checksums = Set.copyOf(checksums);
+        }
+
+        /** Returns the attributes with the envelope of this body, and without any other. */
+        ObjectAttributes describe(ObjectAttributes attributes) {
+            return Envelope.replace(attributes, key.map(BodyKey::envelope));
         }
     }
 
@@ -93,7 +104,7 @@ final class BodyWriter {
             Map<ChecksumAlgorithm, byte[]> expected = source.expected();
             compare(expected, values);
             metachunks.finish();
-            compareRest(expected, values, write);
+            compareRest(expected, values, order, write);
             return Body.of(metachunks.length(), values, order.checksums());
         } finally {
             node.settings().writeBuffers().give(buffer);
@@ -198,18 +209,19 @@ final class BodyWriter {
      * Compares those that were not made while the bytes passed: a client may send one in its trailer without having
      * announced it, and nothing that was sent is accepted unchecked.
      */
-    private void compareRest(Map<ChecksumAlgorithm, byte[]> expected, Map<ChecksumAlgorithm, byte[]> known,
+    private void compareRest(Map<ChecksumAlgorithm, byte[]> expected, Map<ChecksumAlgorithm, byte[]> known, Order order,
             PendingWrite write) throws ObjectStoreException {
         Set<ChecksumAlgorithm> rest = EnumSet.noneOf(ChecksumAlgorithm.class);
         rest.addAll(expected.keySet());
         rest.removeAll(known.keySet());
         if (!rest.isEmpty()) {
-            compare(expected, readBack(write, rest));
+            compare(expected, readBack(write, order.key().map(BodyKey::stream), rest));
         }
     }
 
     /** Checksums of what a write has stored and not yet committed. */
-    private Map<ChecksumAlgorithm, byte[]> readBack(PendingWrite write, Set<ChecksumAlgorithm> algorithms)
+    private Map<ChecksumAlgorithm, byte[]> readBack(PendingWrite write, Optional<KeyStream> cipher,
+            Set<ChecksumAlgorithm> algorithms)
             throws ObjectStoreException {
         RunningChecksums checksums = new RunningChecksums(algorithms);
         RunningChecksums.Slices slices = new RunningChecksums.Slices();
@@ -218,7 +230,9 @@ final class BodyWriter {
             try (MetachunkReader reader = new MetachunkReader(node, metachunk)) {
                 for (long at = 0; at < metachunk.length(); at += buffer.limit()) {
                     reader.read(at, (int) (metachunk.length() - at), metachunk.length(), buffer.clear());
-                    slices.pass(buffer.flip(), checksums::update);
+                    buffer.flip();
+                    cipher.ifPresent(stream -> stream.apply(buffer));
+                    slices.pass(buffer, checksums::update);
                 }
             }
         }

@@ -10,6 +10,7 @@ import io.spillway.cluster.access.StoredAccess;
 import io.spillway.cluster.api.access.Acl;
 import io.spillway.cluster.api.access.ConditionKeys;
 import io.spillway.cluster.api.change.Origin;
+import io.spillway.cluster.api.encryption.Envelope;
 import io.spillway.cluster.api.location.Location;
 import io.spillway.cluster.api.location.Location.RemoteCopy;
 import io.spillway.cluster.api.name.ContainerName;
@@ -18,6 +19,7 @@ import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.Authoriser;
 import io.spillway.cluster.api.object.Authoriser.Action;
 import io.spillway.cluster.api.object.Checksum;
+import io.spillway.cluster.api.object.Encryption;
 import io.spillway.cluster.api.object.MultipartUploads.Completion;
 import io.spillway.cluster.api.object.MultipartUploads.PartListing;
 import io.spillway.cluster.api.object.MultipartUploads.PartStat;
@@ -30,6 +32,7 @@ import io.spillway.cluster.api.object.ObjectContent.ByteRange;
 import io.spillway.cluster.api.object.ObjectImports;
 import io.spillway.cluster.api.object.ObjectLock;
 import io.spillway.cluster.api.object.ObjectLock.Bypass;
+import io.spillway.cluster.api.object.ObjectReader;
 import io.spillway.cluster.api.object.ObjectReader.ListRequest;
 import io.spillway.cluster.api.object.ObjectReader.Listing;
 import io.spillway.cluster.api.object.ObjectRef;
@@ -56,6 +59,8 @@ import io.spillway.cluster.directory.ObjectVersion;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.Refusal;
 import io.spillway.cluster.directory.WriteId;
+import io.spillway.cluster.encryption.EncryptionSettings;
+import io.spillway.cluster.encryption.ObjectEncryption;
 import io.spillway.cluster.placement.StoragePolicies;
 import io.spillway.policy.lifecycle.Deadlines;
 import io.spillway.policy.lifecycle.Deadlines.Deadline;
@@ -75,16 +80,30 @@ public final class ClusterObjectStore extends ClusterContainers implements Objec
     private final ReadNotes readNotes;
     private final BodyWriter bodies;
     private final Uploads uploads;
+    private final ObjectEncryption encryption;
 
     public ClusterObjectStore(LocalNode node, Authoriser authoriser, ReadNotes readNotes) {
+        this(node, authoriser, readNotes, new ObjectEncryption(node.directory(), EncryptionSettings.NONE));
+    }
+
+    public ClusterObjectStore(LocalNode node, Authoriser authoriser, ReadNotes readNotes, ObjectEncryption encryption) {
         super(node, authoriser);
         this.readNotes = readNotes;
         bodies = new BodyWriter(node);
-        uploads = new Uploads(node, access, this);
+        this.encryption = encryption;
+        uploads = new Uploads(node, access, this, encryption);
     }
 
     @Override
     public ObjectContent get(RequestContext context, ObjectRef ref) throws ObjectStoreException {
+        return encryption.decrypt(getStored(context, ref), context.encryption().key());
+    }
+
+    public ObjectReader storedBytes() {
+        return new StoredBytesReader(this);
+    }
+
+    ObjectContent getStored(RequestContext context, ObjectRef ref) throws ObjectStoreException {
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
             StoredAccess target = access.enter(context, Action.READ_OBJECT, ref);
             ContainerEntry container = target.container();
@@ -205,9 +224,10 @@ public final class ClusterObjectStore extends ClusterContainers implements Objec
         node.requireAllowed(request.lock().retention());
         VersionId version = node.newVersion();
         try (PendingWrite write = new PendingWrite(node, context, container, WriteId.of(version), request.key())) {
-            BodyWriter.Body body = bodies.write(context, source,
-                    new BodyWriter.Order(policy, 0, request.checksums(), MAX_PUT_BYTES, Provenance.of(version)), write);
-            ObjectHead head = new ObjectHead(request.key(), body.length(), body.etag(), attributes,
+            var order = new BodyWriter.Order(policy, 0, request.checksums(), MAX_PUT_BYTES, Provenance.of(version),
+                    encryption.newKey(container, context.encryption()));
+            BodyWriter.Body body = bodies.write(context, source, order, write);
+            ObjectHead head = new ObjectHead(request.key(), body.length(), body.etag(), order.describe(attributes),
                     request.tags(), body.checksums(), policy.name(), List.of(), request.lock());
             return commit(write, Origin.Way.DIRECT, version, head, request.condition());
         }
@@ -225,16 +245,16 @@ public final class ClusterObjectStore extends ClusterContainers implements Objec
         node.requireAllowed(request.lock().retention());
         VersionId version = node.newVersion();
         try (PendingWrite write = new PendingWrite(node, context, container, WriteId.of(version), request.key())) {
-            BodyWriter.Body body = bodies.write(context, source,
-                    new BodyWriter.Order(policy, 0, request.checksums(), SourceHistory.MAX_BYTES,
-                            Provenance.of(version)),
-                    write);
+            var order = new BodyWriter.Order(policy, 0, request.checksums(), SourceHistory.MAX_BYTES,
+                    Provenance.of(version), encryption.newKey(container, context.encryption()));
+            BodyWriter.Body body = bodies.write(context, source, order, write);
             long inParts = history.partSizes().stream().mapToLong(Long::longValue).sum();
             if (!history.partSizes().isEmpty() && inParts != body.length()) {
                 throw new ObjectStoreException.WrongLength(inParts, body.length());
             }
             ObjectHead head = new ObjectHead(request.key(), body.length(), history.etag().orElse(body.etag()),
-                    request.attributes(), request.tags(), body.checksums(), policy.name(), history.partSizes(),
+                    order.describe(request.attributes()), request.tags(), body.checksums(), policy.name(),
+                    history.partSizes(),
                     request.lock());
             Outcome.Applied written = write.commit(Origin.Way.DIRECT,
                     new ContainerCommand.ImportObject(new ContainerCommand.CommitObject(container.ref(), write.id(),
@@ -300,6 +320,7 @@ public final class ClusterObjectStore extends ClusterContainers implements Objec
         if (from.ref().equals(to.ref()) && request.source().key().equals(request.key())
                 && request.checksums().isEmpty() && request.lock().equals(ObjectLock.NONE)
                 && policy.name().equals(source.head().storagePolicy())
+                && encryption.staysAsItIs(to, source.head().attributes(), context.encryption())
                 && replaceAttributes(context, to, source, request)) {
             return stat(context, ObjectRef.current(to.name(), source.key()));
         }
@@ -313,7 +334,8 @@ public final class ClusterObjectStore extends ClusterContainers implements Objec
                 request.replacement().orElse(source.head().attributes()));
         ObjectRef ref = new ObjectRef(container.name(), source.key(), Optional.of(source.version()));
         Outcome outcome = node.proposals().propose(context, new ContainerCommand.ReplaceAttributes(container.ref(),
-                source.key(), source.version(), attributes, request.tags(), request.condition()));
+                source.key(), source.version(), Envelope.replace(attributes, Envelope.of(source.head().attributes())),
+                request.tags(), request.condition()));
         if (outcome instanceof Outcome.Refused(Refusal.VersionStays _)) {
             return false;
         }
@@ -326,14 +348,14 @@ public final class ClusterObjectStore extends ClusterContainers implements Objec
         ObjectAttributes attributes = access.stored(to).ofNewObject(context,
                 request.replacement().orElse(source.head().attributes()));
         VersionId version = node.newVersion();
-        try (ObjectContent content = get(context,
+        try (ObjectContent content = get(context.ofCopySource(),
                 new ObjectRef(request.source().container(), source.key(), Optional.of(source.version())));
                 PendingWrite write = new PendingWrite(node, context, to, WriteId.of(version), request.key())) {
-            BodyWriter.Body body = bodies.copy(context, content, new ByteRange(0, content.stat().size()),
-                    new BodyWriter.Order(policy, 0, request.checksums(), Long.MAX_VALUE, Provenance.of(version)),
-                    write);
+            var order = new BodyWriter.Order(policy, 0, request.checksums(), Long.MAX_VALUE, Provenance.of(version),
+                    encryption.newKey(to, context.encryption()));
+            BodyWriter.Body body = bodies.copy(context, content, new ByteRange(0, content.stat().size()), order, write);
             ObjectHead head = new ObjectHead(request.key(), body.length(), source.head().etag(),
-                    attributes, request.tags().orElse(source.head().tags()),
+                    order.describe(attributes), request.tags().orElse(source.head().tags()),
                     request.checksums().isEmpty() ? source.head().checksums() : body.checksums(), policy.name(),
                     source.head().partSizes(), request.lock());
             return commit(write, Origin.Way.COPY, version, head, request.condition());
@@ -433,6 +455,11 @@ public final class ClusterObjectStore extends ClusterContainers implements Objec
     @Override
     public Optional<Deadline> deadline(RequestContext context, UploadRef upload) throws ObjectStoreException {
         return uploads.deadline(context, upload);
+    }
+
+    @Override
+    public Optional<Encryption> encryption(RequestContext context, UploadRef upload) throws ObjectStoreException {
+        return uploads.encryption(context, upload);
     }
 
     @Override

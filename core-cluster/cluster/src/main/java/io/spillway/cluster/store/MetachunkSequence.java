@@ -1,6 +1,7 @@
 package io.spillway.cluster.store;
 
 import java.nio.ByteBuffer;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -17,6 +18,8 @@ import io.spillway.cluster.chunk.ChunkDescription.Provenance;
 import io.spillway.cluster.chunk.ChunkDigester;
 import io.spillway.cluster.directory.BlockCrcs;
 import io.spillway.cluster.directory.Metachunk;
+import io.spillway.cluster.encryption.BodyKey;
+import io.spillway.cluster.encryption.KeyStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +34,8 @@ final class MetachunkSequence implements AutoCloseable {
     private final Provenance provenance;
     /** Of the whole body, at most. */
     private final long size;
+    private final Optional<KeyStream> cipher;
+    private final RunningChecksums.Slices slices = new RunningChecksums.Slices();
     private @Nullable MetachunkWriter current;
     private @Nullable CompletableFuture<Metachunk> sealing;
     private int index;
@@ -42,6 +47,7 @@ final class MetachunkSequence implements AutoCloseable {
         this.node = node;
         metachunkBytes = node.settings().metachunkBytes();
         this.order = order;
+        cipher = order.key().map(BodyKey::stream);
         this.write = write;
     }
 
@@ -65,7 +71,14 @@ final class MetachunkSequence implements AutoCloseable {
                             : Math.min(metachunkBytes, size - offset));
             current = metachunk;
         }
-        metachunk.write(bytes, checksums::update);
+        if (cipher.isPresent()) {
+            // The client's checksums cover the plaintext, and those of the blocks the ciphertext.
+            slices.pass(bytes, checksums::update);
+            cipher.get().apply(bytes);
+            metachunk.write(bytes);
+        } else {
+            metachunk.write(bytes, checksums::update);
+        }
         if (metachunk.length() >= metachunkBytes) {
             awaitSealed();
             write.stage();
@@ -84,6 +97,7 @@ final class MetachunkSequence implements AutoCloseable {
         byte[] kept = new byte[bytes.remaining()];
         bytes.get(kept);
         checksums.update(kept, 0, kept.length);
+        cipher.ifPresent(stream -> stream.apply(ByteBuffer.wrap(kept)));
         ChunkDigester digester = new ChunkDigester();
         digester.update(kept, 0, kept.length);
         ChunkDigest digest = digester.finish();

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 
 import io.spillway.cluster.api.change.Origin;
+import io.spillway.cluster.api.encryption.Envelope;
 import io.spillway.cluster.api.object.Checksum;
 import io.spillway.cluster.api.object.Checksum.ChecksumAlgorithm;
 import io.spillway.cluster.api.object.MultipartUploads;
@@ -22,6 +23,7 @@ import io.spillway.cluster.directory.ContainerRows;
 import io.spillway.cluster.directory.ContainerRows.UploadEntry;
 import io.spillway.cluster.directory.ContainerRows.UploadHead;
 import io.spillway.cluster.directory.ObjectHead;
+import io.spillway.cluster.encryption.ObjectEncryption;
 import org.jspecify.annotations.Nullable;
 
 /** Makes an object of an upload's parts. */
@@ -41,6 +43,10 @@ final class UploadCompletion {
         UploadEntry upload = rows.upload(container.ref(), ref.id())
                 .filter(entry -> entry.head().key().equals(ref.key()))
                 .orElseThrow(() -> new ObjectStoreException.NoSuchUpload(ref.id()));
+        if (context.encryption().key().isPresent()) {
+            var _ = ObjectEncryption.checkUploadKey(Envelope.of(upload.head().attributes()),
+                    context.encryption().key());
+        }
         if (upload.completed().isPresent()) {
             return completedBefore(container, ref, upload);
         }

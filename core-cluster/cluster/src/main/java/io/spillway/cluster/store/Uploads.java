@@ -8,10 +8,12 @@ import java.util.OptionalInt;
 import java.util.Set;
 
 import io.spillway.cluster.api.change.Origin;
+import io.spillway.cluster.api.encryption.Envelope;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.object.Authoriser.Action;
 import io.spillway.cluster.api.object.Checksum;
 import io.spillway.cluster.api.object.Checksum.ChecksumAlgorithm;
+import io.spillway.cluster.api.object.Encryption;
 import io.spillway.cluster.api.object.MultipartUploads;
 import io.spillway.cluster.api.object.MultipartUploads.Completion;
 import io.spillway.cluster.api.object.MultipartUploads.PartListing;
@@ -27,6 +29,7 @@ import io.spillway.cluster.api.object.ObjectReader;
 import io.spillway.cluster.api.object.ObjectRef;
 import io.spillway.cluster.api.object.ObjectSource;
 import io.spillway.cluster.api.object.ObjectStat;
+import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.object.ObjectWriter;
 import io.spillway.cluster.api.object.ObjectWriter.PutRequest;
@@ -40,6 +43,8 @@ import io.spillway.cluster.directory.ContainerRows.UploadEntry;
 import io.spillway.cluster.directory.ContainerRows.UploadHead;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.WriteId;
+import io.spillway.cluster.encryption.BodyKey;
+import io.spillway.cluster.encryption.ObjectEncryption;
 import io.spillway.cluster.placement.StoragePolicies;
 import io.spillway.policy.lifecycle.Deadlines;
 import io.spillway.policy.lifecycle.Deadlines.Deadline;
@@ -51,10 +56,12 @@ final class Uploads implements MultipartUploads {
     private final AccessCheck access;
     private final ObjectReader reads;
     private final BodyWriter bodies;
+    private final ObjectEncryption encryption;
     private final UploadCompletion completion;
 
     /** @param reads of what parts are copied from */
-    Uploads(LocalNode node, AccessCheck access, ObjectReader reads) {
+    Uploads(LocalNode node, AccessCheck access, ObjectReader reads, ObjectEncryption encryption) {
+        this.encryption = encryption;
         this.node = node;
         rows = node.directory();
         this.access = access;
@@ -71,8 +78,10 @@ final class Uploads implements MultipartUploads {
                 container.storagePolicy(), node.conscience().nodes());
         node.requireAllowed(request.lock().retention());
         UploadId id = new UploadId(node.newVersion().value());
-        UploadHead head = new UploadHead(request.key(),
-                access.stored(container).ofNewUpload(context, request.attributes()), request.tags(),
+        ObjectAttributes attributes = Envelope.replace(
+                access.stored(container).ofNewUpload(context, request.attributes()),
+                encryption.newKey(container, context.encryption()).map(BodyKey::envelope));
+        UploadHead head = new UploadHead(request.key(), attributes, request.tags(),
                 checksum(request, kind), kind, policy.name(), request.condition(), request.lock());
         node.proposals().apply(context, new ContainerCommand.BeginUpload(container.ref(), id, head),
                 Subject.of(request.container(), request.key(), WriteCondition.ALWAYS));
@@ -103,7 +112,8 @@ final class Uploads implements MultipartUploads {
     @Override
     public PartStat copyPart(RequestContext context, UploadRef ref, int number, ObjectRef source,
             Optional<ByteRange> range) throws ObjectStoreException {
-        try (PendingPart part = begin(context, ref, number); ObjectContent content = reads.get(context, source)) {
+        try (PendingPart part = begin(context, ref, number);
+                ObjectContent content = reads.get(context.ofCopySource(), source)) {
             ByteRange wanted = range.orElse(new ByteRange(0, content.stat().size()));
             if (wanted.end() > content.stat().size()) {
                 throw new ObjectStoreException.RangeOutsideObject(wanted, content.stat());
@@ -122,7 +132,8 @@ final class Uploads implements MultipartUploads {
         head.checksum().ifPresent(checksums::add);
         BodyWriter.Order order = new BodyWriter.Order(node.settings().policies().get(head.storagePolicy()), number,
                 checksums,
-                ObjectWriter.MAX_PUT_BYTES, Provenance.of(ref.id()));
+                ObjectWriter.MAX_PUT_BYTES, Provenance.of(ref.id()),
+                encryption.partKey(head.attributes(), context.encryption().key()));
         return new PendingPart(ref, order, head.lock(),
                 new PendingWrite(node, context, container, WriteId.of(node.newVersion()), ref.key()));
     }
@@ -134,10 +145,12 @@ final class Uploads implements MultipartUploads {
         PartStat commit(BodyWriter.Body body) throws ObjectStoreException {
             Outcome.Applied applied = write.commit(Origin.Way.DIRECT,
                     new ContainerCommand.CommitPart(write.container().ref(), upload.id(), write.id(), order.part(),
-                            body.length(), body.etag(), body.checksums(), write.unstaged()),
+                            body.length(), body.etag(), body.checksums(), write.unstaged(),
+                            order.key().map(BodyKey::nonce)),
                     Subject.of(upload, WriteCondition.ALWAYS));
             if (applied instanceof Outcome.PartStored stored) {
-                return new PartStat(order.part(), body.length(), body.etag(), stored.modified(), body.checksums());
+                return new PartStat(order.part(), body.length(), body.etag(), stored.modified(), body.checksums(),
+                        order.key().map(key -> key.envelope().encryption()));
             }
             throw new IllegalStateException("the directory answered a part with " + applied);
         }
@@ -169,6 +182,12 @@ final class Uploads implements MultipartUploads {
         return deadlines.isEmpty()
                 ? Optional.empty()
                 : deadlines.get().abort(ref.key().value(), open(container, ref).begun());
+    }
+
+    @Override
+    public Optional<Encryption> encryption(RequestContext context, UploadRef ref) throws ObjectStoreException {
+        ContainerEntry container = access.enter(context, Action.LIST_UPLOADS, ref);
+        return Envelope.of(open(container, ref).head().attributes()).map(Envelope::encryption);
     }
 
     @Override

@@ -122,10 +122,17 @@ public final class Job implements AutoCloseable {
     /** What is done with each metachunk that has chunk files. */
     public interface Visitor {
         /** The next metachunks to visit, in order; none at the end of the container. The owner is empty at its start. */
-        List<Copies> page(ContainerRef container, String owner, int index)
-                throws ObjectStoreException, InterruptedException;
+        default List<Copies> page(ContainerRef container, String owner, int index)
+                throws ObjectStoreException, InterruptedException {
+            return List.of();
+        }
 
-        void visit(ContainerRef container, Copies copies) throws InterruptedException;
+        default void visit(ContainerRef container, Copies copies) throws InterruptedException {}
+
+        /** Works on a whole bucket before its metachunks are visited; returns false to interrupt the run. */
+        default boolean visitBucket(ContainerRef container) throws ObjectStoreException, InterruptedException {
+            return true;
+        }
 
         /** Whether a run that was cut short continues at its cursor. */
         default boolean resumes() {
@@ -249,6 +256,9 @@ public final class Job implements AutoCloseable {
 
     private boolean through(ContainerRef container, Visitor visitor) throws InterruptedException {
         try {
+            if (!visitor.visitBucket(container)) {
+                return false;
+            }
             List<Copies> page = visitor.page(container, progress.owner, progress.index);
             while (!page.isEmpty()) {
                 for (Copies copies : page) {
@@ -287,7 +297,7 @@ public final class Job implements AutoCloseable {
     }
 
     /** Waits while the job is paused; answers false when this node stops, or the visitor has no more use for it. */
-    private boolean mayGoOn(Visitor visitor) throws InterruptedException {
+    boolean mayGoOn(Visitor visitor) throws InterruptedException {
         if (System.nanoTime() - looked > Duration.ofMillis(LOOK_EVERY).toNanos()) {
             looked = System.nanoTime();
             order = order(directory, name);

@@ -33,6 +33,8 @@ public final class Permissions {
             case PUT_OBJECT_LOCK_CONFIGURATION -> "s3:PutBucketObjectLockConfiguration";
             case GET_BUCKET_NOTIFICATION_CONFIGURATION -> "s3:GetBucketNotification";
             case PUT_BUCKET_NOTIFICATION_CONFIGURATION -> "s3:PutBucketNotification";
+            case GET_BUCKET_ENCRYPTION -> "s3:GetEncryptionConfiguration";
+            case PUT_BUCKET_ENCRYPTION, DELETE_BUCKET_ENCRYPTION -> "s3:PutEncryptionConfiguration";
             case GET_BUCKET_TAGGING -> "s3:GetBucketTagging";
             case PUT_BUCKET_TAGGING, DELETE_BUCKET_TAGGING -> "s3:PutBucketTagging";
             case GET_BUCKET_LIFECYCLE_CONFIGURATION -> "s3:GetLifecycleConfiguration";

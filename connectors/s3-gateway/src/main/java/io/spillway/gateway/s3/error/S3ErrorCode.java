@@ -68,6 +68,9 @@ public enum S3ErrorCode {
     OBJECT_LOCK_CONFIGURATION_NOT_FOUND("ObjectLockConfigurationNotFoundError", 404), //
     INVALID_OBJECT_STATE("InvalidObjectState", 403), //
     INVALID_TAG("InvalidTag", 400), //
+    INVALID_ENCRYPTION_ALGORITHM("InvalidEncryptionAlgorithmError", 400), //
+    KMS_NOT_FOUND("KMS.NotFoundException", 400), //
+    NO_ENCRYPTION_CONFIGURATION("ServerSideEncryptionConfigurationNotFoundError", 404), //
     NO_SUCH_TAG_SET("NoSuchTagSet", 404), //
     NO_SUCH_LIFECYCLE("NoSuchLifecycleConfiguration", 404), //
     /** Written without a body: a precondition says that the client has the object already. */

@@ -38,6 +38,11 @@ public final class StoreErrors {
                 error(S3ErrorCode.ACCESS_DENIED, e);
             case ObjectStoreException.AclsDisabled _ -> error(S3ErrorCode.ACL_NOT_SUPPORTED, e);
             case ObjectStoreException.PublicAccessBlocked _ -> error(S3ErrorCode.ACCESS_DENIED, e);
+            case ObjectStoreException.KeyRefused refused -> error(switch (refused.reason()) {
+                case INVALID -> S3ErrorCode.INVALID_REQUEST;
+                case DENIED -> S3ErrorCode.ACCESS_DENIED;
+                case NOT_FOUND -> S3ErrorCode.KMS_NOT_FOUND;
+            }, e);
             case ObjectStoreException.Locked _ -> error(S3ErrorCode.ACCESS_DENIED, e);
             case ObjectStoreException.NotLocking _,ObjectStoreException.ChecksumMissing _ ->
                 error(S3ErrorCode.INVALID_REQUEST, e);

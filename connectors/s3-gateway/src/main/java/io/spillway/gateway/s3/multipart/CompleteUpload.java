@@ -11,6 +11,7 @@ import io.spillway.cluster.api.object.MultipartUploads.UploadRef;
 import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.gateway.s3.checksum.ChecksumNames;
+import io.spillway.gateway.s3.encryption.EncryptionHeaders;
 import io.spillway.gateway.s3.error.S3Exception;
 import io.spillway.gateway.s3.object.ObjectHeaders;
 import io.spillway.gateway.s3.object.RequestAttributes;
@@ -33,7 +34,7 @@ public final class CompleteUpload {
         UploadRef upload = UploadParameters.upload(call);
         List<CompletedPart> parts = CompletionDocument
                 .parse(call.bodyAboutAnObject().readSmall(CompletionDocument.MAX_BYTES, call.heap()));
-        ObjectStat stat = uploads.completeUpload(call.context(), upload, new Completion(parts,
+        ObjectStat stat = uploads.completeUpload(EncryptionHeaders.ofWrite(call), upload, new Completion(parts,
                 ClaimedObject.of(call.headers(), parts.size()), RequestAttributes.condition(call.headers())));
         classes.honourRemembered(call, stat);
         XmlOutput xml = XmlOutput.result("CompleteMultipartUploadResult")
@@ -43,6 +44,6 @@ public final class CompleteUpload {
             xml.element(ChecksumNames.element(checksum.algorithm()), ChecksumNames.encode(checksum, parts.size()));
             xml.element("ChecksumType", checksum.kind().name());
         }
-        return ObjectHeaders.written(S3Response.xml(xml), stat);
+        return ObjectHeaders.written(EncryptionHeaders.describe(call, stat, S3Response.xml(xml)), stat);
     }
 }

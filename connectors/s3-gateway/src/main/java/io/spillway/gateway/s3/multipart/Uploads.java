@@ -18,6 +18,7 @@ import io.spillway.cluster.api.object.ObjectWriter.PutRequest;
 import io.spillway.cluster.api.object.ObjectWriter.WriteCondition;
 import io.spillway.gateway.s3.checksum.ChecksumNames;
 import io.spillway.gateway.s3.date.HttpDates;
+import io.spillway.gateway.s3.encryption.EncryptionHeaders;
 import io.spillway.gateway.s3.error.S3Exception;
 import io.spillway.gateway.s3.lock.LockRules;
 import io.spillway.gateway.s3.object.CopySource;
@@ -58,11 +59,13 @@ public final class Uploads {
                 TagRules.ofNewObject(call.headers()), kept,
                 RequestAttributes.storagePolicy(call.headers()), WriteCondition.ALWAYS,
                 LockRules.ofNewObject(call.headers()));
-        UploadId id = store.createUpload(call.context(), request, kind);
+        UploadId id = store.createUpload(EncryptionHeaders.ofWrite(call), request, kind);
         S3Response response = UploadParameters.dated(S3Response.xml(XmlOutput.result("InitiateMultipartUploadResult")
                 .element("Bucket", call.bucket().value()).element("Key", call.key().value())
                 .element("UploadId", id.value())),
                 store.deadline(call.internal(), new UploadRef(call.bucket(), call.key(), id)));
+        response = EncryptionHeaders.describe(call,
+                store.encryption(call.context(), new UploadRef(call.bucket(), call.key(), id)), response);
         return algorithm.isEmpty()
                 ? response
                 : response.with("x-amz-checksum-algorithm", algorithm.get().name())
@@ -71,12 +74,13 @@ public final class Uploads {
 
     public S3Response putPart(S3Call call) throws S3Exception, ObjectStoreException, IOException {
         int number = UploadParameters.partNumber(call.query().get("partNumber").orElse(""));
-        PartStat part = store.putPart(call.context(), UploadParameters.upload(call), number, call.body());
+        PartStat part = store.putPart(EncryptionHeaders.ofWrite(call), UploadParameters.upload(call), number,
+                call.body());
         S3Response response = S3Response.of(200).with("etag", ObjectHeaders.quoted(part.etag()));
         for (Checksum checksum : part.checksums()) {
             response = response.with(ChecksumNames.header(checksum.algorithm()), ChecksumNames.encode(checksum, 0));
         }
-        return response;
+        return EncryptionHeaders.describe(call, part.encryption(), response);
     }
 
     /** UploadPartCopy: the part is made of bytes that the store has. */
@@ -88,13 +92,14 @@ public final class Uploads {
             throw S3Exception.invalidRequest("A part has at most " + ObjectWriter.MAX_PUT_BYTES
                     + " bytes; name fewer by x-amz-copy-source-range");
         }
-        PartStat part = store.copyPart(call.context(), UploadParameters.upload(call), number, source.ref(), range);
+        PartStat part = store.copyPart(EncryptionHeaders.ofWrite(call), UploadParameters.upload(call), number,
+                source.ref(), range);
         XmlOutput xml = XmlOutput.result("CopyPartResult").element("LastModified", HttpDates.xml(part.modified()))
                 .element("ETag", ObjectHeaders.quoted(part.etag()));
         for (Checksum checksum : part.checksums()) {
             xml.element(ChecksumNames.element(checksum.algorithm()), ChecksumNames.encode(checksum, 0));
         }
-        return source.named(S3Response.xml(xml));
+        return source.named(EncryptionHeaders.describe(call, part.encryption(), S3Response.xml(xml)));
     }
 
     public S3Response abort(S3Call call) throws S3Exception, ObjectStoreException {

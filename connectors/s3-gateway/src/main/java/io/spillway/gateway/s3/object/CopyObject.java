@@ -6,6 +6,7 @@ import java.util.Set;
 import io.spillway.cluster.api.name.StoragePolicyName;
 import io.spillway.cluster.api.object.Checksum;
 import io.spillway.cluster.api.object.Checksum.ChecksumAlgorithm;
+import io.spillway.cluster.api.object.Encryption;
 import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
 import io.spillway.cluster.api.object.ObjectStore;
@@ -15,6 +16,7 @@ import io.spillway.cluster.api.object.ObjectWriter.CopyRequest;
 import io.spillway.cluster.api.object.Tags;
 import io.spillway.gateway.s3.checksum.ChecksumNames;
 import io.spillway.gateway.s3.date.HttpDates;
+import io.spillway.gateway.s3.encryption.EncryptionHeaders;
 import io.spillway.gateway.s3.error.S3ErrorCode;
 import io.spillway.gateway.s3.error.S3Exception;
 import io.spillway.gateway.s3.lock.LockRules;
@@ -46,7 +48,7 @@ public final class CopyObject {
         boolean ontoItself = source.stat().ref().container().equals(call.bucket())
                 && source.stat().ref().key().equals(call.key());
         boolean unchanged = ontoItself && !source.exact() && replacement.isEmpty() && policy.isEmpty()
-                && checksums.isEmpty();
+                && checksums.isEmpty() && EncryptionHeaders.ofWrite(call).encryption().equals(Encryption.Request.NONE);
         Optional<String> storageClass = classes.of(call, source.stat().storageClass());
         if (unchanged && !call.headers().has(RequestedClass.HEADER)) {
             throw S3Exception.invalidRequest("This copy request is illegal because it is trying to copy an object to"
@@ -60,12 +62,12 @@ public final class CopyObject {
         // Some clients send STANDARD with every write, so it recalls an object only where it is all that the copy asks for.
         classes.honour(call, made, storageClass.or(() -> call.headers().get(RequestedClass.HEADER)
                 .filter(name -> unchanged && name.equals(ObjectStat.STANDARD))));
-        return source.named(ObjectHeaders.written(result(made), made));
+        return source.named(ObjectHeaders.written(EncryptionHeaders.describe(call, made, result(made)), made));
     }
 
     private ObjectStat copy(S3Call call, CopyRequest request) throws S3Exception, ObjectStoreException {
         try {
-            return store.copy(call.context(), request);
+            return store.copy(EncryptionHeaders.ofWrite(call), request);
         } catch (ObjectStoreException.NoSuchVersion _) {
             throw new S3Exception(S3ErrorCode.PRECONDITION_FAILED,
                     "The copy's source was replaced after its conditions had been checked");

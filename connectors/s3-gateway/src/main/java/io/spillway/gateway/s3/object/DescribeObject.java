@@ -11,6 +11,7 @@ import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.gateway.s3.checksum.ChecksumNames;
 import io.spillway.gateway.s3.date.HttpDates;
+import io.spillway.gateway.s3.encryption.EncryptionHeaders;
 import io.spillway.gateway.s3.error.S3Exception;
 import io.spillway.gateway.s3.operation.S3Call;
 import io.spillway.gateway.s3.operation.S3Response;
@@ -32,7 +33,7 @@ public final class DescribeObject {
         Set<String> wanted = wanted(call.header(WANTED).orElse(""));
         int after = number(call, "x-amz-part-number-marker", 0);
         int limit = Math.min(MAX_PARTS, number(call, "x-amz-max-parts", MAX_PARTS));
-        ObjectStat stat = objects.stat(call.context(), call.object());
+        ObjectStat stat = EncryptionHeaders.stat(call, objects);
         XmlOutput xml = XmlOutput.result("GetObjectAttributesResponse");
         if (wanted.contains("ETag")) {
             xml.element("ETag", stat.etag());

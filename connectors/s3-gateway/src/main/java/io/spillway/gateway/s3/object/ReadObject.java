@@ -10,6 +10,7 @@ import io.spillway.cluster.api.object.ObjectContent.ByteRange;
 import io.spillway.cluster.api.object.ObjectReader;
 import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.gateway.s3.encryption.EncryptionHeaders;
 import io.spillway.gateway.s3.error.S3Exception;
 import io.spillway.gateway.s3.operation.S3Call;
 import io.spillway.gateway.s3.operation.S3Response;
@@ -25,7 +26,7 @@ public final class ReadObject {
     }
 
     public S3Response get(S3Call call) throws S3Exception, ObjectStoreException {
-        ObjectContent content = objects.get(call.context(), call.object());
+        ObjectContent content = objects.get(EncryptionHeaders.ofRead(call), call.object());
         boolean handedOn = false;
         try {
             ObjectStat stat = content.stat();
@@ -36,7 +37,7 @@ public final class ReadObject {
             S3Response response = new S3Response(status(selection, stat), headers(call, stat, selection),
                     new S3Response.Content(content, length(selection, stat)));
             handedOn = true;
-            return response;
+            return EncryptionHeaders.describe(call, stat, response);
         } finally {
             if (!handedOn) {
                 content.close();
@@ -45,11 +46,12 @@ public final class ReadObject {
     }
 
     public S3Response head(S3Call call) throws S3Exception, ObjectStoreException {
-        ObjectStat stat = objects.stat(call.context(), call.object());
+        ObjectStat stat = EncryptionHeaders.stat(call, objects);
         ReadConditions.ofRead(call.headers()).require(stat);
         Selection selection = Selection.of(call, stat);
-        return new S3Response(status(selection, stat), headers(call, stat, selection),
-                new S3Response.LengthOnly(length(selection, stat)));
+        return EncryptionHeaders.describe(call, stat,
+                new S3Response(status(selection, stat), headers(call, stat, selection),
+                        new S3Response.LengthOnly(length(selection, stat))));
     }
 
     private static Optional<ByteRange> range(Selection selection) {

@@ -12,6 +12,7 @@ import io.spillway.cluster.api.object.ObjectWriter;
 import io.spillway.cluster.api.object.ObjectWriter.Deletion;
 import io.spillway.cluster.api.object.ObjectWriter.PutRequest;
 import io.spillway.gateway.s3.body.ClientBody;
+import io.spillway.gateway.s3.encryption.EncryptionHeaders;
 import io.spillway.gateway.s3.error.S3Exception;
 import io.spillway.gateway.s3.lock.LockRules;
 import io.spillway.gateway.s3.operation.S3Call;
@@ -37,9 +38,10 @@ public final class WriteObject {
                 RequestAttributes.storagePolicy(call.headers()), RequestAttributes.condition(call.headers()),
                 LockRules.ofNewObject(call.headers()));
         Optional<String> storageClass = classes.of(call);
-        ObjectStat stat = objects.put(call.context(), request, body);
+        ObjectStat stat = objects.put(EncryptionHeaders.ofWrite(call), request, body);
         classes.honour(call, stat, storageClass);
         S3Response response = S3Response.of(200, ObjectHeaders.checksums(stat.checksums(), 0));
+        response = EncryptionHeaders.describe(call, stat, response);
         return ObjectHeaders.written(response.with("etag", ObjectHeaders.quoted(stat.etag())), stat);
     }
 

@@ -37,6 +37,7 @@ public enum S3Operation {
     GET_BUCKET_VERSIONING("GET", Level.BUCKET, "versioning", "", ""), //
     GET_OBJECT_LOCK_CONFIGURATION("GET", Level.BUCKET, "object-lock", "", ""), //
     GET_BUCKET_NOTIFICATION_CONFIGURATION("GET", Level.BUCKET, "notification", "", ""), //
+    GET_BUCKET_ENCRYPTION("GET", Level.BUCKET, "encryption", "", ""), //
     GET_BUCKET_TAGGING("GET", Level.BUCKET, "tagging", "", ""), //
     GET_BUCKET_LIFECYCLE_CONFIGURATION("GET", Level.BUCKET, "lifecycle", "withUpdatedAt", ""), //
     LIST_MULTIPART_UPLOADS("GET", Level.BUCKET, "uploads", Parts.LIST_UPLOADS, ""), //
@@ -51,16 +52,18 @@ public enum S3Operation {
             Parts.BODY + "x-amz-bucket-object-lock-token"), //
     PUT_BUCKET_NOTIFICATION_CONFIGURATION("PUT", Level.BUCKET, "notification", "",
             Parts.BODY + "x-amz-skip-destination-validation"), //
+    PUT_BUCKET_ENCRYPTION("PUT", Level.BUCKET, "encryption", "", Parts.BODY), //
     PUT_BUCKET_TAGGING("PUT", Level.BUCKET, "tagging", "", Parts.BODY), //
     PUT_BUCKET_LIFECYCLE_CONFIGURATION("PUT", Level.BUCKET, "lifecycle", "", Parts.BODY
             + "x-amz-transition-default-minimum-object-size"), //
     CREATE_BUCKET("PUT", Level.BUCKET, "", "", Parts.BODY + Parts.NEW_BUCKET), //
     DELETE_BUCKET_TAGGING("DELETE", Level.BUCKET, "tagging", "", ""), //
+    DELETE_BUCKET_ENCRYPTION("DELETE", Level.BUCKET, "encryption", "", ""), //
     DELETE_BUCKET_LIFECYCLE("DELETE", Level.BUCKET, "lifecycle", "", ""), //
     DELETE_BUCKET("DELETE", Level.BUCKET, "", "", ""), //
     DELETE_OBJECTS("POST", Level.BUCKET, "delete", "", Parts.BODY + Parts.BYPASS), //
 
-    LIST_PARTS("GET", Level.KEY, "uploadId", "max-parts part-number-marker encoding-type", ""), //
+    LIST_PARTS("GET", Level.KEY, "uploadId", "max-parts part-number-marker encoding-type", Parts.SSE_C), //
     GET_OBJECT_RETENTION("GET", Level.KEY, "retention", "versionId", ""), //
     GET_OBJECT_LEGAL_HOLD("GET", Level.KEY, "legal-hold", "versionId", ""), //
     GET_OBJECT_TAGGING("GET", Level.KEY, "tagging", "versionId", ""), //
@@ -106,18 +109,22 @@ public enum S3Operation {
         /** Parameters that ask for an operation which the gateway does not have, with the end of its name. */
         static final Map<String, String> MISSING = Map.ofEntries(Map.entry("accelerate", "AccelerateConfiguration"),
                 Map.entry("analytics", "AnalyticsConfiguration"), Map.entry("cors", "Cors"),
-                Map.entry("encryption", "Encryption"),
+
                 Map.entry("intelligent-tiering", "IntelligentTieringConfiguration"),
                 Map.entry("inventory", "InventoryConfiguration"), Map.entry("logging", "Logging"),
                 Map.entry("metrics", "MetricsConfiguration"), Map.entry("replication", "Replication"),
                 Map.entry("requestPayment", "RequestPayment"), Map.entry("torrent", "Torrent"),
                 Map.entry("website", "Website"));
         static final String LIST = "prefix delimiter max-keys encoding-type ";
+        static final String SSE_C = "x-amz-server-side-encryption-customer-algorithm x-amz-server-side-encryption-customer-key"
+                + " x-amz-server-side-encryption-customer-key-md5 ";
+        static final String SSE = SSE_C + "x-amz-server-side-encryption x-amz-server-side-encryption-aws-kms-key-id"
+                + " x-amz-server-side-encryption-context x-amz-server-side-encryption-bucket-key-enabled ";
         static final String LISTED = "x-amz-optional-object-attributes ";
         /** MinIO's clients ask for metadata in a listing, and do without it where S3 passes the parameter over. */
         static final String MINIO_LIST = "metadata ";
         /** Attributes of an upload that some clients repeat with its parts and its completion, where S3 passes them over. */
-        static final String REPEATED = "x-amz-meta- x-amz-acl x-amz-storage-class x-amz-tagging ";
+        static final String REPEATED = SSE + "x-amz-meta- x-amz-acl x-amz-storage-class x-amz-tagging ";
         static final String LIST_UPLOADS = "prefix delimiter encoding-type key-marker upload-id-marker max-uploads ";
         static final String OVERRIDES = "response-content-type response-content-language response-expires"
                 + " response-cache-control response-content-disposition response-content-encoding ";
@@ -126,7 +133,7 @@ public enum S3Operation {
         static final String ACL = "x-amz-acl x-amz-grant-read x-amz-grant-write x-amz-grant-read-acp"
                 + " x-amz-grant-write-acp x-amz-grant-full-control ";
         /** Of a new object. */
-        static final String ATTRIBUTES = ACL + "x-amz-meta- x-amz-object-lock-mode"
+        static final String ATTRIBUTES = SSE + ACL + "x-amz-meta- x-amz-object-lock-mode"
                 + " x-amz-object-lock-retain-until-date x-amz-object-lock-legal-hold x-amz-tagging x-amz-storage-class"
                 + " x-spillway-storage-policy ";
         static final String BYPASS = "x-amz-bypass-governance-retention ";
@@ -137,12 +144,12 @@ public enum S3Operation {
         /** What a client says of the object that its parts make. */
         static final String CLAIM = "x-amz-checksum-type x-amz-mp-object-size ";
         static final String WRITE_CONDITIONS = "if-match if-none-match ";
-        static final String READ = "if-match if-none-match if-modified-since if-unmodified-since range ";
-        static final String DESCRIBE = "x-amz-object-attributes x-amz-max-parts x-amz-part-number-marker ";
+        static final String READ = SSE + "if-match if-none-match if-modified-since if-unmodified-since range ";
+        static final String DESCRIBE = SSE + "x-amz-object-attributes x-amz-max-parts x-amz-part-number-marker ";
         static final String COPY_SOURCE = "x-amz-copy-source";
         static final String SOURCE_CONDITIONS = "x-amz-copy-source-if-match x-amz-copy-source-if-none-match"
                 + " x-amz-copy-source-if-modified-since x-amz-copy-source-if-unmodified-since"
-                + " x-amz-source-expected-bucket-owner ";
+                + " x-amz-source-expected-bucket-owner x-amz-copy-source-server-side-encryption-customer- ";
         static final String PART_COPY = SOURCE_CONDITIONS + "x-amz-copy-source-range ";
         static final String COPY = SOURCE_CONDITIONS + "x-amz-metadata-directive x-amz-tagging-directive"
                 + " x-amz-checksum-algorithm x-amz-object-annotation-directive ";

@@ -54,6 +54,9 @@ public interface MultipartUploads {
     /** When a lifecycle rule of the container aborts the upload if nobody completes it; empty if none does. */
     Optional<Deadline> deadline(RequestContext context, UploadRef upload) throws ObjectStoreException;
 
+    /** How an open upload is encrypted. */
+    Optional<Encryption> encryption(RequestContext context, UploadRef upload) throws ObjectStoreException;
+
     /** Open uploads by key, then by id, which begins with the time of creation. */
     UploadListing listUploads(RequestContext context, ContainerName container, UploadListRequest request)
             throws ObjectStoreException;
@@ -154,8 +157,14 @@ public interface MultipartUploads {
      *
      * @param number 1 to {@link MultipartUploads#MAX_PART_NUMBER}
      * @param etag hex MD5 of its bytes, without quotes
+     * @param encryption of the upload; listings leave it out
      */
-    record PartStat(int number, long size, String etag, Instant modified, List<Checksum> checksums) {
+    record PartStat(int number, long size, String etag, Instant modified, List<Checksum> checksums,
+            Optional<Encryption> encryption) {
+        public PartStat(int number, long size, String etag, Instant modified, List<Checksum> checksums) {
+            this(number, size, etag, modified, checksums, Optional.empty());
+        }
+
         public PartStat {
             checksums = List.copyOf(checksums);
         }

@@ -157,6 +157,29 @@ public abstract sealed class ObjectStoreException extends Exception {
         }
     }
 
+    /** An object cannot be encrypted or decrypted with the key that applies; a retry does not help. */
+    public static final class KeyRefused extends ObjectStoreException {
+        private final Reason reason;
+
+        public enum Reason {
+            /** The request's encryption parameters do not fit the object. */
+            INVALID,
+            /** The key is wrong, forbidden or destroyed. */
+            DENIED,
+            /** The key service has no such key. */
+            NOT_FOUND
+        }
+
+        public KeyRefused(Reason reason, String message) {
+            super(message);
+            this.reason = reason;
+        }
+
+        public Reason reason() {
+            return reason;
+        }
+    }
+
     /** The account has as many containers as it may have. */
     public static final class TooManyContainers extends ObjectStoreException {
         public TooManyContainers(long most) {

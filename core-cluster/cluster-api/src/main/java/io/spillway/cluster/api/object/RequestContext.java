@@ -17,7 +17,12 @@ import io.spillway.cluster.api.name.AccountName;
  * @param deadline past it the caller no longer waits; a write that passes it has an unknown outcome
  */
 public record RequestContext(Principal principal, String requestId, Optional<String> client, Instant deadline,
-        AccessRequest access) {
+        AccessRequest access, Encryption.Request encryption) {
+    public RequestContext(Principal principal, String requestId, Optional<String> client, Instant deadline,
+            AccessRequest access) {
+        this(principal, requestId, client, deadline, access, Encryption.Request.NONE);
+    }
+
     /** For work of the operator or of the appliance itself. */
     public RequestContext(Principal principal, String requestId, Optional<String> client, Instant deadline) {
         this(principal, requestId, client, deadline, AccessRequest.OPERATOR);
@@ -29,7 +34,16 @@ public record RequestContext(Principal principal, String requestId, Optional<Str
 
     /** Adds condition keys that are known only from the request's body. */
     public RequestContext with(Consumer<ConditionKeys> keys) {
-        return new RequestContext(principal, requestId, client, deadline, access.with(keys));
+        return new RequestContext(principal, requestId, client, deadline, access.with(keys), encryption);
+    }
+
+    public RequestContext with(Encryption.Request other) {
+        return new RequestContext(principal, requestId, client, deadline, access, other);
+    }
+
+    /** The context in which a copy reads its source. */
+    public RequestContext ofCopySource() {
+        return with(new Encryption.Request(Optional.empty(), encryption.sourceKey(), Optional.empty()));
     }
 
     /** Who asks, after verification. */

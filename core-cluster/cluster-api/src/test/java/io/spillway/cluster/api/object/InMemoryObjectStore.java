@@ -590,4 +590,9 @@ public final class InMemoryObjectStore implements ObjectStore {
     public void setAcl(RequestContext context, ObjectRef version, Acl acl) throws ObjectStoreException {
         throw new ObjectStoreException.AclsDisabled();
     }
+
+    @Override
+    public Optional<Encryption> encryption(RequestContext context, UploadRef upload) {
+        return Optional.empty();
+    }
 }

@@ -43,6 +43,7 @@ final class TypeNames {
             Map.entry(ContainerCommand.SetNotifications.class, "notifications"),
             Map.entry(ContainerCommand.SetLifecycle.class, "lifecycle"),
             Map.entry(ContainerCommand.ImportObject.class, "import"),
+            Map.entry(ContainerCommand.EncryptObject.class, "encrypt"),
             Map.entry(ContainerCommand.ImportMarker.class, "import-marker"),
             Map.entry(ContainerCommand.SetDocument.class, "document"),
             Map.entry(ContainerCommand.IndexFileTimes.class, "index-file-times"),

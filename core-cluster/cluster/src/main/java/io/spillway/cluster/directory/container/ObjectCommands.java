@@ -7,6 +7,7 @@ import java.util.Optional;
 
 import io.spillway.cluster.api.access.Acl;
 import io.spillway.cluster.api.change.ChangeLog.Change;
+import io.spillway.cluster.api.encryption.Envelope;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.Containers.Versioning;
 import io.spillway.cluster.api.object.ObjectWriter.WriteCondition;
@@ -121,6 +122,26 @@ final class ObjectCommands {
             ChangeTable.miss(tx, command.key(), command.marker());
         }
         return new Outcome.Deleted(target.map(VersionRow::version), target.filter(VersionRow::isMarker).isPresent());
+    }
+
+    static Outcome encrypt(Transaction tx, ContainerCommand.EncryptObject command) {
+        ObjectHead head = command.commit().head();
+        ObjectHead plain = head.with(head.key(), Envelope.replace(head.attributes(), Optional.empty()));
+        Optional<VersionRow> found = current(tx, head.key()).filter(row -> row.version().equals(command.expected())
+                && !row.value().named() && row.value().placement() == VersionRow.Placement.LOCAL
+                && VersionTable.whole(tx.file(), row).head().equals(plain));
+        if (found.isEmpty() || tx.header().versioning == Versioning.ENABLED) {
+            return new Outcome.Refused(new Refusal.ConditionFailed());
+        }
+        VersionRow old = found.get();
+        Outcome outcome = commit(tx.importing(old.modified()), command.commit());
+        if (outcome instanceof Outcome.Written) {
+            VersionRow made = current(tx, head.key()).orElseThrow();
+            Long lastRead = old.lastRead() == null ? null : Math.max(old.lastRead(), made.created());
+            new VersionRow(made.utf8(), made.raw(), made.size(), made.created(), lastRead, old.stays(), tx.now(),
+                    made.value(), made.shelf()).update(tx);
+        }
+        return outcome;
     }
 
     static Outcome importMarker(Transaction tx, ContainerCommand.ImportMarker command) {

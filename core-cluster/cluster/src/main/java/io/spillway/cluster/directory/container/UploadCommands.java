@@ -10,11 +10,14 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
+import io.spillway.cluster.api.encryption.Envelope;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.Containers.Versioning;
 import io.spillway.cluster.api.object.MultipartUploads.UploadId;
+import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
 import io.spillway.cluster.directory.ContainerCommand.AbortUpload;
 import io.spillway.cluster.directory.ContainerCommand.BeginUpload;
 import io.spillway.cluster.directory.ContainerCommand.CommitPart;
@@ -124,7 +127,10 @@ final class UploadCommands {
             offset += part.size();
         }
         UploadHead head = upload.head();
-        ObjectHead object = new ObjectHead(head.key(), offset, command.etag(), head.attributes(), head.tags(),
+        // Read here and not by the proposer: a part that is uploaded again keeps its ETag and changes its nonce.
+        ObjectAttributes attributes = Envelope.replace(head.attributes(), Envelope.of(head.attributes())
+                .map(envelope -> envelope.withNonces(chosen.stream().map(Part::nonce).collect(Collectors.joining()))));
+        ObjectHead object = new ObjectHead(head.key(), offset, command.etag(), attributes, head.tags(),
                 command.checksums(), head.storagePolicy(), chosen.stream().map(Part::size).toList(), head.lock());
         ObjectCommands.putCurrent(tx, version, object, MetachunkTable.blocks(tx.file(), version), former,
                 command.graces());

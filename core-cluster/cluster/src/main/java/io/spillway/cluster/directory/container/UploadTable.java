@@ -22,6 +22,9 @@ final class UploadTable {
             SELECT upload, number, write, size, etag, modified, metachunks, checksums, crc FROM part
             """;
 
+    /** An encrypted part's nonce follows its ETag, because a new column would change the checksums of all rows. */
+    private static final String NONCE_SEPARATOR = " ";
+
     private UploadTable() {}
 
     static UploadEntry read(Row row) throws SQLException {
@@ -65,7 +68,7 @@ final class UploadTable {
     /** A part, in order of its number. */
     @SuppressWarnings("ArrayRecordComponent") // parts are never compared whole, and the array never leaves this package
     record Part(int number, byte[] write, long size, String etag, long modified, int metachunks,
-            List<Checksum> checksums) implements Comparable<Part> {
+            List<Checksum> checksums, String nonce) implements Comparable<Part> {
         @Override
         public int compareTo(Part other) {
             return Integer.compare(number, other.number);
@@ -82,12 +85,13 @@ final class UploadTable {
         int number = row.integer(2);
         byte[] write = row.bytes(3);
         long size = row.number(4);
-        String etag = row.text(5);
+        String[] etagAndNonce = row.text(5).split(NONCE_SEPARATOR, 2);
         long modified = row.number(6);
         int metachunks = row.integer(7);
         byte[] checksums = row.bytes(8);
         row.require("part", 9);
-        return new Part(number, write, size, etag, modified, metachunks, Cbor.decodeList(checksums, Checksum.class));
+        return new Part(number, write, size, etagAndNonce[0], modified, metachunks,
+                Cbor.decodeList(checksums, Checksum.class), etagAndNonce.length == 1 ? "" : etagAndNonce[1]);
     }
 
     static Optional<Part> part(Database file, UploadId upload, int number) {
@@ -106,7 +110,8 @@ final class UploadTable {
     static void insertPart(Transaction tx, CommitPart part, byte[] write, int metachunks) {
         tx.file().updateChecked("INSERT INTO part VALUES (?,?,?,?,?,?,?,?,?)", Ids.raw(part.upload()), part.number(),
                 write,
-                part.size(), part.etag(), tx.now(), metachunks, Cbor.encodeList(part.checksums(), Checksum.class));
+                part.size(), part.etag() + part.nonce().map(NONCE_SEPARATOR::concat).orElse(""), tx.now(), metachunks,
+                Cbor.encodeList(part.checksums(), Checksum.class));
         tx.header().partBytes += part.size();
     }
 

@@ -87,7 +87,7 @@ final class DirectoryRoom {
      */
     private static boolean grows(Command command) {
         return switch (command) {
-            case NamespaceCommand.ReserveName _,ContainerCommand.BeginWrite _,ContainerCommand.StageMetachunks _,ContainerCommand.CommitObject _,ContainerCommand.ReplaceAttributes _,ContainerCommand.TagObject _,ContainerCommand.SetObjectAcl _,ContainerCommand.TagContainer _,ContainerCommand.SetVersioning _,ContainerCommand.SetLifecycle _,ContainerCommand.LockObject _,ContainerCommand.LockContainer _,ContainerCommand.BeginUpload _,ContainerCommand.CommitPart _,ContainerCommand.CompleteUpload _,ContainerCommand.PlanIntents _,ContainerCommand.TakeLate _,ContainerCommand.ImportObject _,ContainerCommand.ImportMarker _,ContainerCommand.SetDocument _,ContainerCommand.IndexFileTimes _,ContainerCommand.IndexChunks _ ->
+            case NamespaceCommand.ReserveName _,ContainerCommand.BeginWrite _,ContainerCommand.StageMetachunks _,ContainerCommand.CommitObject _,ContainerCommand.ReplaceAttributes _,ContainerCommand.TagObject _,ContainerCommand.SetObjectAcl _,ContainerCommand.TagContainer _,ContainerCommand.SetVersioning _,ContainerCommand.SetLifecycle _,ContainerCommand.LockObject _,ContainerCommand.LockContainer _,ContainerCommand.BeginUpload _,ContainerCommand.CommitPart _,ContainerCommand.CompleteUpload _,ContainerCommand.PlanIntents _,ContainerCommand.TakeLate _,ContainerCommand.ImportObject _,ContainerCommand.EncryptObject _,ContainerCommand.ImportMarker _,ContainerCommand.SetDocument _,ContainerCommand.IndexFileTimes _,ContainerCommand.IndexChunks _ ->
                 true;
             case ContainerCommand.TakeSection take ->
                 take.section().items().stream().anyMatch(Section.Item.Version.class::isInstance);

@@ -250,6 +250,7 @@ final class GroupApplier implements BatchApplier {
     private static boolean lacksCopy(ContainerCommand command) {
         List<Metachunk> written = switch (command) {
             case ContainerCommand.CommitObject commit -> commit.metachunks();
+            case ContainerCommand.EncryptObject encrypt -> encrypt.commit().metachunks();
             case ContainerCommand.ImportObject imported -> imported.commit().metachunks();
             case ContainerCommand.CommitPart part -> part.metachunks();
             case ContainerCommand.StageMetachunks stage -> stage.metachunks();

@@ -1,0 +1,95 @@
+package io.spillway.cluster.store;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+
+import io.spillway.cluster.api.change.Origin;
+import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.name.VersionId;
+import io.spillway.cluster.api.object.Authoriser;
+import io.spillway.cluster.api.object.Encryption;
+import io.spillway.cluster.api.object.ObjectContent;
+import io.spillway.cluster.api.object.ObjectSource;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.object.ObjectWriter.WriteCondition;
+import io.spillway.cluster.api.object.RequestContext;
+import io.spillway.cluster.chunk.ChunkDescription.Provenance;
+import io.spillway.cluster.directory.ContainerCommand;
+import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
+import io.spillway.cluster.directory.ObjectHead;
+import io.spillway.cluster.directory.ObjectVersion;
+import io.spillway.cluster.directory.Outcome;
+import io.spillway.cluster.directory.WriteId;
+import io.spillway.cluster.encryption.BodyKey;
+import io.spillway.cluster.encryption.ObjectEncryption;
+/** Writes new versions that keep the ETag, checksums and part layout of an existing one. */
+public final class VersionRewrites {
+    private final LocalNode node;
+    private final AccessCheck access;
+    private final ObjectEncryption encryption;
+    private final BodyWriter bodies;
+
+    public VersionRewrites(LocalNode node, Authoriser authoriser, ObjectEncryption encryption) {
+        this.node = node;
+        this.access = new AccessCheck(node.directory(), authoriser);
+        this.encryption = encryption;
+        bodies = new BodyWriter(node);
+    }
+
+    /** Stores an encrypted version from its ciphertext, which needs no key. */
+    public void putCiphertext(RequestContext context, ContainerName bucket, ObjectHead head, WriteCondition condition,
+            ObjectSource ciphertext) throws ObjectStoreException, IOException {
+        ContainerEntry container = access.enter(context, Authoriser.Action.WRITE_OBJECT, bucket, head.key());
+        VersionId version = node.newVersion();
+        try (PendingWrite write = new PendingWrite(node, context, container, WriteId.of(version), head.key())) {
+            BodyWriter.Body _ = bodies.write(context, ciphertext, order(head, version, Optional.empty()), write);
+            // The compact encoding of a plain commit has no room for the nonces of 10,000 parts.
+            Outcome.Applied _ = write.commit(Origin.Way.DIRECT,
+                    new ContainerCommand.ImportObject(commit(write, version, head, condition), node.clock().instant()),
+                    Subject.of(bucket, head.key(), condition));
+        }
+    }
+
+    /**
+     * Replaces a plaintext null version by one with the bucket's default encryption.
+     *
+     * @throws ObjectStoreException.PreconditionFailed if the version or the default has changed meanwhile
+     */
+    public void encrypt(ContainerEntry container, ObjectVersion plain) throws ObjectStoreException {
+        RequestContext context = new RequestContext(new RequestContext.Principal.SystemPrincipal("encrypt"), "encrypt",
+                node.clock().instant().plus(Duration.ofDays(1)));
+        VersionId version = node.newVersion();
+        ObjectHead head = plain.head();
+        BodyKey key = encryption.newKey(container, Encryption.Request.NONE).orElseThrow(VersionRewrites::changed);
+        BodyWriter.Order order = order(head, version, Optional.of(key));
+        try (ObjectContent content = StoredContent.open(node, container.ref(), plain.stat(container.name()))
+                .orElseThrow(VersionRewrites::changed);
+                PendingWrite write = new PendingWrite(node, context, container, WriteId.of(version), head.key())) {
+            BodyWriter.Body _ = bodies.copy(context, content, new ObjectContent.ByteRange(0, head.size()), order,
+                    write);
+            ObjectHead encrypted = head.with(head.key(), order.describe(head.attributes()));
+            Outcome.Applied _ = write.commit(Origin.Way.COPY,
+                    new ContainerCommand.EncryptObject(commit(write, version, encrypted, WriteCondition.ALWAYS),
+                            plain.version()),
+                    Subject.of(container.name(), head.key(), new WriteCondition.IfMatch(head.etag())));
+        }
+    }
+
+    private static ObjectStoreException changed() {
+        return new ObjectStoreException.PreconditionFailed("that the object is unchanged");
+    }
+
+    private BodyWriter.Order order(ObjectHead head, VersionId version, Optional<BodyKey> key)
+            throws ObjectStoreException {
+        return new BodyWriter.Order(node.storagePolicy(head.storagePolicy()), 0, Set.of(), Long.MAX_VALUE,
+                Provenance.of(version), key);
+    }
+
+    private ContainerCommand.CommitObject commit(PendingWrite write, VersionId version, ObjectHead head,
+            WriteCondition condition) {
+        return new ContainerCommand.CommitObject(write.container().ref(), write.id(), version, head, write.unstaged(),
+                condition, node.settings().graces());
+    }
+}

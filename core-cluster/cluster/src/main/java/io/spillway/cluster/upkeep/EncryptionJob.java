@@ -1,0 +1,133 @@
+package io.spillway.cluster.upkeep;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Optional;
+
+import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.encryption.Envelope;
+import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.location.Location;
+import io.spillway.cluster.api.name.NodeId;
+import io.spillway.cluster.api.name.VersionId;
+import io.spillway.cluster.api.object.Containers.Versioning;
+import io.spillway.cluster.api.object.Encryption;
+import io.spillway.cluster.api.object.ObjectReader.VersionListRequest;
+import io.spillway.cluster.api.object.ObjectReader.VersionListing;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
+import io.spillway.cluster.directory.Metachunk;
+import io.spillway.cluster.directory.ObjectVersion;
+import io.spillway.cluster.directory.engine.DirectoryEngine;
+import io.spillway.cluster.encryption.ObjectEncryption;
+import io.spillway.cluster.store.VersionRewrites;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+/**
+ * Applies each bucket's default encryption to its existing objects. It counts versioned and tiered plaintext as waiting: readers,
+ * targets and the secondary site rely on the stored bytes of a version ID never changing.
+ */
+public final class EncryptionJob implements AutoCloseable {
+    public static final String NAME = "encrypt";
+    private static final Logger LOG = LoggerFactory.getLogger(EncryptionJob.class);
+    /** Leaves most of a disk's bandwidth to clients. */
+    private static final long DEFAULT_RATE = 50 << 20;
+    /** Later runs find recalled objects and new bucket defaults. */
+    private static final Duration REPEAT = Duration.ofDays(1);
+
+    private final DirectoryEngine directory;
+    private final ObjectEncryption encryption;
+    private final VersionRewrites rewrites;
+    private final InstantSource clock;
+    private final Job job;
+    private Instant next = Instant.MIN;
+
+    public EncryptionJob(DirectoryEngine directory, ObjectEncryption encryption, VersionRewrites rewrites, NodeId self,
+            InstantSource clock) {
+        this.directory = directory;
+        this.encryption = encryption;
+        this.rewrites = rewrites;
+        this.clock = clock;
+        job = new Job(NAME, directory, self, clock);
+        job.limitByDefault(DEFAULT_RATE);
+    }
+
+    public Job.Progress progress() {
+        return job.state();
+    }
+
+    /** Runs after each start of the node, and then daily. */
+    public synchronized void runIfDue() throws InterruptedException {
+        if (!clock.instant().isBefore(next) && directory.levels().current().isAtLeast(FormatLevel.V24)
+                && job.run("plaintext", new Pass())) {
+            next = clock.instant().plus(REPEAT);
+        }
+    }
+
+    /** Walks versions instead of metachunks, so that it finds inline objects too. */
+    private final class Pass implements Job.Visitor {
+        @Override
+        public boolean visitBucket(ContainerRef ref) throws ObjectStoreException, InterruptedException {
+            Optional<ContainerEntry> container = directory.findContainer(ref);
+            if (container.isEmpty() || !directory.stream().isWriting(ref)
+                    || encryption.choose(container.get(), Encryption.Request.NONE).isEmpty()) {
+                return true;
+            }
+            var request = new VersionListRequest("", "", "", Optional.empty(), Job.PAGE);
+            while (true) {
+                VersionListing page = directory.versions(ref, request);
+                for (VersionListing.Entry entry : page.entries()) {
+                    if (!job.mayGoOn(this)) {
+                        return false;
+                    }
+                    examine(container.get(), entry);
+                }
+                if (page.nextKey().isEmpty()) {
+                    return true;
+                }
+                request = new VersionListRequest("", "", page.nextKey().get(), page.nextVersion(), page.nextPosition(),
+                        Job.PAGE);
+            }
+        }
+
+        @Override
+        public boolean goesOn() {
+            return directory.leads();
+        }
+    }
+
+    private void examine(ContainerEntry container, VersionListing.Entry entry)
+            throws ObjectStoreException, InterruptedException {
+        job.count("examined", 1);
+        Optional<ObjectVersion> plain = directory.exact(container.ref(), entry.key(), entry.id())
+                .filter(version -> !Envelope.isIn(version.head().attributes()));
+        if (plain.isEmpty()) {
+            return;
+        }
+        if (!entry.latest() || !entry.id().equals(VersionId.NULL) || !isReplaceable(container.ref(), plain.get())) {
+            job.count("waiting", 1);
+            return;
+        }
+        job.spend(plain.get().head().size());
+        try {
+            rewrites.encrypt(container, plain.get());
+            job.count("replaced", 1);
+        } catch (ObjectStoreException e) {
+            job.count("waiting", 1);
+            LOG.warn("{}/{} stays unencrypted until the next run: {}", container.name(), entry.key(), e.getMessage());
+        }
+    }
+
+    private boolean isReplaceable(ContainerRef container, ObjectVersion version) throws ObjectStoreException {
+        return directory.versioning(container) != Versioning.ENABLED
+                && directory.metachunks(container, version.version(), 0, 1).stream()
+                        .map(Metachunk::location).allMatch(
+                                location -> location instanceof Location.Local || location instanceof Location.Inline);
+    }
+
+    @Override
+    public void close() {
+        job.close();
+    }
+}

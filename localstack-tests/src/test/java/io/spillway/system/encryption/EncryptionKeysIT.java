@@ -1,0 +1,154 @@
+package io.spillway.system.encryption;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.spillway.system.appliance.ApplianceProcess.Launch;
+import io.spillway.system.appliance.Poll;
+import io.spillway.system.command.CommandProcess;
+import io.spillway.system.release.Release;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
+
+import static io.spillway.system.encryption.Site.BUCKET;
+import static io.spillway.system.encryption.Site.CUSTOMER;
+import static io.spillway.system.encryption.Site.PLAIN;
+import static io.spillway.system.encryption.Site.S3;
+import static io.spillway.system.encryption.Site.refused;
+import static org.assertj.core.api.Assertions.assertThat;
+/** Encrypted objects stay readable wherever they go, until their key is destroyed. */
+class EncryptionKeysIT {
+    @TempDir
+    Path folder;
+
+    @ParameterizedTest
+    @ValueSource(strings = {"off", "on"})
+    @Tag("faults")
+    void theySurviveTieringKeyRotationRestoreAndRecall(String targetEncryption) throws Exception {
+        Path target = folder.resolve("target");
+        List<Object> restore = new ArrayList<>(List.of("restore", "--yes", "--from", "cold", "--type", "directory",
+                "--path", target, "--data", folder.resolve("new")));
+        JsonNode recoveryKey;
+        try (Site site = new Site(Site.on(folder.resolve("old"))).withBucket()) {
+            site.putAll();
+            recoveryKey = site.ask("target", "add", "cold", "--type", "directory", "--path", target, "--encryption",
+                    targetEncryption).findPath("recoveryKey");
+            assertThat(site.run("status").out()).contains("spillway recovery renew");
+            site.ask("policy", "apply", Files.writeString(folder.resolve("policy.yaml"), """
+                    apiVersion: spillway/v1
+                    policy: all
+                    applies: { containers: [secrets] }
+                    rules: [{ name: cold, when: object.age > days(1), then: { tier: cold } }]
+                    """), "--yes");
+            site.ask("policy", "run", "all", "--at", Instant.now().plus(Duration.ofDays(2)), "--wait");
+            assertThat(site.head("customer", CUSTOMER).storageClassAsString()).isNotNull();
+            site.ask("master-key", "renew");
+            Poll.awaitThat("a backup", Site.SOON, () -> site.run("backup", "--to", "cold").code() == 0);
+            site.assertAllReadable();
+        }
+        assertThat(Site.filesWithPlaintext(folder)).isEmpty();
+        assertThat(CommandProcess.within(restore.toArray()).err()).contains("--recovery-key");
+        restore.addAll(recoveryKey.isTextual()
+                ? List.of("--recovery-key", Files.writeString(folder.resolve("paper"), recoveryKey.asText()))
+                : List.of("--master-key", folder.resolve("old/master.key")));
+        CommandProcess restored = CommandProcess.within(restore.toArray());
+        assertThat(restored.out()).as(restored.err()).contains("restored from target cold");
+        try (Site site = new Site(Site.on(folder.resolve("new")))) {
+            site.assertAllReadable();
+            site.ask("recall", BUCKET, "--prefix=", "--yes", "--wait");
+            assertThat(site.head("customer", CUSTOMER).storageClassAsString()).isNull();
+            site.assertAllReadable();
+            site.ask("account", "shred", "default", "--yes");
+            refused(403, "AccessDenied", () -> site.get("kms100", PLAIN));
+            site.put("afterwards", 100, S3);
+            site.assertText("afterwards", 100, S3);
+        }
+    }
+
+    @Test
+    @Tag("faults")
+    void keysFollowDivergentWritesReplicationAndShredding() throws Exception {
+        Launch first = Site.on(folder.resolve("a"));
+        Launch second = Site.on(folder.resolve("b"));
+        try (Site a = new Site(first).withBucket()) {
+            try (Site b = new Site(second)) {
+                second = second.atPort(b.process.s3().getPort());
+                a.replicateTo(b);
+                a.put("plain", 1, PLAIN);
+                a.ask("site", "verify");
+            }
+            // The account's key is created now, so the secondary has never seen it.
+            a.putAll();
+        }
+        try (Site b = new Site(second).withKeyOf(first)) {
+            b.ask("site", "promote", "--lost", "--yes");
+            try (Site a = new Site(first)) {
+                Poll.awaitThat("divergent writes", Site.SOON,
+                        () -> b.run("site", "left-behind", "list").out().contains("s31100000"));
+                b.ask("site", "left-behind", "take", BUCKET, "--all");
+                b.assertAllReadable();
+                b.ask("site", "verify");
+                a.assertAllReadable();
+
+                b.ask("account", "shred", "default", "--yes");
+                b.put("with-a-new-key", 100_000, S3);
+                b.ask("site", "verify");
+                a.assertText("with-a-new-key", 100_000, S3);
+                refused(403, "AccessDenied", () -> a.get("s3", PLAIN));
+            }
+        }
+        assertThat(Site.filesWithPlaintext(folder)).isEmpty();
+    }
+
+    @Test
+    @Tag("releases")
+    void aSecondaryOfFormat23NeverReceivesCiphertext() throws Exception {
+        try (Site a = new Site(Site.on(folder.resolve("a"))).withBucket();
+                Site b = new Site(Launch.on(folder.resolve("b")).of(Release.FORMAT_23.lib())).withKeyOf(a.launch)) {
+            a.replicateTo(b);
+            a.put("plain", 100, PLAIN);
+            a.ask("site", "verify");
+            a.put("encrypted", 100, S3);
+            Poll.awaitThat("the remedy", Site.SOON, () -> a.run("site", "status").out().contains("upgrade that site"));
+            b.assertText("plain", 100, PLAIN);
+            refused(404, "NoSuchKey", () -> b.get("encrypted", PLAIN));
+        }
+    }
+
+    @Test
+    @Tag("faults")
+    void settingsEncryptNewAndExistingObjects() throws Exception {
+        Launch launch = Launch.on(folder.resolve("data"));
+        HeadObjectResponse before;
+        try (Site site = new Site(launch).withBucket()) {
+            refused(400, "InvalidArgument", () -> site.put("without-tls", 1, CUSTOMER));
+            site.put("inline", 100, PLAIN);
+            String upload = site.begin("parts", Map.of("x-amz-meta-colour", "red", "x-amz-tagging", "a=b"));
+            site.complete("parts", upload, site.part("parts", upload, 1, Site.text(100_000), PLAIN));
+            before = site.head("parts", PLAIN);
+            site.s3.createBucket(create -> create.bucket("versioned").objectLockEnabledForBucket(true));
+            site.s3.putObject(put -> put.bucket("versioned").key("stays"), RequestBody.fromString("x"));
+        }
+        try (Site site = new Site(launch.with("encryption.always=yes", "encryption.existing=yes"))) {
+            assertThat(site.put("new", 1, PLAIN).serverSideEncryptionAsString()).isEqualTo("AES256");
+            Poll.awaitThat("the job", Site.SOON,
+                    () -> Stream.of("\"replaced\":2", "\"waiting\":1").allMatch(site.run("jobs").out()::contains));
+            assertThat(site.head("parts", PLAIN))
+                    .hasToString(before.toBuilder().serverSideEncryption("AES256").build().toString());
+            site.assertText("inline", 100, PLAIN);
+            site.assertText("parts", 100_000, PLAIN);
+        }
+    }
+}
