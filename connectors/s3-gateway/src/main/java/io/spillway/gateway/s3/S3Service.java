@@ -25,6 +25,8 @@ import io.spillway.gateway.s3.bucket.RequestPayment;
 import io.spillway.gateway.s3.checksum.ExpectedChecksums;
 import io.spillway.gateway.s3.checksum.SmallChecksums;
 import io.spillway.gateway.s3.cors.Cors;
+import io.spillway.gateway.s3.encryption.DefaultEncryption;
+import io.spillway.gateway.s3.encryption.EncryptionHeaders;
 import io.spillway.gateway.s3.error.S3Exception;
 import io.spillway.gateway.s3.form.PostForm;
 import io.spillway.gateway.s3.http.GatewayServer;
@@ -88,6 +90,7 @@ final class S3Service implements GatewayServer.Operations {
     private final RequestPayment payment;
     private final AbsentFeatures absent;
     private final VeeamSystemObjects veeam;
+    private final DefaultEncryption encryption;
     private final ObjectLocks locks;
     private final Notifications notifications;
     private final BucketLifecycle lifecycles;
@@ -122,6 +125,7 @@ final class S3Service implements GatewayServer.Operations {
         this.payment = new RequestPayment(store);
         this.absent = new AbsentFeatures(store);
         this.veeam = new VeeamSystemObjects(store, clock);
+        this.encryption = new DefaultEncryption(store);
         this.locks = new ObjectLocks(store);
         this.notifications = new Notifications(store);
         this.lifecycles = new BucketLifecycle(store, classes);
@@ -215,6 +219,9 @@ final class S3Service implements GatewayServer.Operations {
     private void check(S3Call call) throws S3Exception, ObjectStoreException {
         call.operation().actsAs().requireUnderstood(call.request().head());
         EarlyChecks.require(call, store);
+        if (configuration.tls().isEmpty() && !configuration.customerKeysOverHttp()) {
+            EncryptionHeaders.refuseCustomerKeys(call.headers());
+        }
         if (!call.operation().readsBody()) {
             SmallChecksums.verify(new byte[0], ExpectedChecksums.of(call.headers()).values());
         }
@@ -278,6 +285,9 @@ final class S3Service implements GatewayServer.Operations {
             case PREFLIGHT -> cors.preflight(call);
             case WEBSITE -> pages.serve(call);
             case POST_OBJECT -> ((PostForm) call.raw()).respond(writes.put(call), configuration.scheme());
+            case GET_BUCKET_ENCRYPTION -> encryption.get(call);
+            case PUT_BUCKET_ENCRYPTION -> encryption.put(call);
+            case DELETE_BUCKET_ENCRYPTION -> encryption.delete(call);
             case GET_BUCKET_TAGGING -> tagging.ofBucket(call);
             case PUT_BUCKET_TAGGING -> tagging.putOfBucket(call);
             case DELETE_BUCKET_TAGGING -> tagging.deleteOfBucket(call);

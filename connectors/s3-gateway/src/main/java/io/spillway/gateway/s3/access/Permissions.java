@@ -56,6 +56,8 @@ public final class Permissions {
             case GET_BUCKET_INTELLIGENT_TIERING_CONFIGURATION -> "s3:GetIntelligentTieringConfiguration";
             case POST_OBJECT, WEBSITE -> of(operation.actsAs());
             case PREFLIGHT -> NONE;
+            case GET_BUCKET_ENCRYPTION -> "s3:GetEncryptionConfiguration";
+            case PUT_BUCKET_ENCRYPTION, DELETE_BUCKET_ENCRYPTION -> "s3:PutEncryptionConfiguration";
             case GET_BUCKET_TAGGING -> "s3:GetBucketTagging";
             case PUT_BUCKET_TAGGING, DELETE_BUCKET_TAGGING -> "s3:PutBucketTagging";
             case GET_BUCKET_LIFECYCLE_CONFIGURATION -> "s3:GetLifecycleConfiguration";

@@ -81,6 +81,9 @@ public enum S3ErrorCode {
     ID_MISMATCH("IdMismatch", 400), //
     TOO_MANY_CONFIGURATIONS("TooManyConfigurations", 400), //
     INVALID_S3_DESTINATION_BUCKET("InvalidS3DestinationBucket", 400), //
+    INVALID_ENCRYPTION_ALGORITHM("InvalidEncryptionAlgorithmError", 400), //
+    KMS_NOT_FOUND("KMS.NotFoundException", 400), //
+    NO_ENCRYPTION_CONFIGURATION("ServerSideEncryptionConfigurationNotFoundError", 404), //
     NO_SUCH_TAG_SET("NoSuchTagSet", 404), //
     NO_SUCH_LIFECYCLE("NoSuchLifecycleConfiguration", 404), //
     /** Written without a body: a precondition says that the client has the object already. */

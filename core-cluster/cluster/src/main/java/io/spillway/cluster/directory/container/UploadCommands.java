@@ -10,8 +10,10 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.encryption.Envelope;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.Containers.Versioning;
@@ -127,9 +129,12 @@ final class UploadCommands {
             offset += part.size();
         }
         UploadHead head = upload.head();
+        // Read here and not by the proposer: a part that is uploaded again keeps its ETag and changes its nonce.
+        ObjectAttributes sealed = Envelope.replace(head.attributes(), Envelope.of(head.attributes())
+                .map(envelope -> envelope.withNonces(chosen.stream().map(Part::nonce).collect(Collectors.joining()))));
         ObjectAttributes attributes = command.checksums().isEmpty() || !tx.header().level.isAtLeast(FormatLevel.V24)
-                ? head.attributes()
-                : StoredPartChecksums.add(head.attributes(),
+                ? sealed
+                : StoredPartChecksums.add(sealed,
                         chosen.stream().flatMap(part -> part.checksums().stream()).toList());
         ObjectHead object = new ObjectHead(head.key(), offset, command.etag(), attributes, head.tags(),
                 command.checksums(), head.storagePolicy(), chosen.stream().map(Part::size).toList(), head.lock());
