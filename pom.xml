@@ -24,6 +24,7 @@
     <module>replication</module>
     <module>tiering-service</module>
     <module>notifications</module>
+    <module>identity</module>
     <module>admin-api</module>
     <module>dashboard</module>
     <module>appliance</module>
@@ -61,6 +62,7 @@
     <junit.version>5.14.1</junit.version>
     <micronaut.version>4.10.17</micronaut.version>
     <netty.version>4.2.17.Final</netty.version>
+    <nimbus.version>10.10</nimbus.version>
     <nullaway.version>0.14.3</nullaway.version>
     <playwright.version>1.64.0</playwright.version>
     <protobuf.version>4.36.2</protobuf.version>
@@ -68,6 +70,7 @@
     <ratis-thirdparty.version>1.1.0</ratis-thirdparty.version>
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
     <sqlite.version>3.54.1.0</sqlite.version>
+    <unboundid.version>7.0.6</unboundid.version>
     <zstd.version>1.5.7-28</zstd.version>
 
     <!-- Lint exclusions, each with its reason:
@@ -86,7 +89,7 @@
     <!-- True where tests mostly wait: Ratis takes a second to close a log. Then four test classes run at once. -->
     <tests.wait>false</tests.wait>
     <!-- The long fault matrices: named by the profile "faults", left out of a plain run. -->
-    <excluded.test.groups>faults,packages,releases,s3-services</excluded.test.groups>
+    <excluded.test.groups>faults,packages,releases,s3-services,sso</excluded.test.groups>
     <faults>false</faults>
     <javac.on-warning>-Werror</javac.on-warning>
     <!-- Every warning fails the build, except these, which are a matter of taste. -->
@@ -117,6 +120,7 @@
       <dependency><groupId>io.spillway</groupId><artifactId>replication</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.spillway</groupId><artifactId>membership</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.spillway</groupId><artifactId>notifications</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.spillway</groupId><artifactId>identity</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.spillway</groupId><artifactId>tiering-service</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.spillway</groupId><artifactId>admin-api</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.spillway</groupId><artifactId>dashboard</artifactId><version>${project.version}</version></dependency>
@@ -146,6 +150,8 @@
       </dependency>
       <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId><version>${protobuf.version}</version></dependency>
       <dependency><groupId>software.amazon.awssdk.crt</groupId><artifactId>aws-crt</artifactId><version>${aws-crt.version}</version></dependency>
+      <dependency><groupId>com.nimbusds</groupId><artifactId>nimbus-jose-jwt</artifactId><version>${nimbus.version}</version></dependency>
+      <dependency><groupId>com.unboundid</groupId><artifactId>unboundid-ldapsdk</artifactId><version>${unboundid.version}</version></dependency>
       <dependency>
         <groupId>com.backblaze.b2</groupId><artifactId>b2-sdk-core</artifactId><version>${b2-sdk.version}</version>
       </dependency>
@@ -426,7 +432,7 @@
       <!-- The long fault matrices: many rounds of kills and power cuts, crash points on LocalStack. -->
       <id>faults</id>
       <properties>
-        <excluded.test.groups>packages,releases,s3-services</excluded.test.groups>
+        <excluded.test.groups>packages,releases,s3-services,sso</excluded.test.groups>
         <faults>true</faults>
       </properties>
     </profile>
@@ -434,21 +440,28 @@
       <!-- The packages, the image and the chart, and the tests that install them. -->
       <id>packages</id>
       <properties>
-        <excluded.test.groups>faults,releases,s3-services</excluded.test.groups>
+        <excluded.test.groups>faults,releases,s3-services,sso</excluded.test.groups>
       </properties>
     </profile>
     <profile>
       <!-- This build beside released ones, which are built from the repository's history. -->
       <id>releases</id>
       <properties>
-        <excluded.test.groups>faults,packages,s3-services</excluded.test.groups>
+        <excluded.test.groups>faults,packages,s3-services,sso</excluded.test.groups>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Single sign-on with Debian's slapd and npm's oidc-provider. -->
+      <id>sso</id>
+      <properties>
+        <excluded.test.groups>faults,packages,releases,s3-services</excluded.test.groups>
       </properties>
     </profile>
     <profile>
       <!-- The target contract on real MinIO, SeaweedFS and Garage servers, which micromamba installs from conda-forge. -->
       <id>s3-services</id>
       <properties>
-        <excluded.test.groups>faults,packages,releases</excluded.test.groups>
+        <excluded.test.groups>faults,packages,releases,sso</excluded.test.groups>
       </properties>
     </profile>
   </profiles>

@@ -1,4 +1,6 @@
+@import io.spillway.dashboard.ExternalLogin
 @param String problem
+@param ExternalLogin providers
 <!doctype html>
 <html lang="en">
 <head>
@@ -10,9 +12,22 @@
 @if(!problem.isEmpty())
 <p class="alarm" role="alert">${problem}</p>
 @endif
+@if(providers.offersRedirect())
+<p><a href="/login/oidc">Log in with single sign-on</a></p>
+@endif
+@if(providers.offersPassword())
+<form method="post" action="/login/ldap">
+<label for="user">User name</label>
+<input id="user" name="user" autocomplete="username" autofocus required>
+<label for="password">Password</label>
+<input id="password" name="password" type="password" autocomplete="current-password" required>
+<button class="main">Log in with LDAP</button>
+</form>
+<h2>Local login</h2>
+@endif
 <form method="post" action="/login">
 <label for="token">Administration token</label>
-<input id="token" name="token" type="password" autocomplete="current-password" autofocus required>
+<input id="token" name="token" type="password" autocomplete="current-password" autofocus="${!providers.offersPassword()}" required>
 <button class="main">Log in</button>
 </form>
 <p class="muted">It is the text of the file <code>admin-token</code> in the data directory, or the token of a key that an operator made for you: <code>spillway admin-key create NAME --role viewer</code></p>

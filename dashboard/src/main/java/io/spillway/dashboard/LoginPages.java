@@ -47,8 +47,10 @@ class LoginPages {
     private final PageAccess access;
     private final AdministrationApi api;
     private final LoginBrake brake;
+    private final ExternalLogin providers;
 
-    LoginPages(Sessions sessions, PageAccess access, AdministrationApi api, LoginBrake brake) {
+    LoginPages(Sessions sessions, PageAccess access, AdministrationApi api, LoginBrake brake, ExternalLogin providers) {
+        this.providers = providers;
         this.sessions = sessions;
         this.access = access;
         this.api = api;
@@ -115,7 +117,7 @@ class LoginPages {
         return HttpResponse.status(HttpStatus.SEE_OTHER).header(HttpHeaders.LOCATION, "/");
     }
 
-    private static MutableHttpResponse<String> page(HttpStatus status, String problem) {
-        return Visit.show(status, out -> JteloginGenerated.render(out, null, problem));
+    private MutableHttpResponse<String> page(HttpStatus status, String problem) {
+        return Visit.show(status, out -> JteloginGenerated.render(out, null, problem, providers));
     }
 }

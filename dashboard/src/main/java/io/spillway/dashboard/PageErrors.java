@@ -17,8 +17,10 @@ import io.spillway.admin.AdminClient.UnreachableException;
 @Produces(Visit.HTML)
 class PageErrors {
     private final Sessions sessions;
+    private final ExternalLogin providers;
 
-    PageErrors(Sessions sessions) {
+    PageErrors(Sessions sessions, ExternalLogin providers) {
+        this.providers = providers;
         this.sessions = sessions;
     }
 
@@ -39,12 +41,12 @@ class PageErrors {
         return show(request, HttpStatus.BAD_GATEWAY, String.valueOf(e.getMessage()));
     }
 
-    private static HttpResponse<?> show(HttpRequest<?> request, HttpStatus status, String message) {
+    private HttpResponse<?> show(HttpRequest<?> request, HttpStatus status, String message) {
         if (request.getHeaders().contains("HX-Request")) {
             return Visit.show(status, out -> JterefusalGenerated.render(out, null, message));
         }
         return PageAccess.isBeforeLogin(request)
-                ? Visit.show(status, out -> JteloginGenerated.render(out, null, message))
+                ? Visit.show(status, out -> JteloginGenerated.render(out, null, message, providers))
                 : Visit.show(status,
                         out -> JteproblemGenerated.render(out, null, PageAccess.visit(request), message));
     }

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -17,6 +18,7 @@ import java.util.function.Predicate;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
@@ -312,7 +314,14 @@ final class ReplicationSession implements AutoCloseable {
         sites.change(same -> same.buckets().equals(accounts.patterns()) && same.strict().equals(accounts.strict())
                 ? same
                 : same.getting(accounts.patterns()).inOrder(accounts.strict()));
-        return receiver.take(accounts);
+        Answered adopted = receiver.take(accounts);
+        if (accounts.identities().isPresent()) {
+            Set<AccountName> shared = receiver.sharedAccounts();
+            accounts.containers().forEach(container -> shared.add(container.account()));
+            members.identities().takeOver(accounts.identities().get(),
+                    account -> shared.contains(account) || members.node().directory().containersOf(account).isEmpty());
+        }
+        return adopted;
     }
 
     Optional<Instant> asOf() {

@@ -174,6 +174,11 @@ public final class SitePair implements AutoCloseable {
                 throw new IllegalStateException("this site has buckets, of account " + account
                         + "; a site that is to follow begins without any");
             }
+            if (!members.identities().documents(account).isEmpty()) {
+                throw new IllegalStateException(
+                        "account " + account + " has IAM users, groups, roles or policies at this site,"
+                                + " which a standby would lose; delete them first");
+            }
         }
         members.keys().made().ifPresent(id -> {
             throw new IllegalStateException("this site has access keys of its own, such as " + id

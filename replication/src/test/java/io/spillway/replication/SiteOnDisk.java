@@ -42,6 +42,7 @@ import io.spillway.cluster.ClusterConfiguration.Storage;
 import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.account.MasterKey;
 import io.spillway.cluster.account.SealedAccessKeys;
+import io.spillway.cluster.account.SealedIdentities;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.location.RemoteChunks;
 import io.spillway.cluster.api.name.AccountName;
@@ -214,6 +215,7 @@ final class SiteOnDisk implements AutoCloseable {
         SealedSites sites = SealedSites.open(opened.directory(), master);
         stored = sites;
         pair = new SitePair(new SiteContext(opened, opened.reader(RemoteChunks.NONE), sites, opening,
+                new SealedIdentities(opened.directory(), master),
                 LocalTargets.NONE, owner.cluster(), new PresentChoice(), new AlarmMap(), others::ask,
                 new PairClock(), random), timeouts);
     }

@@ -5,6 +5,7 @@ import java.util.Map;
 import io.spillway.admin.AdminKeyAnswer;
 import io.spillway.admin.AdminKeyAnswer.NewAdminKeyAnswer;
 import io.spillway.admin.Call;
+import io.spillway.admin.IdentityAnswer;
 import io.spillway.admin.KeyAnswer;
 import io.spillway.admin.KeyAnswer.NewKeyAnswer;
 import io.spillway.admin.RecoveryAnswer;
@@ -32,6 +33,14 @@ public final class AccessCalls {
 
     public static Call<Void> deleteAdminKey(String name) {
         return Call.delete(Void.class, "/v1/admin-keys/%s", name);
+    }
+
+    public static Call<IdentityAnswer[]> identities() {
+        return Call.get(IdentityAnswer[].class, "/v1/identities");
+    }
+
+    public static Call<IdentityAnswer> revokeIdentity(String arn) {
+        return Call.post(IdentityAnswer.class, "/v1/identities/revocations").with(Map.of("arn", arn));
     }
 
     public static Call<KeyAnswer[]> keys() {

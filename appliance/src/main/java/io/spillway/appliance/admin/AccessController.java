@@ -33,6 +33,7 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.object.RequestContext.Principal.AccountPrincipal;
 import io.spillway.gateway.s3.access.Permissions;
 import io.spillway.gateway.s3.operation.S3Operation;
+import io.spillway.identity.credential.Authenticator;
 import org.jspecify.annotations.Nullable;
 /** Explains S3 access. */
 @Controller("/v1/access")
@@ -40,12 +41,14 @@ import org.jspecify.annotations.Nullable;
 public class AccessController {
     private final ClusterNode cluster;
     private final AccessKeyRegister keys;
+    private final Authenticator credentials;
     private final Facts facts;
     private final Clock clock;
 
-    AccessController(ClusterNode cluster, AccessKeyRegister keys, Facts facts, Clock clock) {
+    AccessController(ClusterNode cluster, AccessKeyRegister keys, Authenticator credentials, Facts facts, Clock clock) {
         this.cluster = cluster;
         this.keys = keys;
+        this.credentials = credentials;
         this.facts = facts;
         this.clock = clock;
     }
@@ -89,7 +92,7 @@ public class AccessController {
     }
 
     private AccountPrincipal caller(String id) {
-        return keys.find(id)
+        return credentials.find(id)
                 .orElseThrow(
                         () -> new IllegalArgumentException("no active access key has this ID; see: spillway key list"))
                 .principal();

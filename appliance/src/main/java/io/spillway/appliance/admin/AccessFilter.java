@@ -32,6 +32,7 @@ import io.spillway.appliance.credentials.AdminKeys.Role;
 import io.spillway.appliance.log.AuditLog;
 import io.spillway.cluster.api.account.Limit;
 import io.spillway.dashboard.PageAccess;
+import io.spillway.identity.sso.SingleSignOn;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,12 +51,13 @@ public final class AccessFilter implements Ordered {
     /** What names a thing in bodies and answers. Whatever else they hold, secrets among it, is not written. */
     private static final Set<String> NAMES = Set.of("name", "account", "accessKeyId", "role", "bucket", "prefix", "key",
             "target", "type", "policy", "rule", "version", "next", "remove", "run", "backup", "recall", "dryRun",
-            "transfer", "source", "destination", "folder", "rate");
+            "arn", "transfer", "source", "destination", "folder", "rate");
     private static final int LONGEST = 200;
     private static final Logger LOG = LoggerFactory.getLogger(AccessFilter.class);
     private static final long TELL_NANOS = Duration.ofMinutes(1).toNanos();
 
     private final AdminKeys keys;
+    private final SingleSignOn logins;
     private final AdminConfiguration configuration;
     private final Connections connections;
     private final PageAccess pages;
@@ -63,12 +65,14 @@ public final class AccessFilter implements Ordered {
     /** By the name of the key; callers without a valid token share one. */
     private final Map<String, Refusals> refusals = new ConcurrentHashMap<>();
 
-    AccessFilter(AdminKeys keys, AdminConfiguration configuration, Connections connections, PageAccess pages,
+    AccessFilter(AdminKeys keys, SingleSignOn logins, AdminConfiguration configuration, Connections connections,
+            PageAccess pages,
             OwnApi own) {
         this.own = own;
         this.pages = pages;
         this.connections = connections;
         this.keys = keys;
+        this.logins = logins;
         this.configuration = configuration;
     }
 
@@ -85,7 +89,7 @@ public final class AccessFilter implements Ordered {
         }
         Optional<AdminKeys.Entry> caller = request.getHeaders().getAuthorization()
                 .filter(header -> header.regionMatches(true, 0, SCHEME, 0, SCHEME.length()))
-                .flatMap(header -> keys.find(header.substring(SCHEME.length()).strip()));
+                .flatMap(header -> find(header.substring(SCHEME.length()).strip()));
         connections.showed(request.getRemoteAddress(), caller.isPresent());
         if (caller.isEmpty()) {
             return refused(request, "without a valid token",
@@ -109,6 +113,11 @@ public final class AccessFilter implements Ordered {
             request.setAttribute(CALLER, name);
         }
         return null;
+    }
+
+    private Optional<AdminKeys.Entry> find(String token) {
+        return keys.find(token).or(() -> logins.find(token)
+                .map(login -> new AdminKeys.Entry(login.name(), Role.named(login.role()), login.issued())));
     }
 
     /** Has the node that carries a change out write it to its audit log, and this one not. */

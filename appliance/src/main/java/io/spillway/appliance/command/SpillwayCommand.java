@@ -61,6 +61,7 @@ public final class SpillwayCommand {
             new Part("usage", UsageCommand::new),
             new Part("account", QuotaCommands.AccountCommand::new),
             new Part("bucket", QuotaCommands.BucketCommand::new), new Part("admin-key", AdminKeyCommand::new),
+            new Part("identity", IdentityCommand::new),
             new Part("version", VersionCommand::new));
 
     private static CommandLine target(PrintWriter out) {

@@ -10,6 +10,7 @@ import java.util.Optional;
 import io.spillway.admin.ConfigurationAnswer.Setting;
 import io.spillway.cluster.placement.StoragePolicies;
 import io.spillway.gateway.s3.http.GatewayLimits;
+import io.spillway.identity.sso.SsoSettings;
 
 /**
  * Everything that an operator can set on an appliance.
@@ -17,7 +18,8 @@ import io.spillway.gateway.s3.http.GatewayLimits;
  * @param settings every key as it was written, and where
  */
 public record Configuration(NodeConfiguration node, StoreConfiguration store, TierConfiguration tier,
-        S3Configuration s3, AdminConfiguration admin, LogConfiguration log, TransferConfiguration transfer,
+        S3Configuration s3, AdminConfiguration admin, SsoSettings sso, LogConfiguration log,
+        TransferConfiguration transfer,
         BootstrapConfiguration bootstrap, List<Setting> settings) {
     public Configuration {
         settings = List.copyOf(settings);
@@ -102,6 +104,7 @@ public record Configuration(NodeConfiguration node, StoreConfiguration store, Ti
             try {
                 return new Configuration(NodeConfiguration.from(all), StoreConfiguration.from(all),
                         TierConfiguration.from(all), S3Configuration.from(all), AdminConfiguration.from(all),
+                        SsoKeys.read(all),
                         LogConfiguration.from(all), TransferConfiguration.from(all), BootstrapConfiguration.from(all),
                         all.all());
             } catch (IllegalArgumentException e) {

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 import io.spillway.appliance.configuration.NodeConfiguration.Profile;
 import io.spillway.cluster.api.name.ContainerName;
@@ -204,8 +205,7 @@ final class Keys {
         return new Key<>(name, SINGLE, ValueType.formula(score), score.usual(), meaning);
     }
 
-    /** In the order of the table. */
-    static final List<Key<?>> ALL = List.of(DATA, VOLUMES, BUCKETS, PROFILE, SLOTS, STORAGE_POLICIES,
+    private static final List<Key<?>> GENERAL = List.of(DATA, VOLUMES, BUCKETS, PROFILE, SLOTS, STORAGE_POLICIES,
             DEFAULT_STORAGE_POLICY,
             METACHUNK_SIZE, INLINE_MAX,
             IDLE_UPLOADS, KEPT_CHANGES, LONGEST_RETENTION, VERIFY_EVERY, ACCOUNT_BUCKETS, ACCOUNT_UPLOADS,
@@ -222,6 +222,9 @@ final class Keys {
             S3_STORAGE_CLASSES, ADMIN_ADDRESS,
             ADMIN_TLS_CERTIFICATE, ADMIN_TLS_KEY, ADMIN_METRICS, LOG_LEVEL, LOG_FORM, LOG_MESSAGES, LOG_REQUESTS,
             LOG_AUDIT, LOG_FOLDER, LOG_MAX_SIZE);
+
+    /** In the order of the table. */
+    static final List<Key<?>> ALL = Stream.concat(GENERAL.stream(), SsoKeys.ALL.stream()).toList();
 
     private Keys() {}
 }

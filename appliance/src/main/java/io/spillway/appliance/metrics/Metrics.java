@@ -70,6 +70,11 @@ public final class Metrics implements RequestObserver, AutoCloseable {
                 operation, "status", status.toString())).increment();
     }
 
+    public void iamEnded(String action, int status) {
+        counter("iam.requests", "Completed IAM and STS requests, except those whose signature was refused.", action,
+                "status", Integer.toString(status)).increment();
+    }
+
     /** In the text format of Prometheus. */
     public String scrape() {
         state.refresh();

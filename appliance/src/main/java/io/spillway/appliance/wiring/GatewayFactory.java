@@ -14,14 +14,15 @@ import io.spillway.appliance.log.RequestLog;
 import io.spillway.appliance.metrics.Metrics;
 import io.spillway.appliance.node.StartException;
 import io.spillway.cluster.ClusterNode;
-import io.spillway.cluster.account.SealedAccessKeys;
 import io.spillway.cluster.api.account.AccessKeys;
+import io.spillway.cluster.api.account.IamApi;
 import io.spillway.cluster.api.object.ObjectStore;
 import io.spillway.gateway.s3.S3Gateway;
 import io.spillway.gateway.s3.S3GatewayConfiguration;
 import io.spillway.gateway.s3.http.RequestObserver;
 import io.spillway.gateway.s3.http.SiteDoor;
 import io.spillway.gateway.s3.storageclass.StorageClasses;
+import io.spillway.identity.credential.Authenticator;
 import io.spillway.replication.SitePair;
 import io.spillway.tier.engine.TieringEngine;
 import io.spillway.tiering.policy.PolicyRegistry;
@@ -43,13 +44,14 @@ final class GatewayFactory {
     }
 
     @Singleton
-    S3Gateway gateway(ClusterNode cluster, SealedAccessKeys keys, PolicyRegistry policies, TieringEngine engine,
+    S3Gateway gateway(ClusterNode cluster, Authenticator keys, IamApi iam, PolicyRegistry policies,
+            TieringEngine engine,
             Recalls recalls, SitePair pair, Metrics metrics) throws StartException {
         RequestLog requestLog = new RequestLog();
         ClientLatency latency = new ClientLatency(engine.clients());
         var classes = new TargetClasses(policies, engine, recalls, cluster.directory().levels());
         S3Gateway gateway = shutdown.add("S3 port",
-                startGateway(cluster.store(), keys, classes, door(pair), request -> {
+                startGateway(cluster.store(), keys, classes, door(pair), iam, request -> {
                     metrics.ended(request);
                     requestLog.ended(request);
                     latency.ended(request);
@@ -61,14 +63,14 @@ final class GatewayFactory {
     }
 
     private S3Gateway startGateway(ObjectStore store, AccessKeys keys,
-            StorageClasses classes, SiteDoor site,
+            StorageClasses classes, SiteDoor site, IamApi iam,
             RequestObserver observer) throws StartException {
         S3Configuration s3 = configuration.s3();
         HostPort address = s3.address();
         try {
             return S3Gateway.start(new S3GatewayConfiguration(address.host(), address.port(), s3.domain(), s3.region(),
                     s3.tls(), s3.presignedV2(),
-                    configuration.gatewayLimits(), s3.ownership()), store, keys, classes, site, observer, clock);
+                    configuration.gatewayLimits(), s3.ownership()), store, keys, classes, site, iam, observer, clock);
         } catch (CertificateException e) {
             throw new StartException("s3.tls: " + e.getMessage(), e);
         } catch (IOException e) {

@@ -13,6 +13,7 @@ import io.spillway.appliance.transfer.MasterSeal;
 import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.account.MasterKey;
 import io.spillway.cluster.account.SealedAccessKeys;
+import io.spillway.cluster.account.SealedIdentities;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.TargetRecords;
 import io.spillway.cluster.directory.Directory;
@@ -79,15 +80,24 @@ final class KeyFactory {
     }
 
     @Singleton
+    SealedIdentities identityRecords(MasterKey master) {
+        return new SealedIdentities(directory, master);
+    }
+
+    @Singleton
     JobStore transferRecords(MasterKey master) {
         return new JobStore(directory.texts(), new MasterSeal(master));
     }
 
     @Singleton
     MasterKeyRotation masterKeyRotation(MasterKey master, SealedAccessKeys keys, SealedTargets targets,
-            SealedWebhooks webhooks, SealedSites sites, JobStore transfers, AccountKeys accounts,
+            SealedWebhooks webhooks, SealedSites sites, JobStore transfers, SealedIdentities identities,
+            AccountKeys accounts,
             ClusterMembership membership) throws IOException {
-        var rotation = new MasterKeyRotation(master, keys, targets, webhooks, sites, () -> sealAgain(transfers),
+        var rotation = new MasterKeyRotation(master, keys, targets, webhooks, sites, () -> {
+            sealAgain(transfers);
+            identities.sealAgain();
+        },
                 accounts, renewedWith(membership));
         rotation.resume();
         return rotation;

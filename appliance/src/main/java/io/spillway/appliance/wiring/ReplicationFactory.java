@@ -6,6 +6,7 @@ import java.time.Clock;
 import io.micronaut.context.annotation.Factory;
 import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.account.SealedAccessKeys;
+import io.spillway.cluster.account.SealedIdentities;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.registry.TargetRecords;
@@ -53,12 +54,14 @@ final class ReplicationFactory {
     }
 
     @Singleton
-    SitePair sitePair(SealedSites sites, SealedAccessKeys keys, LocalTargets targets, PolicyRegistry policies,
+    SitePair sitePair(SealedSites sites, SealedAccessKeys keys, SealedIdentities identities, LocalTargets targets,
+            PolicyRegistry policies,
             AlarmBook alarms, ClusterMembership membership, BackReferences above) {
         var pair = shutdown.add("site replication",
-                new SitePair(new SiteContext(cluster, cluster.reader(above.clientReads()), sites, keys, targets,
-                        identity.cluster(), chosenBy(policies), alarms(alarms), membership::askForSite, clock,
-                        random)));
+                new SitePair(
+                        new SiteContext(cluster, cluster.reader(above.clientReads()), sites, keys, identities, targets,
+                                identity.cluster(), chosenBy(policies), alarms(alarms), membership::askForSite, clock,
+                                random)));
         membership.sitesAnsweredBy(pair::answerForOther);
         return pair;
     }

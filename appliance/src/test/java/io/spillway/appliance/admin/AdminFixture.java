@@ -40,7 +40,8 @@ public final class AdminFixture {
                 ports.keys(), ports.generator(),
                 ports.quotas(), ports.clock(), facts, configuration, keys,
                 AdminServer.ConnectionRules.of(configuration, timeout), ports.metrics(),
-                tier.targets(), tier.evacuations(), tier.policies(), tier.records(), tier.plans(), tier.runs(),
+                tier.credentials(), tier.identities(), tier.providers(), tier.targets(), tier.evacuations(),
+                tier.policies(), tier.records(), tier.plans(), tier.runs(),
                 tier.backups(), tier.recalls(), tier.history(), tier.engine(), tier.moves(), tier.census(),
                 tier.bills(), tier.keys(), tier.encryption(), tier.webhooks(), tier.transfers())
                 .forEach(context::registerSingleton);

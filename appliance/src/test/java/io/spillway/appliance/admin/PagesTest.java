@@ -80,7 +80,7 @@ class PagesTest {
                     request.header("Authorization", "Bearer " + token);
                 }
                 HttpResponse<String> answer = send(request);
-                if (path.startsWith("/assets") || path.equals("/login")) {
+                if (path.startsWith("/assets") || path.startsWith("/login")) {
                     assertThat(answer.statusCode()).as(name).isNotEqualTo(401).isNotEqualTo(500);
                 } else if (name.startsWith("GET") || name.startsWith("HEAD")) {
                     assertThat(answer.statusCode()).as(name).isEqualTo(303);

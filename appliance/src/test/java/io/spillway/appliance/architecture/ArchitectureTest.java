@@ -79,6 +79,12 @@ class ArchitectureTest {
     static final ArchRule MICROMETER_STAYS_IN_THE_METRICS = only("io.micrometer..", "io.spillway.appliance.metrics..");
 
     @ArchTest
+    static final ArchRule NIMBUS_STAYS_IN_SINGLE_SIGN_ON = only("com.nimbusds..", "io.spillway.identity.sso..");
+
+    @ArchTest
+    static final ArchRule UNBOUNDID_STAYS_IN_SINGLE_SIGN_ON = only("com.unboundid..", "io.spillway.identity.sso..");
+
+    @ArchTest
     static final ArchRule CEL_STAYS_IN_THE_POLICIES = only("dev.cel..", "io.spillway.policy..");
 
     @ArchTest

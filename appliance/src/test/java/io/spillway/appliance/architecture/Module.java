@@ -23,10 +23,12 @@ record Module(String root, Set<String> known) {
             module("membership", "cluster.api", "cluster"), module("format1", "cluster.api", "cluster"),
             module("tiering", "policy", "cloud.api", "cluster.api", "cluster", "tier"),
             module("notifications", "policy", "cluster.api", "cluster", "tier"),
+            module("identity", "policy", "cluster.api", "cluster"),
             module("admin", "cluster.api"), module("dashboard", "admin", "policy", "cluster.api"),
             module("bench", "policy", "cloud.api", "cluster.api", "cluster", "cloud.directory", "tier", "erasure"),
             module("appliance", "policy", "cloud.api", "cluster.api", "cluster", "membership", "tiering", "format1",
-                    "notifications", "gateway.s3", "tier", "transfer", "replication", "admin", "dashboard"));
+                    "identity", "notifications", "gateway.s3", "tier", "transfer", "replication", "admin",
+                    "dashboard"));
 
     /** The module with the longest matching root: the cluster's API is not the cluster. */
     static Optional<Module> of(JavaClass type) {

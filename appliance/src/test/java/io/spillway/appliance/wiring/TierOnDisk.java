@@ -27,6 +27,7 @@ import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.account.MasterKey;
 import io.spillway.cluster.account.Quotas;
 import io.spillway.cluster.account.SealedAccessKeys;
+import io.spillway.cluster.account.SealedIdentities;
 import io.spillway.cluster.api.account.AccessKeyRegister;
 import io.spillway.cluster.api.account.Secret;
 import io.spillway.cluster.api.event.NotificationRule;
@@ -63,6 +64,9 @@ import io.spillway.cluster.registry.SealedSites;
 import io.spillway.cluster.registry.SealedSites.Site;
 import io.spillway.cluster.store.AccountAuthoriser;
 import io.spillway.cluster.view.NodeView;
+import io.spillway.identity.IdentityAdministration;
+import io.spillway.identity.credential.Authenticator;
+import io.spillway.identity.sso.SingleSignOn;
 import io.spillway.membership.ClusterMembership;
 import io.spillway.notifications.Webhooks;
 import io.spillway.policy.lifecycle.Lifecycle.SmallObjects;
@@ -147,7 +151,8 @@ public final class TierOnDisk implements AutoCloseable {
         }
         ApplicationContext beans = parts.add("context",
                 new PartialContext(AdminServer.context(configuration.admin()),
-                        List.of(BackReferences.class, KeyFactory.class, TargetFactory.class, TieringFactory.class,
+                        List.of(BackReferences.class, KeyFactory.class, IdentityFactory.class, TargetFactory.class,
+                                TieringFactory.class,
                                 PolicyFactory.class, NotificationFactory.class, TransferFactory.class)));
         var membership = parts.add("membership",
                 new ClusterMembership(folder.resolve("data"), identity, Optional.empty(), random, clock));
@@ -191,7 +196,9 @@ public final class TierOnDisk implements AutoCloseable {
 
     /** What the administration's routes ask. */
     public Tier routes() {
-        return new Tier(beans.getBean(TargetAdministration.class), beans.getBean(Evacuations.class),
+        return new Tier(beans.getBean(Authenticator.class), beans.getBean(IdentityAdministration.class),
+                beans.getBean(SingleSignOn.class), beans.getBean(TargetAdministration.class),
+                beans.getBean(Evacuations.class),
                 beans.getBean(PolicyRegistry.class), beans.getBean(PolicyRecords.class),
                 beans.getBean(PolicyPlans.class), beans.getBean(PolicyScheduler.class),
                 beans.getBean(BackupScheduler.class), beans.getBean(Recalls.class), beans.getBean(ObjectHistory.class),
@@ -202,7 +209,8 @@ public final class TierOnDisk implements AutoCloseable {
     }
 
     /** What the routes of the tier ask. */
-    public record Tier(TargetAdministration targets, Evacuations evacuations, PolicyRegistry policies,
+    public record Tier(Authenticator credentials, IdentityAdministration identities, SingleSignOn providers,
+            TargetAdministration targets, Evacuations evacuations, PolicyRegistry policies,
             PolicyRecords records,
             PolicyPlans plans, PolicyScheduler runs, BackupScheduler backups,
             Recalls recalls, ObjectHistory history, TieringEngine engine, MeteredTransitions moves,
@@ -235,7 +243,7 @@ public final class TierOnDisk implements AutoCloseable {
     /** Makes it one of two sites, which may be told of the other one. It is closed with the node. */
     public SitePair pair(ClusterId self) {
         return parts.add("the other site", new SitePair(new SiteContext(cluster, cluster.store(),
-                SealedSites.open(cluster.directory(), master), keys,
+                SealedSites.open(cluster.directory(), master), keys, beans.getBean(SealedIdentities.class),
                 new ReplicatedTargets(beans.getBean(TargetRecords.class), routes().keys(),
                         beans.getBean(BackReferences.class).backgroundReads(), routes().engine()),
                 self, (_, _, _) -> false,

@@ -86,8 +86,10 @@ public final class ApplianceProcess implements AutoCloseable {
         private List<String> command() {
             List<String> command = new ArrayList<>(starter);
             command.addAll(PackagedAppliance.command(lib, PackagedAppliance.Cache.STARTUP, jvmOptions));
-            command.addAll(List.of("serve", "--data", data.toString(), "--s3", s3, "--admin",
-                    "127.0.0.1:0"));
+            command.addAll(List.of("serve", "--data", data.toString(), "--s3", s3));
+            if (settings.stream().noneMatch(setting -> setting.startsWith("admin.address="))) {
+                command.addAll(List.of("--admin", "127.0.0.1:0"));
+            }
             if (!invitation.isEmpty()) {
                 command.addAll(List.of("--join", invitation));
             }

@@ -74,7 +74,8 @@ class PagesIT {
             Map.entry("versions", "/objects/contracts/object?key=lease.pdf"),
             Map.entry("gone", "/objects/contracts/object?key=old.pdf"), Map.entry("usage", "/usage"),
             Map.entry("webhooks", "/settings/webhooks"), Map.entry("administrators", "/settings/administrators"),
-            Map.entry("changes", "/settings/changes"), Map.entry("configuration", "/settings/configuration"));
+            Map.entry("changes", "/settings/changes"), Map.entry("identities", "/settings/identities"),
+            Map.entry("configuration", "/settings/configuration"));
 
     @TempDir
     private static Path folder;

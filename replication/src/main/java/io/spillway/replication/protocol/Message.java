@@ -126,10 +126,11 @@ public sealed interface Message {
      * @param patterns by which containers are chosen
      * @param strict those in which no change may pass an earlier one
      * @param targetKeys what bytes in targets are encrypted with, if both sites read any
+     * @param identities IAM documents by account and ID; absent below format level 24
      */
     record Accounts(Age as, List<SharedKey> keys, Map<String, Map<Limit, Long>> limits, List<ContainerEntry> containers,
             List<ContainerRef> others, List<String> patterns, List<String> strict,
-            Optional<String> targetKeys) implements Said {
+            Optional<String> targetKeys, Optional<Map<String, Map<String, String>>> identities) implements Said {
         @Override
         public String toString() {
             return "the accounts as of " + as;

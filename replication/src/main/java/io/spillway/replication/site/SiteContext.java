@@ -6,6 +6,7 @@ import java.util.List;
 
 import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.account.SealedAccessKeys;
+import io.spillway.cluster.account.SealedIdentities;
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.object.ObjectReader;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
@@ -20,6 +21,7 @@ import io.spillway.cluster.registry.SealedSites.Site;
  * @param leader forwards calls while this node is a follower
  */
 public record SiteContext(ClusterNode node, ObjectReader reader, SealedSites sites, SealedAccessKeys keys,
+        SealedIdentities identities,
         LocalTargets targets, ClusterId self, BucketSelector choice, AlarmSink alarms, LeaderRelay leader, Clock clock,
         SecureRandom random) {
     /** Whether the other site gets a bucket: since an operator has named it, or its policy does. */

@@ -17,6 +17,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Predicate;
 
 import io.spillway.cluster.api.account.Limit;
 import io.spillway.cluster.api.change.ChangeLog.Change;
@@ -84,6 +85,7 @@ public final class Replicator implements AutoCloseable {
     private Instant lastLook = Instant.EPOCH;
     private List<String> strict = List.of();
     private @Nullable Told told;
+    private volatile int levelThere;
     private Instant toldAt = Instant.EPOCH;
     private boolean troubled;
 
@@ -113,6 +115,7 @@ public final class Replicator implements AutoCloseable {
     }
 
     public void levelThere(int level) {
+        levelThere = level;
         sender.levelThere(level);
     }
 
@@ -124,12 +127,12 @@ public final class Replicator implements AutoCloseable {
         }
         Instant now = members.clock().instant();
         Told accounts = new Told(directory.namespaceLog().position(), site.buckets(), site.epoch(), chosen.choices(),
-                targets.mark());
+                targets.mark(), levelThere);
         if (!accounts.equals(told) || troubled && toldAt.plus(MENDING).isBefore(now)) {
             troubled = !tellAccounts(site);
             // Which keys the other site gets, depends on the buckets that it gets.
             told = new Told(accounts.position(), accounts.patterns(), accounts.epoch(), accounts.choices(),
-                    targets.mark());
+                    targets.mark(), accounts.level());
             toldAt = now;
         }
         if (!looked) {
@@ -272,8 +275,9 @@ public final class Replicator implements AutoCloseable {
      *
      * @param choices how often somebody has chosen since the start
      * @param keys tells the keys for targets from others
+     * @param level of the other site, which stores IAM entities only from format level 24 on
      */
-    private record Told(long position, List<String> patterns, long epoch, int choices, int keys) {}
+    private record Told(long position, List<String> patterns, long epoch, int choices, int keys, int level) {}
 
     /** Whether the other site could not make a bucket, such as one whose name is taken there. */
     public boolean isRefused(ContainerRef container) {
@@ -317,11 +321,9 @@ public final class Replicator implements AutoCloseable {
                 }
             }
         }
-        Answered answer = link
-                .say(new Message.Accounts(as, members.keys()
-                        .share(account -> there.contains(account) || directory.containersOf(account).isEmpty()), limits,
-                        sent, others, site.buckets(),
-                        site.strict(), targets.keysOf(there)));
+        Predicate<AccountName> shared = account -> there.contains(account) || directory.containersOf(account).isEmpty();
+        Answered answer = link.say(new Message.Accounts(as, members.keys().share(shared), limits, sent, others,
+                site.buckets(), site.strict(), targets.keysOf(there), members.identities().share(shared)));
         if (!(answer instanceof Message.Adopted(Map<String, String> troubles, List<String> kept, List<ContainerRef> copied))) {
             throw new IOException(answer instanceof Message.Failed(String reason)
                     ? reason

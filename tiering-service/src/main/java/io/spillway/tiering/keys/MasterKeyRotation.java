@@ -75,9 +75,9 @@ public final class MasterKeyRotation {
     }
 
     public MasterKeyRotation(MasterKey master, SealedAccessKeys accessKeys, SealedTargets targets,
-            SealedWebhooks webhooks, SealedSites sites, Sealed transfers, AccountKeys accounts, Others others) {
+            SealedWebhooks webhooks, SealedSites sites, Sealed settings, AccountKeys accounts, Others others) {
         this(master, accounts, List.of(accessKeys::sealAgain, targets::sealAgain, webhooks::sealAgain,
-                sites::sealAgain, transfers, accounts::sealAgain), others);
+                sites::sealAgain, settings, accounts::sealAgain), others);
     }
 
     MasterKeyRotation(MasterKey master, AccountKeys accounts, List<Sealed> sealed, Others others) {

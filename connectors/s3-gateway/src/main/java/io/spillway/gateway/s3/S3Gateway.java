@@ -7,6 +7,7 @@ import java.time.Clock;
 import java.util.Optional;
 
 import io.spillway.cluster.api.account.AccessKeys;
+import io.spillway.cluster.api.account.IamApi;
 import io.spillway.cluster.api.object.ObjectStore;
 import io.spillway.gateway.s3.auth.RequestVerifier;
 import io.spillway.gateway.s3.http.GatewayServer;
@@ -41,12 +42,12 @@ public final class S3Gateway implements AutoCloseable {
     public static S3Gateway start(S3GatewayConfiguration configuration, ObjectStore store, AccessKeys keys,
             StorageClasses classes, RequestObserver observer, Clock clock)
             throws IOException, CertificateException {
-        return start(configuration, store, keys, classes, SiteDoor.CLOSED, observer, clock);
+        return start(configuration, store, keys, classes, SiteDoor.CLOSED, IamApi.NONE, observer, clock);
     }
 
-    /** The same with a way in for another site. */
+    /** Starts a gateway that also serves the other site, IAM and STS. */
     public static S3Gateway start(S3GatewayConfiguration configuration, ObjectStore store, AccessKeys keys,
-            StorageClasses classes, SiteDoor site, RequestObserver observer,
+            StorageClasses classes, SiteDoor site, IamApi iam, RequestObserver observer,
             Clock clock)
             throws IOException, CertificateException {
         RequestVerifier verifier = new RequestVerifier(keys, clock, configuration.region(), configuration.domain(),
@@ -58,7 +59,7 @@ public final class S3Gateway implements AutoCloseable {
         InetSocketAddress address = new InetSocketAddress(configuration.host(), configuration.port());
         try {
             GatewayServer server = GatewayServer.start(
-                    new S3Service(store, classes, verifier, configuration, site, clock),
+                    new S3Service(store, classes, verifier, configuration, site, iam, clock),
                     observer,
                     address, configuration.limits(), certificates.map(CertificateFiles::keyManager), clock);
             if (certificates.isEmpty() && !server.address().getAddress().isLoopbackAddress()) {

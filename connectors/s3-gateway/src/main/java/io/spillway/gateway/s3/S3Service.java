@@ -6,6 +6,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.Optional;
 
+import io.spillway.cluster.api.account.IamApi;
 import io.spillway.cluster.api.object.ObjectStore;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.object.RequestContext;
@@ -23,6 +24,7 @@ import io.spillway.gateway.s3.checksum.SmallChecksums;
 import io.spillway.gateway.s3.error.S3Exception;
 import io.spillway.gateway.s3.http.GatewayServer;
 import io.spillway.gateway.s3.http.SiteDoor;
+import io.spillway.gateway.s3.iam.IamEndpoint;
 import io.spillway.gateway.s3.lifecycle.BucketLifecycle;
 import io.spillway.gateway.s3.listing.ListObjects;
 import io.spillway.gateway.s3.lock.ObjectLocks;
@@ -55,6 +57,7 @@ final class S3Service implements GatewayServer.Operations {
     private final RequestVerifier verifier;
     private final S3GatewayConfiguration configuration;
     private final SiteDoor site;
+    private final IamEndpoint iam;
     private final Clock clock;
     private final ObjectStore store;
     private final AccessSettings access;
@@ -76,8 +79,9 @@ final class S3Service implements GatewayServer.Operations {
     private final UploadListings uploadListings;
 
     S3Service(ObjectStore store, StorageClasses classes, RequestVerifier verifier,
-            S3GatewayConfiguration configuration, SiteDoor site, Clock clock) {
+            S3GatewayConfiguration configuration, SiteDoor site, IamApi iam, Clock clock) {
         this.site = site;
+        this.iam = new IamEndpoint(iam, verifier, configuration.tls().isPresent());
         this.verifier = verifier;
         this.configuration = configuration;
         this.clock = clock;
@@ -105,6 +109,11 @@ final class S3Service implements GatewayServer.Operations {
     @Override
     public SiteDoor site() {
         return site;
+    }
+
+    @Override
+    public IamEndpoint iam() {
+        return iam;
     }
 
     @Override

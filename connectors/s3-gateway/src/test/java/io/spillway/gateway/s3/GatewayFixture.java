@@ -10,6 +10,7 @@ import java.util.Random;
 import java.util.function.UnaryOperator;
 
 import io.spillway.cluster.api.account.AccessKeys.AccessKey;
+import io.spillway.cluster.api.account.IamApi;
 import io.spillway.cluster.api.account.Secret;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.format.FormatLevels;
@@ -78,7 +79,7 @@ public final class GatewayFixture implements AutoCloseable {
             return new GatewayFixture(S3Gateway.start(
                     change.apply(S3GatewayConfiguration.DEFAULT.withPort(0)), store, keys,
                     CLASSES, site,
-                    observer,
+                    IamApi.NONE, observer,
                     clock));
         } catch (IOException | CertificateException e) {
             throw new AssertionError(e);

@@ -126,6 +126,12 @@ public final class SealedAccessKeys implements AccessKeyRegister {
                 : Optional.of(known.key);
     }
 
+    /** When a key stops working; empty for never. One that was deleted has stopped. */
+    public Optional<Instant> end(String id) {
+        OpenKey known = keys.now().get(id);
+        return known == null ? Optional.of(Instant.EPOCH) : known.end;
+    }
+
     /** A key works on every node as soon as it was made on one. */
     private @Nullable OpenKey madeElsewhere(String id) {
         try {

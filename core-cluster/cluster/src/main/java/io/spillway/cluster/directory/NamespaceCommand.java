@@ -9,6 +9,7 @@ import io.spillway.cluster.api.account.Limit;
 import io.spillway.cluster.api.account.Usage;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.event.MissedEvent;
+import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.StoragePolicyName;
@@ -60,6 +61,23 @@ public sealed interface NamespaceCommand extends Command {
     }
 
     record RemoveAccessKey(String id) implements NamespaceCommand {}
+
+    /**
+     * Changes IAM documents of an account, and gives it a new revision. Refused unless it has the expected one.
+     *
+     * @param documents sealed, by ID; an empty one is removed
+     */
+    record ChangeIdentities(AccountName account, String expected, String revision,
+            Map<String, String> documents) implements NamespaceCommand {
+        public ChangeIdentities {
+            documents = Map.copyOf(documents);
+        }
+
+        @Override
+        public FormatLevel minimumLevel() {
+            return FormatLevel.V24;
+        }
+    }
 
     /** Removes an account that has no buckets, with its keys and limits. */
     record RemoveAccount(AccountName account) implements NamespaceCommand {}

@@ -7,11 +7,16 @@ import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.util.HexFormat;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
 import io.spillway.cluster.api.account.AccessKeys;
 import io.spillway.cluster.api.account.AccessKeys.AccessKey;
+import io.spillway.cluster.api.account.IamApi;
+import io.spillway.cluster.api.account.IamException;
+import io.spillway.cluster.api.account.Secret;
 import io.spillway.cluster.api.object.RequestContext.Principal;
 import io.spillway.gateway.s3.error.S3ErrorCode;
 import io.spillway.gateway.s3.error.S3Exception;
@@ -54,7 +59,7 @@ public final class RequestVerifier {
             return withoutSignedChunks(head, Principal.AccountPrincipal.ANONYMOUS);
         }
         SignatureClaim claim = SignatureClaim.read(head);
-        requireScope(claim);
+        requireScope(claim, "s3", region);
         requireTime(claim);
         requireSignedHeaders(head, claim);
         AccessKey key = key(head, claim.scope().keyId());
@@ -114,14 +119,54 @@ public final class RequestVerifier {
         };
     }
 
-    private AccessKey key(RequestHead head, String id) throws S3Exception {
-        if (head.headers().has("x-amz-security-token") || head.query().has("X-Amz-Security-Token")) {
-            throw new S3Exception(S3ErrorCode.INVALID_TOKEN,
-                    "Session tokens are not issued here; sign with an access key alone");
+    /**
+    * Verifies a request to IAM or STS, whose signature always covers the body. Any region will do, since IAM has none.
+    *
+    * @return empty if the request is not signed
+    */
+    public Optional<IamApi.Signer> verifyQuery(RequestHead head, byte[] body) throws S3Exception, IamException {
+        if (!SignatureClaim.hasVersion4(head)) {
+            return Optional.empty();
         }
-        return keys.find(id).orElseThrow(() -> new S3Exception(S3ErrorCode.INVALID_ACCESS_KEY_ID,
-                "The AWS Access Key Id you provided does not exist in our records, or it is disabled or has expired.")
-                .detail("AWSAccessKeyId", id));
+        String hash = HexFormat.of().formatHex(Sha256.digest().digest(body));
+        SignatureClaim claim = SignatureClaim.read(new RequestHead(head.method(), head.path(), head.query(),
+                head.headers().with(Map.of("x-amz-content-sha256", hash))));
+        SignatureClaim.Scope scope = claim.scope();
+        requireScope(claim, scope.service().equals("sts") ? "sts" : "iam", scope.region());
+        requireTime(claim);
+        requireSignedHeaders(head, claim);
+        Optional<Secret> token = token(head).filter(text -> !text.isEmpty()).map(Secret::new);
+        AccessKey key = keys.find(scope.keyId(), token)
+                .orElseThrow(() -> new IamException(IamException.Code.INVALID_TOKEN,
+                        "The access key does not exist, is disabled or has expired."));
+        if (!SigningKey.derive(key.secret(), scope).verifies(claim.stringToSign(head), claim.signature())) {
+            throw mismatch(scope.keyId());
+        }
+        return Optional.of(new IamApi.Signer(scope.keyId(), token));
+    }
+
+    private static Optional<String> token(RequestHead head) throws S3Exception {
+        return head.headers().single("x-amz-security-token").or(() -> head.query().get("X-Amz-Security-Token"));
+    }
+
+    private AccessKey key(RequestHead head, String id) throws S3Exception {
+        return key(id, token(head));
+    }
+
+    private AccessKey key(String id, Optional<String> token) throws S3Exception {
+        try {
+            return keys.find(id, token.filter(text -> !text.isEmpty()).map(Secret::new))
+                    .orElseThrow(() -> new S3Exception(S3ErrorCode.INVALID_ACCESS_KEY_ID,
+                            "The AWS Access Key Id you provided does not exist in our records, or it is disabled or has expired.")
+                            .detail("AWSAccessKeyId", id));
+        } catch (IamException e) {
+            if (e.code() == IamException.Code.UNAVAILABLE) {
+                throw new S3Exception(S3ErrorCode.SERVICE_UNAVAILABLE, e.text());
+            }
+            throw new S3Exception(
+                    e.code() == IamException.Code.EXPIRED_TOKEN ? S3ErrorCode.EXPIRED_TOKEN : S3ErrorCode.INVALID_TOKEN,
+                    e.text());
+        }
     }
 
     private static Optional<ChunkSignatures> chunks(Payload payload, SigningKey signing, SignatureClaim claim) {
@@ -132,13 +177,13 @@ public final class RequestVerifier {
         };
     }
 
-    private void requireScope(SignatureClaim claim) throws S3Exception {
+    private static void requireScope(SignatureClaim claim, String service, String region) throws S3Exception {
         SignatureClaim.Scope scope = claim.scope();
         if (!scope.terminator().equals("aws4_request")) {
             throw malformed(claim, "the terminal of the credential is wrong; expecting 'aws4_request'");
         }
-        if (!scope.service().equals("s3")) {
-            throw malformed(claim, "the service '" + scope.service() + "' is wrong; expecting 's3'");
+        if (!scope.service().equals(service)) {
+            throw malformed(claim, "the service '" + scope.service() + "' is wrong; expecting '" + service + "'");
         }
         if (!scope.region().equals(region)) {
             throw malformed(claim, "the region '" + scope.region() + "' is wrong; expecting '" + region + "'")

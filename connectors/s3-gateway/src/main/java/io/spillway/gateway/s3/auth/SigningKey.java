@@ -63,25 +63,25 @@ final class SigningKey {
 
         private final Map<SignatureClaim.Scope, Derived> kept = new ConcurrentHashMap<>();
 
-        /** The access key too, since a secret may be replaced under the same id. */
-        private record Derived(AccessKey from, SigningKey key) {}
+        /** The secret too, since it may be replaced under the same id. */
+        private record Derived(Secret from, SigningKey key) {}
 
         SigningKey of(AccessKey key, SignatureClaim.Scope scope) {
             Derived derived = kept.get(scope);
-            return derived != null && derived.from().equals(key)
+            return derived != null && derived.from().equals(key.secret())
                     ? derived.key()
                     : SigningKey.derive(key.secret(), scope);
         }
 
         void keep(AccessKey key, SignatureClaim.Scope scope, SigningKey signing) {
             Derived derived = kept.get(scope);
-            if (derived != null && derived.from().equals(key)) {
+            if (derived != null && derived.from().equals(key.secret())) {
                 return;
             }
             if (kept.size() >= MOST) {
                 kept.clear();
             }
-            kept.put(scope, new Derived(key, signing));
+            kept.put(scope, new Derived(key.secret(), signing));
         }
     }
 }

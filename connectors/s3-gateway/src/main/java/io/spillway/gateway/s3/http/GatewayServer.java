@@ -48,6 +48,7 @@ import io.spillway.gateway.s3.auth.VerifiedRequest;
 import io.spillway.gateway.s3.body.BodyReader;
 import io.spillway.gateway.s3.body.HeapBudget;
 import io.spillway.gateway.s3.error.S3Exception;
+import io.spillway.gateway.s3.iam.IamEndpoint;
 import io.spillway.gateway.s3.operation.S3Call;
 import io.spillway.gateway.s3.operation.S3Response;
 import io.spillway.gateway.s3.request.RequestHead;
@@ -76,6 +77,9 @@ public final class GatewayServer implements AutoCloseable {
 
         /** The way in for another site. */
         SiteDoor site();
+
+        /** Where requests to IAM and STS go. */
+        IamEndpoint iam();
     }
 
     private final GatewayLimits limits;

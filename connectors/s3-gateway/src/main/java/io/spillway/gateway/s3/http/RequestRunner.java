@@ -32,6 +32,7 @@ import io.spillway.gateway.s3.error.S3ErrorCode;
 import io.spillway.gateway.s3.error.S3Exception;
 import io.spillway.gateway.s3.error.StoreErrors;
 import io.spillway.gateway.s3.fair.FairShares;
+import io.spillway.gateway.s3.iam.IamEndpoint;
 import io.spillway.gateway.s3.operation.S3Call;
 import io.spillway.gateway.s3.operation.S3Response;
 import io.spillway.gateway.s3.request.Headers;
@@ -178,8 +179,11 @@ final class RequestRunner {
             if (isOfSite()) {
                 return answerSite();
             }
-            VerifiedRequest verified = operations
-                    .verify(RequestHead.parse(request.method().name(), request.uri(), headers(request)));
+            RequestHead head = RequestHead.parse(request.method().name(), request.uri(), headers(request));
+            if (IamEndpoint.accepts(head)) {
+                return answerIam(head);
+            }
+            VerifiedRequest verified = operations.verify(head);
             if (!verified.principal().isAnonymous()) {
                 caller = Optional.of(verified.principal());
                 exchange.connection().known();
@@ -187,6 +191,17 @@ final class RequestRunner {
             try (HeapBudget.Share heap = documents.new Share(verified.principal().account())) {
                 return perform(operations.route(verified, exchange.body(), heap, id,
                         exchange.connection().client().getAddress()));
+            }
+        }
+
+        private boolean answerIam(RequestHead head) throws S3Exception, ObjectStoreException, IOException {
+            try (HeapBudget.Share heap = documents.new Share(IamEndpoint.HEAP_ACCOUNT)) {
+                S3Response response = operations.iam().answer(head, exchange.body(), heap, id,
+                        exchange.connection().client().getAddress());
+                if (response.status() == HttpResponseStatus.OK.code()) {
+                    exchange.connection().known();
+                }
+                return send(response);
             }
         }
 

@@ -24,7 +24,7 @@ public final class Headers {
     }
 
     /** These headers, and others instead of any that have their names. */
-    Headers with(Map<String, String> others) {
+    public Headers with(Map<String, String> others) {
         Headers all = new Headers(others.entrySet());
         values.forEach(all.values::putIfAbsent);
         return all;

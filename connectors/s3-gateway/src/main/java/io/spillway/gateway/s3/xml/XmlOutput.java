@@ -22,6 +22,11 @@ public final class XmlOutput {
         return new XmlOutput(root, NAMESPACE);
     }
 
+    /** A document of another service than S3. */
+    public static XmlOutput in(String namespace, String root) {
+        return new XmlOutput(root, " xmlns=\"" + namespace + "\"");
+    }
+
     /** An error, which has no namespace. */
     public static XmlOutput error() {
         return new XmlOutput("Error", "");

@@ -2,6 +2,7 @@ package io.spillway.cluster.api.account;
 
 import java.util.Optional;
 
+import io.spillway.cluster.api.access.Identity;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.object.KeyRights;
 import io.spillway.cluster.api.object.RequestContext.Principal;
@@ -15,8 +16,26 @@ public interface AccessKeys {
      */
     Optional<AccessKey> find(String id);
 
+    /**
+     * The key of a request that may carry a session token.
+     *
+     * @throws IamException if the token is invalid or expired, or a revocation cannot be ruled out
+     */
+    default Optional<AccessKey> find(String id, Optional<Secret> token) throws IamException {
+        if (token.isPresent()) {
+            throw new IamException(IamException.Code.INVALID_TOKEN,
+                    "Session tokens are not issued here; sign with an access key alone");
+        }
+        return find(id);
+    }
+
     /** A key pair with which requests of an account are signed. */
-    record AccessKey(String id, Secret secret, AccountName account, KeyRights rights) {
+    record AccessKey(String id, Secret secret, AccountName account, KeyRights rights, Identity identity) {
+        /** A key of the account itself. */
+        public AccessKey(String id, Secret secret, AccountName account, KeyRights rights) {
+            this(id, secret, account, rights, Identity.ACCOUNT);
+        }
+
         /** A key that may do everything that its account may. */
         public AccessKey(String id, Secret secret, AccountName account) {
             this(id, secret, account, KeyRights.ALL);
@@ -24,12 +43,12 @@ public interface AccessKeys {
 
         /** Who sends a request that this key has signed. */
         public Principal.AccountPrincipal principal() {
-            return new Principal.AccountPrincipal(account, id, rights);
+            return new Principal.AccountPrincipal(account, id, rights, identity);
         }
 
         /** The same key with other rights. */
         public AccessKey with(KeyRights other) {
-            return new AccessKey(id, secret, account, other);
+            return new AccessKey(id, secret, account, other, identity);
         }
     }
 }

@@ -416,6 +416,11 @@ public final class DirectoryEngine implements Directory, AutoCloseable {
         return new DirectoryTexts(group);
     }
 
+    /** Replaced whenever IAM documents change. */
+    public Object identityStamp() {
+        return group.files().namespace().identityStamp();
+    }
+
     @Override
     public FormatLevels levels() {
         return group::level;

@@ -36,6 +36,8 @@ final class NamespaceChanges {
             case NamespaceCommand.EndAccessKey key -> Optional.of(new Thing(Kind.KEY, key.id()));
             case NamespaceCommand.RemoveAccessKey(String id) -> Optional.of(new Thing(Kind.KEY, id));
             case NamespaceCommand.RemoveAccount(var account) -> Optional.of(new Thing(Kind.ACCOUNT, account.value()));
+            case NamespaceCommand.ChangeIdentities change ->
+                Optional.of(new Thing(Kind.ACCOUNT, change.account().value()));
             case NamespaceCommand.LimitAccount limit -> Optional.of(new Thing(Kind.ACCOUNT, limit.account().value()));
             case NamespaceCommand.PutTarget(var target) -> Optional.of(new Thing(Kind.TARGET, target.name()));
             case NamespaceCommand.RemoveTarget(String name) -> Optional.of(new Thing(Kind.TARGET, name));

@@ -47,6 +47,7 @@ final class NamespaceCommands {
                 file.update("DELETE FROM access_key WHERE id=?", id) > 0
                         ? new Outcome.Done()
                         : new Outcome.Refused(new Refusal.NoSuchAccessKey());
+            case NamespaceCommand.ChangeIdentities change -> IdentityRows.change(file, change);
             case NamespaceCommand.LimitAccount limit -> limit(file, limit);
             case NamespaceCommand.RemoveAccount(AccountName account) -> removeAccount(file, account.value());
             case NamespaceCommand.CountUsage(var counts) -> count(file, counts);
@@ -215,6 +216,7 @@ final class NamespaceCommands {
             return new Outcome.Refused(new Refusal.AccountNotEmpty(containers));
         }
         file.update("DELETE FROM access_key WHERE account=?", account);
+        IdentityRows.remove(file, new AccountName(account));
         file.update("DELETE FROM account_limit WHERE account=?", account);
         file.update("DELETE FROM lifecycle_pause WHERE account=?", account);
         file.update("DELETE FROM account WHERE name=?", account);

@@ -60,6 +60,7 @@ public final class NamespaceFile implements AutoCloseable {
     private volatile Map<ContainerName, ContainerEntry> names = new ConcurrentHashMap<>();
 
     private volatile FormatLevel level;
+    private volatile Object identityStamp = new Object();
 
     private NamespaceFile(LoggedFile file, InstantSource clock) {
         this.file = file;
@@ -78,6 +79,11 @@ public final class NamespaceFile implements AutoCloseable {
 
     public LoggedFile logged() {
         return file;
+    }
+
+    /** Replaced whenever IAM documents change, and different for each open file. */
+    public Object identityStamp() {
+        return identityStamp;
     }
 
     /** The format level of the appliance. */
@@ -116,6 +122,11 @@ public final class NamespaceFile implements AutoCloseable {
             if (operations.stream().anyMatch(NamespaceFile::changesNames)) {
                 names = new ConcurrentHashMap<>();
             }
+            if (operations.stream().map(Operation::command)
+                    .anyMatch(command -> command instanceof NamespaceCommand.ChangeIdentities
+                            || command instanceof NamespaceCommand.RemoveAccount)) {
+                identityStamp = new Object();
+            }
             level = NamespaceSchema.FORMAT.levelOf(database);
             file.committed(position.index());
             return outcomes;
@@ -126,7 +137,7 @@ public final class NamespaceFile implements AutoCloseable {
         return switch ((NamespaceCommand) operation.command()) {
             case NamespaceCommand.ReserveName _,NamespaceCommand.AdoptContainer _,NamespaceCommand.Activate _,NamespaceCommand.BeginClosing _,NamespaceCommand.FreeName _,NamespaceCommand.Forget _ ->
                 true;
-            case NamespaceCommand.AddAccessKey _,NamespaceCommand.RemoveAccount _,NamespaceCommand.EndAccessKey _,NamespaceCommand.SealAccessKeys _,NamespaceCommand.RemoveAccessKey _,NamespaceCommand.LimitAccount _,NamespaceCommand.CountUsage _,NamespaceCommand.PutTarget _,NamespaceCommand.RemoveTarget _,NamespaceCommand.RegisterPolicy _,NamespaceCommand.RemovePolicy _,NamespaceCommand.TimePolicy _,NamespaceCommand.PauseLifecycles _,NamespaceCommand.ResumeLifecycles _,NamespaceCommand.RecordRun _,NamespaceCommand.DrawTerm _,NamespaceCommand.KeepSetting _,NamespaceCommand.RaiseLevel _,NamespaceCommand.PutWebhook _,NamespaceCommand.RemoveWebhook _,NamespaceCommand.NoteMissed _,NamespaceCommand.PutSite _,NamespaceCommand.RemoveSite _ ->
+            case NamespaceCommand.AddAccessKey _,NamespaceCommand.RemoveAccount _,NamespaceCommand.ChangeIdentities _,NamespaceCommand.EndAccessKey _,NamespaceCommand.SealAccessKeys _,NamespaceCommand.RemoveAccessKey _,NamespaceCommand.LimitAccount _,NamespaceCommand.CountUsage _,NamespaceCommand.PutTarget _,NamespaceCommand.RemoveTarget _,NamespaceCommand.RegisterPolicy _,NamespaceCommand.RemovePolicy _,NamespaceCommand.TimePolicy _,NamespaceCommand.PauseLifecycles _,NamespaceCommand.ResumeLifecycles _,NamespaceCommand.RecordRun _,NamespaceCommand.DrawTerm _,NamespaceCommand.KeepSetting _,NamespaceCommand.RaiseLevel _,NamespaceCommand.PutWebhook _,NamespaceCommand.RemoveWebhook _,NamespaceCommand.NoteMissed _,NamespaceCommand.PutSite _,NamespaceCommand.RemoveSite _ ->
                 false;
         };
     }

@@ -124,10 +124,11 @@ public final class NamespaceRefit implements AutoCloseable {
         return RegistryRows.targets(file);
     }
 
-    /** Removes access keys, whose secrets nobody can open, and answers their ids. */
+    /** Removes access keys and IAM entities, which nobody can decrypt, and returns the keys' IDs. */
     public List<String> dropKeys() {
         List<String> ids = keys().stream().map(NamespaceFile.SealedKey::id).toList();
         file.update("DELETE FROM access_key");
+        IdentityRows.removeAll(file);
         return ids;
     }
 

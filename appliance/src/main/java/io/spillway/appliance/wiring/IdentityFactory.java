@@ -1,0 +1,74 @@
+package io.spillway.appliance.wiring;
+
+import java.io.IOException;
+import java.security.SecureRandom;
+import java.time.Clock;
+import java.util.Map;
+
+import io.micronaut.context.annotation.Factory;
+import io.spillway.appliance.configuration.Configuration;
+import io.spillway.appliance.log.AuditLog;
+import io.spillway.appliance.metrics.Metrics;
+import io.spillway.appliance.node.StartException;
+import io.spillway.cluster.account.MasterKey;
+import io.spillway.cluster.account.SealedAccessKeys;
+import io.spillway.cluster.account.SealedIdentities;
+import io.spillway.cluster.api.account.IamApi;
+import io.spillway.identity.IdentityAdministration;
+import io.spillway.identity.action.IamService;
+import io.spillway.identity.credential.Authenticator;
+import io.spillway.identity.sso.SingleSignOn;
+import io.spillway.identity.store.EntityStore;
+import jakarta.inject.Singleton;
+/** Assembles IAM, STS and single sign-on. */
+@Factory
+final class IdentityFactory {
+    private final Clock clock;
+    private final SecureRandom random;
+    private final EntityStore store;
+
+    IdentityFactory(SealedIdentities documents, Clock clock, SecureRandom random) {
+        this.clock = clock;
+        this.random = random;
+        this.store = new EntityStore(documents);
+    }
+
+    @Singleton
+    Authenticator authenticator(SealedAccessKeys keys) {
+        return new Authenticator(keys, store, clock);
+    }
+
+    @Singleton
+    IdentityAdministration administration() {
+        return new IdentityAdministration(store, random);
+    }
+
+    @Singleton
+    SingleSignOn singleSignOn(Configuration configuration, MasterKey master) throws StartException {
+        try {
+            return new SingleSignOn(configuration.sso(), master, clock);
+        } catch (IOException e) {
+            throw new StartException(String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    @Singleton
+    IamApi iam(Authenticator authenticator, SingleSignOn providers, Metrics metrics) {
+        return new IamService(store, authenticator, providers, new IamService.Observer() {
+            @Override
+            public boolean canAudit() {
+                return AuditLog.hasRoom();
+            }
+
+            @Override
+            public void changed(String who, String action, Map<String, String> subject, String client) {
+                AuditLog.write(who, action, subject, 200, client);
+            }
+
+            @Override
+            public void ended(String action, int status) {
+                metrics.iamEnded(action, status);
+            }
+        }, random, clock);
+    }
+}

@@ -1,0 +1,36 @@
+package io.spillway.cluster.api.account;
+
+import java.util.Map;
+import java.util.Optional;
+/** The actions of IAM and STS, without their wire format. */
+@FunctionalInterface
+public interface IamApi {
+    /** For a gateway that serves S3 alone. */
+    IamApi NONE = _ -> {
+        throw new IamException(IamException.Code.INVALID_ACTION, "This endpoint serves only S3.");
+    };
+
+    /**
+     * Authorises and performs an action. A change is durable, and in force on every node, when this returns.
+     *
+     * @return the elements of the result: each a map of elements, a collection of members, or a scalar
+     */
+    Map<String, ?> perform(Request request) throws IamException;
+
+    /**
+     * A request whose signature, if it has one, was verified.
+     *
+     * @param parameters all but the action, the version and the signature
+     * @param secure whether it came over TLS
+     */
+    record Request(String action, Map<String, String> parameters, Optional<Signer> signer, String client,
+            boolean secure) {
+        @Override
+        public String toString() {
+            return action + " from " + client;
+        }
+    }
+
+    /** The credentials that signed a request. */
+    record Signer(String accessKeyId, Optional<Secret> sessionToken) {}
+}

@@ -1,0 +1,165 @@
+package io.spillway.cluster.account;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+
+import io.spillway.cluster.api.account.Secret;
+import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.directory.NamespaceCommand;
+import io.spillway.cluster.directory.Outcome;
+import io.spillway.cluster.directory.Refusal;
+import io.spillway.cluster.directory.SealedSecret;
+import io.spillway.cluster.directory.SealedSite;
+import io.spillway.cluster.directory.engine.DirectoryEngine;
+import io.spillway.cluster.directory.namespace.IdentityRows;
+/**
+ * The IAM documents of each account, sealed in the directory, which does not interpret them. Any node may write: a change names the
+ * account's revision that it was computed from, and is refused if another change came first.
+ */
+public final class SealedIdentities {
+    /** In UTF-8. Sealed, it fits a log entry of the small profile. */
+    public static final int MAX_DOCUMENT_BYTES = 96 << 10;
+    private static final int MAX_BATCH_CHARACTERS = 160 << 10;
+    private static final int ATTEMPTS = 10;
+
+    private final DirectoryEngine directory;
+    private final MasterKey master;
+
+    public SealedIdentities(DirectoryEngine directory, MasterKey master) {
+        this.directory = directory;
+        this.master = master;
+    }
+
+    /** Waits until this node has every change that any node has acknowledged. */
+    public void awaitCurrent() throws ObjectStoreException.Unavailable {
+        directory.awaitCurrentSettings();
+    }
+
+    /** Equals an earlier stamp only if no document has changed since. Answers from memory. */
+    public Object stamp() {
+        return directory.identityStamp();
+    }
+
+    /** Of all accounts that have had documents; that of the others is the empty text. Read it before the documents. */
+    public Map<AccountName, String> revisions() {
+        Map<AccountName, String> revisions = new TreeMap<>();
+        directory.texts().all(IdentityRows.REVISIONS).forEach((name, revision) -> revisions
+                .put(new AccountName(name.substring(IdentityRows.REVISIONS.length())), revision));
+        return revisions;
+    }
+
+    /** Decrypted, by ID. */
+    public Map<String, String> documents(AccountName account) {
+        String prefix = IdentityRows.documents(account);
+        Map<String, String> documents = new TreeMap<>();
+        directory.texts().all(prefix).forEach((name, sealed) -> documents.put(name.substring(prefix.length()),
+                master.open(new SealedSecret(Base64.getDecoder().decode(sealed)), name).reveal()));
+        return documents;
+    }
+
+    /** The other site, if it is the primary and so the place for changes. */
+    public Optional<String> primaryElsewhere() {
+        return directory.site().filter(site -> site.role() != SealedSite.Role.WRITES).map(SealedSite::name);
+    }
+
+    /**
+     * Stores documents by ID; an empty one is removed. What exceeds one log entry is not written atomically.
+     *
+     * @return false if the account no longer has this revision
+     */
+    public boolean write(AccountName account, String revision, Map<String, String> documents)
+            throws ObjectStoreException {
+        String expected = revision;
+        for (Map<String, String> batch : seal(account, documents)) {
+            String next = directory.newOperation().value();
+            Outcome outcome = directory.propose(new NamespaceCommand.ChangeIdentities(account, expected, next, batch));
+            if (outcome instanceof Outcome.Refused(Refusal.ConditionFailed _)) {
+                return false;
+            }
+            Outcome.Applied _ = outcome.applied();
+            expected = next;
+        }
+        return true;
+    }
+
+    private List<Map<String, String>> seal(AccountName account, Map<String, String> documents) {
+        List<Map<String, String>> batches = new ArrayList<>();
+        int room = 0;
+        for (Map.Entry<String, String> document : documents.entrySet()) {
+            String id = document.getKey();
+            String sealed = document.getValue().isEmpty()
+                    ? ""
+                    : Base64.getEncoder().encodeToString(
+                            master.seal(new Secret(document.getValue()), IdentityRows.documents(account) + id).bytes());
+            if (id.length() + sealed.length() > room) {
+                batches.add(new HashMap<>());
+                room = MAX_BATCH_CHARACTERS;
+            }
+            batches.getLast().put(id, sealed);
+            room -= id.length() + sealed.length();
+        }
+        return batches;
+    }
+
+    /** Re-encrypts every document after a rotation of the master key. */
+    public void sealAgain() throws IOException {
+        for (AccountName account : revisions().keySet()) {
+            update(account, documents -> documents);
+        }
+    }
+
+    /** The decrypted documents of these accounts, for the standby; empty below the format level that has any. */
+    public Optional<Map<String, Map<String, String>>> share(Predicate<AccountName> accounts) {
+        return isSupported()
+                ? Optional.of(revisions().keySet().stream().filter(accounts)
+                        .collect(Collectors.toMap(AccountName::value, this::documents)))
+                : Optional.empty();
+    }
+
+    /** Gives these accounts exactly the documents that the primary has shared, if the format level allows any. */
+    public void takeOver(Map<String, Map<String, String>> shared, Predicate<AccountName> accounts) throws IOException {
+        Set<AccountName> known = revisions().keySet();
+        for (AccountName account : directory.accounts()) {
+            Map<String, String> wanted = shared.getOrDefault(account.value(), Map.of());
+            if (isSupported() && (known.contains(account) || !wanted.isEmpty()) && accounts.test(account)) {
+                update(account, stored -> {
+                    Map<String, String> changes = new HashMap<>(wanted);
+                    stored.keySet().forEach(id -> changes.putIfAbsent(id, ""));
+                    changes.entrySet().removeAll(stored.entrySet());
+                    return changes;
+                });
+            }
+        }
+    }
+
+    private boolean isSupported() {
+        return directory.levels().current().isAtLeast(FormatLevel.V24);
+    }
+
+    private void update(AccountName account, UnaryOperator<Map<String, String>> changes) throws IOException {
+        try {
+            for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
+                awaitCurrent();
+                String revision = directory.texts().find(IdentityRows.REVISIONS + account).orElse("");
+                if (write(account, revision, changes.apply(documents(account)))) {
+                    return;
+                }
+            }
+        } catch (ObjectStoreException e) {
+            throw new IOException("the IAM entities of account " + account + " cannot be stored: " + e.getMessage(), e);
+        }
+        throw new IOException("the IAM entities of account " + account + " keep changing; try again");
+    }
+}

@@ -1,0 +1,43 @@
+package io.spillway.cluster.directory.namespace;
+
+import java.util.Optional;
+import java.util.TreeMap;
+
+import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.directory.NamespaceCommand;
+import io.spillway.cluster.directory.Outcome;
+import io.spillway.cluster.directory.Refusal;
+import io.spillway.cluster.directory.sqlite.Database;
+/** The IAM documents of accounts, as rows of the table {@code setting}; see docs/formats/identities.md. */
+public final class IdentityRows {
+    /** Followed by the account. */
+    public static final String REVISIONS = "iam/revision/";
+
+    private IdentityRows() {}
+
+    /** What the names of an account's documents begin with. */
+    public static String documents(AccountName account) {
+        return "iam/document/" + account + "/";
+    }
+
+    static Outcome change(Database file, NamespaceCommand.ChangeIdentities change) {
+        AccountName account = change.account();
+        if (file.one("SELECT 1 FROM account WHERE name=?", _ -> true, account.value()).isEmpty()) {
+            return new Outcome.Refused(new Refusal.NoSuchAccount());
+        }
+        if (!RegistryRows.findSetting(file, REVISIONS + account).orElse("").equals(change.expected())) {
+            return new Outcome.Refused(new Refusal.ConditionFailed());
+        }
+        new TreeMap<>(change.documents()).forEach((id, sealed) -> RegistryCommands.keep(file, documents(account) + id,
+                Optional.of(sealed).filter(text -> !text.isEmpty())));
+        return RegistryCommands.keep(file, REVISIONS + account, Optional.of(change.revision()));
+    }
+
+    static void remove(Database file, AccountName account) {
+        file.update("DELETE FROM setting WHERE name=? OR name GLOB ?", REVISIONS + account, documents(account) + "*");
+    }
+
+    static void removeAll(Database file) {
+        file.update("DELETE FROM setting WHERE name GLOB 'iam/*'");
+    }
+}

@@ -1,0 +1,147 @@
+package io.spillway.dashboard;
+
+import java.net.InetAddress;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+
+import gg.jte.generated.precompiled.JteloggedinGenerated;
+import gg.jte.generated.precompiled.JteloginGenerated;
+import io.micronaut.http.HttpRequest;
+import io.micronaut.http.HttpResponse;
+import io.micronaut.http.HttpStatus;
+import io.micronaut.http.MediaType;
+import io.micronaut.http.MutableHttpResponse;
+import io.micronaut.http.annotation.Body;
+import io.micronaut.http.annotation.Consumes;
+import io.micronaut.http.annotation.Controller;
+import io.micronaut.http.annotation.Get;
+import io.micronaut.http.annotation.Post;
+import io.micronaut.http.annotation.Produces;
+import io.micronaut.http.annotation.QueryValue;
+import io.micronaut.http.cookie.Cookie;
+import io.micronaut.http.cookie.SameSite;
+import io.micronaut.scheduling.TaskExecutors;
+import io.micronaut.scheduling.annotation.ExecuteOn;
+import io.spillway.admin.AdminClient.RefusedException;
+import io.spillway.admin.AdminClient.UnreachableException;
+import io.spillway.admin.AdminKeyAnswer;
+import io.spillway.admin.call.AccessCalls;
+import io.spillway.cluster.api.account.IamException;
+import io.spillway.cluster.api.account.Secret;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+/** Logging in through OpenID Connect or LDAP. */
+@Controller(PageAccess.LOGIN)
+@ExecuteOn(TaskExecutors.BLOCKING)
+@Produces(Visit.HTML)
+@Consumes(MediaType.APPLICATION_FORM_URLENCODED)
+class ExternalLoginPages {
+    private static final Logger LOG = LoggerFactory.getLogger(ExternalLoginPages.class);
+    /** For a password and a second factor. */
+    private static final Duration ATTEMPT = Duration.ofMinutes(10);
+
+    private final ExternalLogin providers;
+    private final Sessions sessions;
+    private final PageAccess access;
+    private final AdministrationApi api;
+    /** Not that of tokens, so that failures here never block the local login. */
+    private final LoginBrake brake;
+
+    private interface Proof {
+        Secret exchange() throws IamException;
+    }
+
+    ExternalLoginPages(ExternalLogin providers, Sessions sessions, PageAccess access, AdministrationApi api,
+            Clock clock) {
+        this.providers = providers;
+        this.sessions = sessions;
+        this.access = access;
+        this.api = api;
+        this.brake = new LoginBrake(clock);
+    }
+
+    @Get("/oidc")
+    @PageAccess.BeforeLogin
+    HttpResponse<?> begin() {
+        if (!providers.offersRedirect()) {
+            return notConfigured();
+        }
+        String attempt = sessions.code();
+        try {
+            return HttpResponse.seeOther(providers.redirect(attempt)).cookie(cookie(attempt).maxAge(ATTEMPT));
+        } catch (IamException e) {
+            return page(HttpStatus.BAD_GATEWAY, e.text());
+        }
+    }
+
+    @Get("/oidc/callback")
+    @PageAccess.BeforeLogin
+    HttpResponse<?> finish(HttpRequest<?> request, @Nullable @QueryValue String state,
+            @Nullable @QueryValue String code) throws UnreachableException {
+        if (!providers.offersRedirect()) {
+            return notConfigured();
+        }
+        Optional<String> attempt = request.getCookies().findCookie(cookie("").getName()).map(Cookie::getValue)
+                .filter(value -> !value.isEmpty());
+        if (attempt.isEmpty() || state == null || code == null) {
+            return page(HttpStatus.BAD_REQUEST,
+                    "The login was refused, took too long, or began at another address. Log in again.");
+        }
+        return open(request, () -> providers.withCode(attempt.get(), state, code)).cookie(cookie("").maxAge(0));
+    }
+
+    @Post("/ldap")
+    @PageAccess.BeforeLogin
+    HttpResponse<?> password(HttpRequest<?> request, @Body Map<String, String> form) throws UnreachableException {
+        return providers.offersPassword()
+                ? open(request,
+                        () -> providers.withPassword(form.getOrDefault("user", "").strip(),
+                                form.getOrDefault("password", "")))
+                : notConfigured();
+    }
+
+    private MutableHttpResponse<?> open(HttpRequest<?> request, Proof proof) throws UnreachableException {
+        InetAddress client = request.getRemoteAddress().getAddress();
+        Duration wait = brake.wait(client);
+        if (!wait.isZero()) {
+            return page(HttpStatus.TOO_MANY_REQUESTS,
+                    "Too many logins from your address failed. Try again in " + (wait.toSeconds() + 1) + " s.");
+        }
+        try {
+            String token = proof.exchange().reveal();
+            AdminKeyAnswer person = api.client(token, client).call(AccessCalls.self());
+            brake.succeeded(client);
+            LOG.info("{} logged in to the dashboard as {} from {}", person.name(), person.role(),
+                    client.getHostAddress());
+            // Browsers withhold a SameSite=Strict cookie from a redirect that began at the provider, so a page leads on.
+            return Visit.show(out -> JteloggedinGenerated.render(out, null))
+                    .cookie(access.cookie(sessions.open(token, person.name(), person.role()).id()));
+        } catch (IamException e) {
+            brake.failed(client);
+            LOG.warn("a login to the dashboard from {} was refused: {}", client.getHostAddress(), e.text());
+            return page(e.code() == IamException.Code.PROVIDER_UNREACHABLE
+                    ? HttpStatus.BAD_GATEWAY
+                    : HttpStatus.UNAUTHORIZED, e.text());
+        } catch (RefusedException _) {
+            return page(HttpStatus.BAD_GATEWAY,
+                    "The leader did not accept this login. All nodes need the same release and the same settings for single sign-on.");
+        }
+    }
+
+    /** Lax, because the browser returns from another site. */
+    private Cookie cookie(String attempt) {
+        return Cookie.of("spillway-login-" + api.address().getPort(), attempt).path("/login/oidc").httpOnly(true)
+                .sameSite(SameSite.Lax).secure("https".equals(api.address().getScheme()));
+    }
+
+    private MutableHttpResponse<String> notConfigured() {
+        return page(HttpStatus.BAD_REQUEST, "This kind of login is not configured. Log in with a token.");
+    }
+
+    private MutableHttpResponse<String> page(HttpStatus status, String problem) {
+        return Visit.show(status, out -> JteloginGenerated.render(out, null, problem, providers));
+    }
+}

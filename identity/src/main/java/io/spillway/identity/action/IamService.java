@@ -1,0 +1,159 @@
+package io.spillway.identity.action;
+
+import java.security.SecureRandom;
+import java.time.InstantSource;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.locks.ReentrantLock;
+
+import io.spillway.cluster.api.account.IamApi;
+import io.spillway.cluster.api.account.IamException;
+import io.spillway.cluster.api.account.IamException.Code;
+import io.spillway.identity.credential.Authenticator;
+import io.spillway.identity.credential.Caller;
+import io.spillway.identity.credential.RandomText;
+import io.spillway.identity.sso.ExternalUser;
+import io.spillway.identity.sso.SingleSignOn;
+import io.spillway.identity.store.AccountEntities;
+import io.spillway.identity.store.EntityStore;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+/** Dispatches requests to the actions of IAM and STS, and reports each to the audit log and the metrics. */
+public final class IamService implements IamApi {
+    private static final Logger LOG = LoggerFactory.getLogger(IamService.class);
+    /** Each retry means that another node has changed the same account. */
+    private static final int ATTEMPTS = 20;
+    /** The parameters that the audit log may show. */
+    private static final Set<String> NAMES = Set.of("UserName", "NewUserName", "GroupName", "NewGroupName", "RoleName",
+            "PolicyName", "PolicyArn", "VersionId", "AccessKeyId", "Status");
+
+    private final EntityStore store;
+    private final Authenticator authenticator;
+    private final SingleSignOn providers;
+    private final Observer observer;
+    private final RandomText random;
+    private final InstantSource clock;
+    /** Changes on one node take turns instead of conflicting. */
+    private final ReentrantLock changing = new ReentrantLock(true);
+    private volatile @Nullable IamActions actions;
+
+    /** Hears of requests. No argument holds a secret. */
+    public interface Observer {
+        /** Whether the audit log can take a line; if not, changes are refused. */
+        boolean canAudit();
+
+        void changed(String who, String action, Map<String, String> subject, String client);
+
+        /** @param action a known one, or {@code unknown} */
+        void ended(String action, int status);
+    }
+
+    public IamService(EntityStore store, Authenticator authenticator, SingleSignOn providers, Observer observer,
+            SecureRandom random, InstantSource clock) {
+        this.store = store;
+        this.authenticator = authenticator;
+        this.providers = providers;
+        this.observer = observer;
+        this.random = new RandomText(random);
+        this.clock = clock;
+    }
+
+    @Override
+    public Map<String, ?> perform(IamApi.Request request) throws IamException {
+        try {
+            Map<String, ?> result = dispatch(request);
+            observer.ended(request.action(), 200);
+            return result;
+        } catch (IamException e) {
+            observer.ended(e.code() == Code.INVALID_ACTION ? "unknown" : request.action(), e.code().status());
+            throw e;
+        }
+    }
+
+    private Map<String, ?> dispatch(IamApi.Request request) throws IamException {
+        var sts = new StsCall(request, store, authenticator, random, clock.instant());
+        return switch (request.action()) {
+            case "GetCallerIdentity" -> sts.callerIdentity(caller(request));
+            case "GetSessionToken" -> sts.sessionToken(caller(request));
+            case "AssumeRole" -> {
+                Caller caller = caller(request);
+                yield assumed(request, caller.arn(), sts.assumeRole(caller));
+            }
+            case "AssumeRoleWithWebIdentity" -> {
+                ExternalUser user = providers.oidc()
+                        .verify(sts.parameters.required("WebIdentityToken", ".{4,20000}").strip());
+                yield assumed(request, user.name(), sts.assumeRole(user));
+            }
+            case "AssumeRoleWithLDAPIdentity" -> {
+                ExternalUser user = providers.ldap().authenticate(sts.parameters.required("LDAPUsername", ".+"),
+                        sts.parameters.required("LDAPPassword", ".+"));
+                yield assumed(request, user.name(), sts.assumeRole(user));
+            }
+            case String name -> name.startsWith("Get") || name.startsWith("List")
+                    ? attempt(request, action(name))
+                    : change(request, action(name));
+        };
+    }
+
+    /** Not in the audit log, where busy clients would displace the changes. */
+    private static Map<String, ?> assumed(IamApi.Request request, String who, Map<String, ?> result) {
+        LOG.info("{} assumed the role {} as {} from {}", who, request.parameters().get("RoleArn"),
+                request.parameters().get("RoleSessionName"), request.client());
+        return result;
+    }
+
+    /** The table is built on first use, to keep its lambdas out of the node's start. */
+    private ActionCall.Action action(String name) throws IamException {
+        IamActions table = actions;
+        if (table == null) {
+            table = new IamActions(providers);
+            actions = table;
+        }
+        return table.find(name).orElseThrow(() -> new IamException(Code.INVALID_ACTION,
+                "The action \"" + name + "\" is not supported; docs/identities.md lists those that are."));
+    }
+
+    private Map<String, ?> change(IamApi.Request request, ActionCall.Action action) throws IamException {
+        Caller caller = caller(request);
+        changing.lock();
+        try {
+            if (!observer.canAudit()) {
+                throw new IamException(Code.UNAVAILABLE, "The audit log cannot be written fast enough; try again.");
+            }
+            Map<String, ?> result = attempt(request, action);
+            Map<String, String> subject = new TreeMap<>(request.parameters());
+            subject.keySet().retainAll(NAMES);
+            if (result.get("AccessKey") instanceof Map<?, ?> created) {
+                subject.put("AccessKeyId", String.valueOf(created.get("AccessKeyId")));
+            }
+            observer.changed(caller.arn() + " (" + caller.key().id() + ")", "iam:" + request.action(), subject,
+                    request.client());
+            return result;
+        } finally {
+            changing.unlock();
+        }
+    }
+
+    private Map<String, ?> attempt(IamApi.Request request, ActionCall.Action action) throws IamException {
+        for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
+            AccountEntities account = store.account(caller(request).key().account());
+            // Resolved again after the snapshot, so that a change cannot commit behind the revocation of its caller.
+            var call = new ActionCall(request, authenticator.resolve(request.signer().orElseThrow()), account, random,
+                    clock.instant());
+            Map<String, ?> result = action.perform(call);
+            if (call.commit(store)) {
+                return result;
+            }
+        }
+        throw new IamException(Code.UNAVAILABLE, "Other requests keep changing this account; try again.");
+    }
+
+    private Caller caller(IamApi.Request request) throws IamException {
+        IamApi.Signer signer = request.signer().orElseThrow(() -> new IamException(Code.ACCESS_DENIED,
+                "This action needs a request that is signed with Signature Version 4."));
+        store.awaitCurrent();
+        return authenticator.resolve(signer);
+    }
+}

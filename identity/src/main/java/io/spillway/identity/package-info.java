@@ -1,0 +1,8 @@
+/**
+ * IAM, STS and single sign-on. This module says who a caller is and which policies it has; the store decides S3
+ * requests. It knows no wire format.
+ */
+@NullMarked
+package io.spillway.identity;
+
+import org.jspecify.annotations.NullMarked;

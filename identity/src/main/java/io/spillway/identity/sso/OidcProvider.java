@@ -1,0 +1,245 @@
+package io.spillway.identity.sso;
+
+import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.net.URI;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.text.ParseException;
+import java.time.InstantSource;
+import java.util.Base64;
+import java.util.Date;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import javax.net.ssl.HttpsURLConnection;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocketFactory;
+
+import com.nimbusds.jose.JOSEException;
+import com.nimbusds.jose.JOSEObjectType;
+import com.nimbusds.jose.JWSAlgorithm;
+import com.nimbusds.jose.KeySourceException;
+import com.nimbusds.jose.jwk.source.JWKSource;
+import com.nimbusds.jose.jwk.source.JWKSourceBuilder;
+import com.nimbusds.jose.jwk.source.RateLimitReachedException;
+import com.nimbusds.jose.proc.BadJOSEException;
+import com.nimbusds.jose.proc.DefaultJOSEObjectTypeVerifier;
+import com.nimbusds.jose.proc.JWSVerificationKeySelector;
+import com.nimbusds.jose.proc.SecurityContext;
+import com.nimbusds.jose.util.DefaultResourceRetriever;
+import com.nimbusds.jose.util.JSONObjectUtils;
+import com.nimbusds.jwt.JWTClaimsSet;
+import com.nimbusds.jwt.SignedJWT;
+import com.nimbusds.jwt.proc.DefaultJWTClaimsVerifier;
+import com.nimbusds.jwt.proc.DefaultJWTProcessor;
+import com.nimbusds.jwt.proc.ExpiredJWTException;
+import io.spillway.cluster.api.account.IamException;
+import io.spillway.cluster.api.account.IamException.Code;
+import org.jspecify.annotations.Nullable;
+/** An OpenID Connect provider: verifies its tokens, and runs the authorization code flow with PKCE. */
+public final class OidcProvider {
+    private static final int TIMEOUT_MILLIS = (int) SsoSettings.TIMEOUT.toMillis();
+    private static final int MAX_RESPONSE = 512 << 10;
+
+    private final SsoSettings.Oidc settings;
+    private final SSLSocketFactory tls;
+    private final InstantSource clock;
+    private final ProviderFailures failures;
+    private volatile @Nullable Discovery discovery;
+
+    /** @param keys cached, and fetched again at a limited rate when a token names an unknown one */
+    private record Discovery(URI authorization, URI token, JWKSource<SecurityContext> keys) {}
+
+    OidcProvider(SsoSettings.Oidc settings, SSLContext tls, InstantSource clock) {
+        this.settings = settings;
+        this.tls = tls.getSocketFactory();
+        this.clock = clock;
+        this.failures = new ProviderFailures(settings.issuer(), clock);
+    }
+
+    /** Verifies a token that a client presents to STS. */
+    public ExternalUser verify(String token) throws IamException {
+        return verify(token, Stream.concat(Stream.of(settings.clientId()), settings.audiences().stream()).toList(),
+                new JWTClaimsSet.Builder());
+    }
+
+    /**
+     * Where a browser logs in.
+     *
+     * @param attempt a random secret that only this browser holds; state, nonce and PKCE verifier derive from it, so nothing is stored
+     */
+    public URI loginUrl(String attempt) throws IamException {
+        URI endpoint = discover().authorization;
+        return URI.create(endpoint + (endpoint.getRawQuery() == null ? "?" : "&")
+                + form(Map.of("response_type", "code", "client_id", settings.clientId(), "redirect_uri",
+                        settings.redirect().orElseThrow().toString(), "scope", settings.scopes(), "state",
+                        hash("state" + attempt), "nonce", hash("nonce" + attempt), "code_challenge",
+                        hash(hash("verifier" + attempt)), "code_challenge_method", "S256")));
+    }
+
+    /** Redeems the code that the browser brought back. */
+    public ExternalUser finishLogin(String attempt, String state, String code) throws IamException {
+        if (!hash("state" + attempt).equals(state)) {
+            throw new IamException(Code.INVALID_IDENTITY, "This login was not started in this browser. Log in again.");
+        }
+        try {
+            String token = redeem(form(Map.of("grant_type", "authorization_code", "code", code, "client_id",
+                    settings.clientId(), "redirect_uri", settings.redirect().orElseThrow().toString(), "code_verifier",
+                    hash("verifier" + attempt))));
+            return verify(token, List.of(settings.clientId()),
+                    new JWTClaimsSet.Builder().claim("nonce", hash("nonce" + attempt)));
+        } catch (IOException | ParseException e) {
+            throw failures.of(e);
+        }
+    }
+
+    private String redeem(String form) throws IOException, ParseException, IamException {
+        var connection = (HttpURLConnection) discover().token.toURL().openConnection();
+        try {
+            if (connection instanceof HttpsURLConnection secure) {
+                secure.setSSLSocketFactory(tls);
+            }
+            connection.setConnectTimeout(TIMEOUT_MILLIS);
+            connection.setReadTimeout(TIMEOUT_MILLIS);
+            connection.setInstanceFollowRedirects(false);
+            connection.setDoOutput(true);
+            connection.setRequestProperty("Accept", "application/json");
+            if (settings.secretFile().isPresent()) {
+                String client = encode(settings.clientId()) + ":"
+                        + encode(Files.readString(settings.secretFile().get()).strip());
+                connection.setRequestProperty("Authorization",
+                        "Basic " + Base64.getEncoder().encodeToString(client.getBytes(StandardCharsets.UTF_8)));
+            }
+            connection.getOutputStream().write(form.getBytes(StandardCharsets.UTF_8));
+            if (connection.getResponseCode() == HttpURLConnection.HTTP_BAD_REQUEST) {
+                throw new IamException(Code.INVALID_IDENTITY,
+                        "The identity provider refused the login code, which may be used or expired. Log in again.");
+            }
+            return field(
+                    JSONObjectUtils.parse(
+                            new String(connection.getInputStream().readNBytes(MAX_RESPONSE), StandardCharsets.UTF_8)),
+                    "id_token");
+        } finally {
+            connection.disconnect();
+        }
+    }
+
+    private ExternalUser verify(String token, List<String> audiences, JWTClaimsSet.Builder expected)
+            throws IamException {
+        try {
+            SignedJWT signed = SignedJWT.parse(token);
+            var processor = new DefaultJWTProcessor<SecurityContext>();
+            processor.setJWSTypeVerifier(
+                    new DefaultJOSEObjectTypeVerifier<>(JOSEObjectType.JWT, new JOSEObjectType("at+jwt"), null));
+            Set<JWSAlgorithm> algorithms = new HashSet<>(JWSAlgorithm.Family.RSA);
+            algorithms.addAll(JWSAlgorithm.Family.EC);
+            processor.setJWSKeySelector(new JWSVerificationKeySelector<>(algorithms, discover().keys));
+            processor.setJWTClaimsSetVerifier(new DefaultJWTClaimsVerifier<>(new HashSet<>(audiences),
+                    expected.issuer(settings.issuer().toString()).build(), new HashSet<>(List.of("sub", "exp")), null) {
+                @Override
+                protected Date currentTime() {
+                    return Date.from(clock.instant());
+                }
+            });
+            return user(processor.process(signed, null), audiences);
+        } catch (ExpiredJWTException _) {
+            throw new IamException(Code.EXPIRED_IDENTITY,
+                    "The identity token has expired; get a new one from the provider.");
+        } catch (RateLimitReachedException _) {
+            throw new IamException(Code.INVALID_IDENTITY,
+                    "The key of the identity token is not known; if it is new, try again in 30 seconds.");
+        } catch (KeySourceException e) {
+            throw failures.of(e);
+        } catch (ParseException | BadJOSEException | JOSEException e) {
+            throw new IamException(Code.INVALID_IDENTITY, "The identity token is invalid: " + e.getMessage());
+        }
+    }
+
+    private ExternalUser user(JWTClaimsSet token, List<String> audiences) {
+        Map<String, String> claims = new HashMap<>();
+        for (String name : List.of("sub", "azp", "preferred_username", "email")) {
+            if (token.getClaim(name) instanceof String value) {
+                claims.put(name, value);
+            }
+        }
+        if (!Boolean.TRUE.equals(token.getClaim("email_verified"))) {
+            claims.remove("email");
+        }
+        claims.put("aud", audiences.stream().filter(token.getAudience()::contains).findFirst().orElseThrow());
+        Object groups = token.getClaim(settings.groupsClaim());
+        return new ExternalUser("oidc:" + claims.getOrDefault("email", token.getSubject()),
+                "oidc-provider/" + settings.name(), settings.name(), claims,
+                (groups instanceof List<?> list ? list.stream() : Stream.ofNullable(groups)).map(String::valueOf)
+                        .toList());
+    }
+
+    private Discovery discover() throws IamException {
+        Discovery known = discovery;
+        if (known != null) {
+            return known;
+        }
+        try {
+            var http = new DefaultResourceRetriever(TIMEOUT_MILLIS, TIMEOUT_MILLIS, MAX_RESPONSE, true, tls);
+            String issuer = settings.issuer().toString();
+            Map<String, Object> document = JSONObjectUtils.parse(http
+                    .retrieveResource(
+                            URI.create(issuer.replaceFirst("/$", "") + "/.well-known/openid-configuration").toURL())
+                    .getContent());
+            if (!field(document, "issuer").equals(issuer)) {
+                throw new IOException(
+                        "it calls itself " + field(document, "issuer") + "; set oidc.issuer to exactly that");
+            }
+            // Issuers of workload tokens, such as Kubernetes, have no endpoints for a login.
+            boolean login = settings.redirect().isPresent();
+            known = new Discovery(endpoint(document, login ? "authorization_endpoint" : "issuer"),
+                    endpoint(document, login ? "token_endpoint" : "issuer"),
+                    JWKSourceBuilder.<SecurityContext>create(endpoint(document, "jwks_uri").toURL(), http)
+                            .refreshAheadCache(false).build());
+            discovery = known;
+            return known;
+        } catch (IOException | ParseException | IllegalArgumentException e) {
+            throw failures.of(e);
+        }
+    }
+
+    private static URI endpoint(Map<String, Object> document, String name) throws IOException {
+        URI url = URI.create(field(document, name));
+        if (!SsoSettings.Oidc.isProtected(url)) {
+            throw new IOException("its " + name + " is no https URL: " + url);
+        }
+        return url;
+    }
+
+    private static String field(Map<String, Object> document, String name) throws IOException {
+        if (document.get(name) instanceof String value) {
+            return value;
+        }
+        throw new IOException("its response has no " + name);
+    }
+
+    private static String form(Map<String, String> fields) {
+        return fields.entrySet().stream().map(field -> field.getKey() + "=" + encode(field.getValue()))
+                .collect(Collectors.joining("&"));
+    }
+
+    private static String encode(String text) {
+        return URLEncoder.encode(text, StandardCharsets.UTF_8);
+    }
+
+    private static String hash(String text) {
+        try {
+            return Base64.getUrlEncoder().withoutPadding()
+                    .encodeToString(MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8)));
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every Java has SHA-256", e);
+        }
+    }
+}

@@ -1,0 +1,136 @@
+package io.spillway.identity.store;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+import io.spillway.cluster.account.SealedIdentities;
+import io.spillway.cluster.api.account.IamException;
+import io.spillway.cluster.api.account.IamException.Code;
+import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.object.ObjectStoreException;
+/** The IAM entities of all accounts. They are loaded on first use, and an account is loaded again when it has changed. */
+public final class EntityStore {
+    private static final int MAX_ACCOUNT_BYTES = 2 << 20;
+    /** Every node holds them in memory, and they travel to the standby in one call. */
+    private static final int MAX_TOTAL_BYTES = 8 << 20;
+    /** Deactivating a key adds a byte, and must work at the limits. */
+    private static final int MINOR_GROWTH = 16;
+
+    private final SealedIdentities documents;
+    private volatile Snapshot snapshot = new Snapshot(new Object(), Map.of(), Map.of());
+
+    /** An access key and its place. */
+    public record OwnedKey(AccountEntities account, Entity owner, Entity.Key key) {}
+
+    private record Snapshot(Object stamp, Map<AccountName, AccountEntities> accounts, Map<String, OwnedKey> keys) {}
+
+    public EntityStore(SealedIdentities documents) {
+        this.documents = documents;
+    }
+
+    /** Makes the reads that follow see every change that any node has acknowledged. */
+    public void awaitCurrent() throws IamException {
+        try {
+            documents.awaitCurrent();
+        } catch (ObjectStoreException.Unavailable e) {
+            throw new IamException(Code.UNAVAILABLE, String.valueOf(e.getMessage()));
+        }
+    }
+
+    public AccountEntities account(AccountName name) {
+        AccountEntities known = current().accounts.get(name);
+        return known == null ? new AccountEntities(name, "", Map.of(), 0) : known;
+    }
+
+    public List<AccountEntities> accounts() {
+        return List.copyOf(current().accounts.values());
+    }
+
+    public Optional<OwnedKey> key(String id) {
+        return Optional.ofNullable(current().keys.get(id));
+    }
+
+    /** Adds or replaces an entity; false if the account has changed since this snapshot of it. */
+    public boolean put(AccountEntities account, Entity entity) throws IamException {
+        String document = StoredJson.encode(entity);
+        int growth = bytes(document) - account.byId(entity.id()).map(old -> bytes(StoredJson.encode(old))).orElse(0);
+        boolean revokes = growth <= MINOR_GROWTH
+                && account.byId(entity.id()).filter(old -> !old.keys().equals(entity.keys())).isPresent();
+        if (growth > 0 && !revokes) {
+            requireRoom("one entity", bytes(document), SealedIdentities.MAX_DOCUMENT_BYTES);
+            requireRoom("one account", account.bytes() + growth, MAX_ACCOUNT_BYTES);
+            requireRoom("all accounts", accounts().stream().mapToLong(AccountEntities::bytes).sum() + growth,
+                    MAX_TOTAL_BYTES);
+        }
+        return write(account, entity.id(), document);
+    }
+
+    /** Removes an entity; false if the account has changed since this snapshot of it. */
+    public boolean remove(AccountEntities account, Entity entity) throws IamException {
+        return write(account, entity.id(), "");
+    }
+
+    private boolean write(AccountEntities account, String id, String document) throws IamException {
+        Optional<String> primary = documents.primaryElsewhere();
+        if (primary.isPresent()) {
+            throw new IamException(Code.ACCESS_DENIED,
+                    "This site is a standby; make the change at site " + primary.get() + ".");
+        }
+        try {
+            return documents.write(account.name(), account.revision(), Map.of(id, document));
+        } catch (ObjectStoreException.UpgradeUnfinished e) {
+            throw new IamException(Code.INVALID_ACTION, String.valueOf(e.getMessage()));
+        } catch (ObjectStoreException e) {
+            throw new IamException(Code.UNAVAILABLE, String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static void requireRoom(String scope, long bytes, int limit) throws IamException {
+        if (bytes > limit) {
+            throw new IamException(Code.LIMIT_EXCEEDED, "The IAM data of " + scope + " may take " + limit / 1024
+                    + " KiB; delete unused entities, policies or policy versions.");
+        }
+    }
+
+    private static int bytes(String document) {
+        return document.getBytes(StandardCharsets.UTF_8).length;
+    }
+
+    private Snapshot current() {
+        Snapshot known = snapshot;
+        return known.stamp.equals(documents.stamp()) ? known : reload();
+    }
+
+    private synchronized Snapshot reload() {
+        Object stamp = documents.stamp();
+        if (!snapshot.stamp.equals(stamp)) {
+            Map<AccountName, AccountEntities> accounts = new HashMap<>();
+            Map<String, OwnedKey> keys = new HashMap<>();
+            documents.revisions().forEach((name, revision) -> {
+                AccountEntities known = snapshot.accounts.get(name);
+                AccountEntities account = known != null && known.revision().equals(revision)
+                        ? known
+                        : load(name, revision);
+                accounts.put(name, account);
+                for (Entity owner : account.entities().values()) {
+                    owner.keys().forEach(key -> keys.put(key.id(), new OwnedKey(account, owner, key)));
+                }
+            });
+            snapshot = new Snapshot(stamp, accounts, keys);
+        }
+        return snapshot;
+    }
+
+    private AccountEntities load(AccountName name, String revision) {
+        Collection<String> stored = documents.documents(name).values();
+        return new AccountEntities(name, revision,
+                stored.stream().map(json -> StoredJson.decode(json, Entity.class))
+                        .collect(Collectors.toMap(Entity::id, entity -> entity)),
+                stored.stream().mapToLong(EntityStore::bytes).sum());
+    }
+}

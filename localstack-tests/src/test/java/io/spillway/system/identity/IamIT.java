@@ -1,0 +1,53 @@
+package io.spillway.system.identity;
+
+import java.nio.file.Path;
+
+import io.spillway.system.appliance.ApplianceProcess;
+import io.spillway.system.command.CommandProcess;
+import io.spillway.system.python.PythonTool;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import static org.assertj.core.api.Assertions.assertThat;
+/** IAM and STS on one node, through unmodified clients. */
+class IamIT {
+    @TempDir
+    Path folder;
+
+    @Test
+    void usersAndSessionsGetWhatPoliciesAllowAndNoKeyGainsAnything() throws Exception {
+        Path data = folder.resolve("data");
+        try (ApplianceProcess node = ApplianceProcess.start(ApplianceProcess.Launch.on(data))) {
+            IdentityScripts.run("iam.py", node, data,
+                    PythonTool.installed("aws_cli", "/clients/aws_cli.lock").python());
+            assertThat(CommandProcess.within("identity", "list", "--data", data).out())
+                    .contains("arn:aws:iam::default:user/alice");
+            assertThat(data.resolve("logs/audit.log")).content().contains("iam:CreateUser");
+        }
+    }
+
+    @Test
+    @Tag("faults")
+    void aRestoreBringsIdentitiesBack() throws Exception {
+        Path data = folder.resolve("data");
+        Path cold = folder.resolve("cold");
+        String before;
+        try (ApplianceProcess node = ApplianceProcess.start(ApplianceProcess.Launch.on(data))) {
+            IdentityScripts.run("iam.py", node, data,
+                    PythonTool.installed("aws_cli", "/clients/aws_cli.lock").python());
+            before = CommandProcess.within("identity", "list", "--data", data).out();
+            assertThat(CommandProcess
+                    .within("target", "add", "cold", "--type", "directory", "--path", cold, "--data", data).code())
+                    .isZero();
+            assertThat(CommandProcess.within("backup", "--to", "cold", "--data", data).code()).isZero();
+        }
+        Path restored = folder.resolve("restored");
+        assertThat(CommandProcess.run("restore", "--from", "cold", "--type", "directory", "--path", cold, "--yes",
+                "--master-key", data.resolve("master.key"), "--data", restored)).matches(run -> run.code() == 0);
+        try (ApplianceProcess _ = ApplianceProcess.start(ApplianceProcess.Launch.on(restored))) {
+            assertThat(CommandProcess.within("identity", "list", "--data", restored).out()).contains("user/alice")
+                    .isEqualTo(before);
+        }
+    }
+}

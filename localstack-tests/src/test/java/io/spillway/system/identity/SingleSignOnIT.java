@@ -1,0 +1,59 @@
+package io.spillway.system.identity;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+import io.spillway.system.appliance.ApplianceProcess;
+import io.spillway.system.server.ScriptedServer;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Logins to the dashboard and to STS through a real slapd and a real OpenID provider. */
+@Tag("sso")
+class SingleSignOnIT {
+    @TempDir
+    Path folder;
+
+    @Test
+    void groupsMapToRolesAndTheLocalLoginOutlivesTheProviders() throws Exception {
+        Path data = folder.resolve("data");
+        ScriptedServer ldap = provider("ldap");
+        try (ScriptedServer oidc = provider("oidc")) {
+            String issuer = "http://localhost:" + oidc.endpoint().getPort();
+            String admin = "127.0.0.1:" + freePort();
+            try (ApplianceProcess node = ApplianceProcess.start(ApplianceProcess.Launch.on(data).with(
+                    "admin.address=" + admin, "oidc.issuer=" + issuer, "oidc.client-id=spillway",
+                    "oidc.client-secret-file=" + Files.writeString(folder.resolve("secret"), "client secret\n"),
+                    "oidc.redirect-url=http://" + admin + "/login/oidc/callback",
+                    "ldap.url=ldap://" + ldap.endpoint().getAuthority(), "ldap.bind-dn=uid=service,o=test",
+                    "ldap.bind-password-file=" + Files.writeString(folder.resolve("password"), "service-password"),
+                    "ldap.user-base=o=test", "ldap.group-base=o=test", "sso.ca-file=" + folder.resolve("ldap.pem"),
+                    "sso.operators=admins", "sso.viewers=analysts,admins"))) {
+                IdentityScripts.run("sso.py", node, data, issuer, "up");
+                ldap.close();
+                IdentityScripts.run("sso.py", node, data, issuer, "down");
+                assertThat(node.output()).doesNotContain("-password", "client secret");
+            }
+        } finally {
+            ldap.close();
+        }
+    }
+
+    private ScriptedServer provider(String kind) throws IOException {
+        return ScriptedServer.start("identity_provider.sh", List.of(kind, folder.toString()),
+                server -> server.output().contains(" starting"));
+    }
+
+    private static int freePort() throws IOException {
+        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            return socket.getLocalPort();
+        }
+    }
+}
