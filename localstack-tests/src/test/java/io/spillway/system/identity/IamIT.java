@@ -44,7 +44,8 @@ class IamIT {
         }
         Path restored = folder.resolve("restored");
         assertThat(CommandProcess.run("restore", "--from", "cold", "--type", "directory", "--path", cold, "--yes",
-                "--master-key", data.resolve("master.key"), "--data", restored)).matches(run -> run.code() == 0);
+                "--master-key", data.resolve("master.key"), "--data", restored))
+                .matches(run -> run.code() == 4, "restored, without the object that was only local");
         try (ApplianceProcess _ = ApplianceProcess.start(ApplianceProcess.Launch.on(restored))) {
             assertThat(CommandProcess.within("identity", "list", "--data", restored).out()).contains("user/alice")
                     .isEqualTo(before);

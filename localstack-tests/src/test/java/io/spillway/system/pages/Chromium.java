@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  * @param program to start
  * @param environment that it needs
  */
-record Chromium(Path program, Map<String, String> environment) {
+public record Chromium(Path program, Map<String, String> environment) {
     private static final Path TOOLS = Path.of(System.getProperty("user.home"), ".cache", "spillway", "chromium");
     /** Downloads without being root, and installs nothing. */
     private static final String FETCH = """
@@ -32,7 +32,7 @@ record Chromium(Path program, Map<String, String> environment) {
             """;
 
     /** Empty where there is none and none can be had; then it says so. */
-    static Optional<Chromium> find() throws IOException, InterruptedException {
+    public static Optional<Chromium> find() throws IOException, InterruptedException {
         Optional<Path> installed = Stream.of("/usr/bin/chromium", "/usr/bin/chromium-browser").map(Path::of)
                 .filter(Files::isExecutable).findFirst();
         if (installed.isPresent()) {
