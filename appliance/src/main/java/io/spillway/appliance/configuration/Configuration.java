@@ -10,6 +10,7 @@ import java.util.Optional;
 import io.spillway.admin.ConfigurationAnswer.Setting;
 import io.spillway.cluster.placement.StoragePolicies;
 import io.spillway.gateway.s3.http.GatewayLimits;
+import io.spillway.identity.sso.SsoSettings;
 
 /**
  * Everything that an operator can set on an appliance.
@@ -18,7 +19,8 @@ import io.spillway.gateway.s3.http.GatewayLimits;
  */
 public record Configuration(NodeConfiguration node, StoreConfiguration store, EncryptionConfiguration encryption,
         TierConfiguration tier,
-        S3Configuration s3, AdminConfiguration admin, LogConfiguration log, TransferConfiguration transfer,
+        S3Configuration s3, AdminConfiguration admin, SsoSettings sso, LogConfiguration log,
+        TransferConfiguration transfer,
         BootstrapConfiguration bootstrap, List<Setting> settings) {
     public Configuration {
         settings = List.copyOf(settings);
@@ -104,6 +106,7 @@ public record Configuration(NodeConfiguration node, StoreConfiguration store, En
                 return new Configuration(NodeConfiguration.from(all), StoreConfiguration.from(all),
                         EncryptionConfiguration.from(all),
                         TierConfiguration.from(all), S3Configuration.from(all), AdminConfiguration.from(all),
+                        SsoKeys.read(all),
                         LogConfiguration.from(all), TransferConfiguration.from(all), BootstrapConfiguration.from(all),
                         all.all());
             } catch (IllegalArgumentException e) {

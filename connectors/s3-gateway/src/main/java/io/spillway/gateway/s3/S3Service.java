@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 
+import io.spillway.cluster.api.account.IamApi;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.object.ObjectStore;
 import io.spillway.cluster.api.object.ObjectStoreException;
@@ -31,6 +32,7 @@ import io.spillway.gateway.s3.error.S3Exception;
 import io.spillway.gateway.s3.form.PostForm;
 import io.spillway.gateway.s3.http.GatewayServer;
 import io.spillway.gateway.s3.http.SiteDoor;
+import io.spillway.gateway.s3.iam.IamEndpoint;
 import io.spillway.gateway.s3.lifecycle.BucketLifecycle;
 import io.spillway.gateway.s3.listing.ListObjects;
 import io.spillway.gateway.s3.lock.ObjectLocks;
@@ -69,6 +71,7 @@ final class S3Service implements GatewayServer.Operations {
     private final RequestVerifier verifier;
     private final S3GatewayConfiguration configuration;
     private final SiteDoor site;
+    private final IamEndpoint iam;
     private final Clock clock;
     private final ObjectStore store;
     private final AccessSettings access;
@@ -99,8 +102,9 @@ final class S3Service implements GatewayServer.Operations {
     private final UploadListings uploadListings;
 
     S3Service(ObjectStore store, StorageClasses classes, RequestVerifier verifier,
-            S3GatewayConfiguration configuration, SiteDoor site, Clock clock) {
+            S3GatewayConfiguration configuration, SiteDoor site, IamApi iam, Clock clock) {
         this.site = site;
+        this.iam = new IamEndpoint(iam, verifier, configuration.tls().isPresent());
         this.verifier = verifier;
         this.configuration = configuration;
         this.clock = clock;
@@ -137,6 +141,11 @@ final class S3Service implements GatewayServer.Operations {
     @Override
     public SiteDoor site() {
         return site;
+    }
+
+    @Override
+    public IamEndpoint iam() {
+        return iam;
     }
 
     @Override
@@ -203,6 +212,9 @@ final class S3Service implements GatewayServer.Operations {
         if (call.operation() != S3Operation.PREFLIGHT && call.operation() != S3Operation.WEBSITE) {
             check(call);
         }
+        if (configuration.tls().isEmpty() && !configuration.customerKeysOverHttp()) {
+            EncryptionHeaders.refuseCustomerKeys(call.headers());
+        }
         return RequestPayment.isCharged(call)
                 ? dispatch(call).with("x-amz-request-charged", "requester")
                 : dispatch(call);
@@ -219,9 +231,7 @@ final class S3Service implements GatewayServer.Operations {
     private void check(S3Call call) throws S3Exception, ObjectStoreException {
         call.operation().actsAs().requireUnderstood(call.request().head());
         EarlyChecks.require(call, store);
-        if (configuration.tls().isEmpty() && !configuration.customerKeysOverHttp()) {
-            EncryptionHeaders.refuseCustomerKeys(call.headers());
-        }
+
         if (!call.operation().readsBody()) {
             SmallChecksums.verify(new byte[0], ExpectedChecksums.of(call.headers()).values());
         }

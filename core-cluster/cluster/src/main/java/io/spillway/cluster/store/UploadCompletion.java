@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.Optional;
 
 import io.spillway.cluster.api.change.Origin;
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.encryption.Envelope;
+import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.object.Checksum;
 import io.spillway.cluster.api.object.Checksum.ChecksumAlgorithm;
 import io.spillway.cluster.api.object.MultipartUploads;

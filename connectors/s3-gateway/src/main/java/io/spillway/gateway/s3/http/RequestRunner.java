@@ -33,6 +33,7 @@ import io.spillway.gateway.s3.error.S3Exception;
 import io.spillway.gateway.s3.error.StoreErrors;
 import io.spillway.gateway.s3.fair.FairShares;
 import io.spillway.gateway.s3.form.PostForm;
+import io.spillway.gateway.s3.iam.IamEndpoint;
 import io.spillway.gateway.s3.operation.S3Call;
 import io.spillway.gateway.s3.operation.S3Response;
 import io.spillway.gateway.s3.request.Headers;
@@ -181,6 +182,9 @@ final class RequestRunner {
                 return answerSite();
             }
             RequestHead head = RequestHead.parse(request.method().name(), request.uri(), headers(request));
+            if (IamEndpoint.accepts(head)) {
+                return answerIam(head);
+            }
             heads = heads.with(operations.corsHeaders(head));
             VerifiedRequest signed = operations.verify(head);
             Optional<PostForm> form = operations.form(head, exchange.body());
@@ -192,6 +196,17 @@ final class RequestRunner {
             try (HeapBudget.Share heap = documents.new Share(verified.principal().account())) {
                 return perform(operations.route(verified, form.isPresent() ? form.get() : exchange.body(), heap, id,
                         exchange.connection().client().getAddress()));
+            }
+        }
+
+        private boolean answerIam(RequestHead head) throws S3Exception, ObjectStoreException, IOException {
+            try (HeapBudget.Share heap = documents.new Share(IamEndpoint.HEAP_ACCOUNT)) {
+                S3Response response = operations.iam().answer(head, exchange.body(), heap, id,
+                        exchange.connection().client().getAddress());
+                if (response.status() == HttpResponseStatus.OK.code()) {
+                    exchange.connection().known();
+                }
+                return send(response);
             }
         }
 

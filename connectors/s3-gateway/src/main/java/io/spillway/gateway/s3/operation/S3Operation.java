@@ -136,7 +136,7 @@ public enum S3Operation {
         /** Parameters that ask for an operation which the gateway does not have, with the end of its name. */
         static final Map<String, String> MISSING = Map.ofEntries(Map.entry("accelerate", "AccelerateConfiguration"),
                 Map.entry("analytics", "AnalyticsConfiguration"),
-                
+
                 Map.entry("intelligent-tiering", "IntelligentTieringConfiguration"),
                 Map.entry("metrics", "MetricsConfiguration"), Map.entry("torrent", "Torrent"));
         static final String LIST = "prefix delimiter max-keys encoding-type ";
@@ -157,7 +157,8 @@ public enum S3Operation {
         static final String ACL = "x-amz-acl x-amz-grant-read x-amz-grant-write x-amz-grant-read-acp"
                 + " x-amz-grant-write-acp x-amz-grant-full-control ";
         /** Of a new object. */
-        static final String ATTRIBUTES = SSE + ACL + "x-amz-meta- x-amz-website-redirect-location x-amz-object-lock-mode"
+        static final String ATTRIBUTES = SSE + ACL
+                + "x-amz-meta- x-amz-website-redirect-location x-amz-object-lock-mode"
                 + " x-amz-object-lock-retain-until-date x-amz-object-lock-legal-hold x-amz-tagging x-amz-storage-class"
                 + " x-spillway-storage-policy ";
         static final String BYPASS = "x-amz-bypass-governance-retention ";

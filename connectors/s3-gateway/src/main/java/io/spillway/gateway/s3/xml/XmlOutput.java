@@ -23,6 +23,11 @@ public final class XmlOutput {
         return new XmlOutput(DECLARATION, root, NAMESPACE);
     }
 
+    /** A document of another service than S3. */
+    public static XmlOutput in(String namespace, String root) {
+        return new XmlOutput(root, " xmlns=\"" + namespace + "\"");
+    }
+
     /** An error, which has no namespace. */
     public static XmlOutput error() {
         return plain("Error");

@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.encryption.Envelope;
+import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.Containers.Versioning;
