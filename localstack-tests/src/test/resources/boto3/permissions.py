@@ -123,6 +123,11 @@ class Permissions(unittest.TestCase):
             guest.upload_part_copy(**self.new, CopySource=self.k, UploadId=upload, PartNumber=1)
         self.policy("PutObject GetObject")
         guest.copy_object(**self.new, CopySource=self.k)
+        owner.put_object(**self.k, Tagging="secret=1")
+        with self.fails():
+            guest.copy_object(**self.new, CopySource=self.k)
+        self.policy("PutObject* GetObject*")
+        guest.copy_object(**self.new, CopySource=self.k)
 
     def test_versions_need_more(self):
         self.policy("GetObject DeleteObject")

@@ -3,20 +3,17 @@ terraform {
     aws = { source = "spillway.test/hashicorp/aws" }
   }
   backend "s3" {
-    bucket                      = "tofu-state"
-    key                         = "main.tfstate"
-    acl                         = "bucket-owner-full-control"
-    use_lockfile                = true
-    use_path_style              = true
-    skip_credentials_validation = true
-    skip_requesting_account_id  = true
+    bucket         = "tofu-state"
+    key            = "main.tfstate"
+    acl            = "bucket-owner-full-control"
+    encrypt        = true
+    use_lockfile   = true
+    use_path_style = true
   }
 }
 
 provider "aws" {
-  s3_use_path_style           = true
-  skip_credentials_validation = true
-  skip_requesting_account_id  = true
+  s3_use_path_style = true
 }
 
 resource "aws_s3_bucket" "site" {
@@ -34,6 +31,15 @@ resource "aws_s3_bucket_policy" "site" {
     Version   = "2012-10-17"
     Statement = [{ Effect = "Allow", Principal = "*", Action = "s3:GetObject", Resource = "${aws_s3_bucket.site.arn}/*" }]
   })
+}
+
+resource "aws_s3_bucket_server_side_encryption_configuration" "site" {
+  bucket = aws_s3_bucket.site.id
+  rule {
+    apply_server_side_encryption_by_default {
+      sse_algorithm = "AES256"
+    }
+  }
 }
 
 resource "aws_s3_bucket_cors_configuration" "site" {

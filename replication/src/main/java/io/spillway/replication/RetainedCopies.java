@@ -182,6 +182,7 @@ final class RetainedCopies {
             RequestContext context = new RequestContext(new Principal.SystemPrincipal("site"), "site", Instant.MAX);
             try (ObjectContent content = members.reader().get(context,
                     new ObjectRef(bucket, version.key(), Optional.of(version.version())))) {
+                members.requireKey(context, content.stat());
                 content.select(new ByteRange(at, version.length() - at));
                 ByteBuffer buffer = ByteBuffer.allocate(ObjectContent.PREFERRED_BUFFER);
                 int count = content.read(buffer);

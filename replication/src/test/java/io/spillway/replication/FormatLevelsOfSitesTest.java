@@ -112,4 +112,17 @@ class FormatLevelsOfSitesTest extends TwoSites {
                         && b.store().configuration(before.ref().container()).access().hasAcls());
         assertThat(b.store().stat(SiteOnDisk.context(), before.ref()).modified()).isEqualTo(before.modified());
     }
+
+    @Test
+    void longDocumentsAndAFullPageFitTheSmallProfile() throws Exception {
+        a.create(BUCKET);
+        Map<String, String> documents = Map.of("cors", "c".repeat(65_000), "website", "w".repeat(65_000));
+        for (var document : documents.entrySet()) {
+            a.node().directory().documents().setDocument(ref(a), document.getKey(), Optional.of(document.getValue()));
+        }
+        a.putAll(BUCKET, 40, i -> "k" + i, _ -> new byte[8000]);
+        a.pairWith(b, "*");
+        awaitDocumentsAtB(documents);
+        SiteOnDisk.awaitEqual(a, b, BUCKET);
+    }
 }

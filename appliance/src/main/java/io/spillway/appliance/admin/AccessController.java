@@ -27,12 +27,14 @@ import io.spillway.cluster.access.AccessExplanation;
 import io.spillway.cluster.api.access.BucketAccess;
 import io.spillway.cluster.api.access.ConditionKeys;
 import io.spillway.cluster.api.account.AccessKeyRegister;
+import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.object.RequestContext.Principal.AccountPrincipal;
 import io.spillway.gateway.s3.access.Permissions;
 import io.spillway.gateway.s3.operation.S3Operation;
+import io.spillway.identity.IdentityAdministration;
 import io.spillway.identity.credential.Authenticator;
 import org.jspecify.annotations.Nullable;
 /** Explains S3 access. */
@@ -42,13 +44,16 @@ public class AccessController {
     private final ClusterNode cluster;
     private final AccessKeyRegister keys;
     private final Authenticator credentials;
+    private final IdentityAdministration identities;
     private final Facts facts;
     private final Clock clock;
 
-    AccessController(ClusterNode cluster, AccessKeyRegister keys, Authenticator credentials, Facts facts, Clock clock) {
+    AccessController(ClusterNode cluster, AccessKeyRegister keys, Authenticator credentials,
+            IdentityAdministration identities, Facts facts, Clock clock) {
         this.cluster = cluster;
         this.keys = keys;
         this.credentials = credentials;
+        this.identities = identities;
         this.facts = facts;
         this.clock = clock;
     }
@@ -79,12 +84,21 @@ public class AccessController {
             return new AccessAnswer(bucket, explanation.owner().value(),
                     settings.ownership().orElse(BucketAccess.Ownership.ObjectWriter).name(), explanation.isPublic(),
                     Stream.of(BucketAccess.Block.values()).filter(settings::has).map(Enum::name).toList(),
-                    explanation.grants(keys).stream()
-                            .map(grant -> new AccessAnswer.Grant(grant.who(), grant.what(), grant.source())).toList(),
+                    Stream.concat(explanation.grants(keys).stream()
+                            .map(grant -> new AccessAnswer.Grant(grant.who(), grant.what(), grant.source())),
+                            identitiesOf(explanation.owner())).toList(),
                     decision);
         } catch (IllegalArgumentException e) {
             throw new HttpStatusException(HttpStatus.BAD_REQUEST, String.valueOf(e.getMessage()));
         }
+    }
+
+    private Stream<AccessAnswer.Grant> identitiesOf(AccountName owner) {
+        return identities.list().stream().filter(
+                identity -> identity.arn().startsWith("arn:aws:iam::" + owner + ":") && !identity.policies().isEmpty())
+                .map(identity -> new AccessAnswer.Grant(identity.arn(),
+                        "whatever these policies allow: " + String.join(", ", identity.policies()),
+                        "IAM of the owner"));
     }
 
     private static Optional<String> given(@Nullable String text) {

@@ -152,11 +152,16 @@ public final class NodeRestore {
             try {
                 for (RecoveryKey derived : RecoveryKey.derivedFrom(kept.masterKey().get())) {
                     try {
-                        return from.unlock(Optional.of(derived), kept.missing());
+                        RecoveredKeys keys = from.unlock(Optional.of(derived), kept.missing());
+                        if (keys.sufficeFor(from.target().store(), from.cluster(), kept.missing())) {
+                            return keys;
+                        }
                     } catch (CredentialsException _) {
                         // The attempt without a key, below, names what is missing.
                     }
                 }
+            } catch (CloudException e) {
+                throw new StartException(String.valueOf(e.getMessage()), e);
             } catch (IOException e) {
                 throw new StartException("--master-key " + kept.masterKey().get() + " cannot be read: " + e, e);
             }

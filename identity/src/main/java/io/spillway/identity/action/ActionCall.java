@@ -126,6 +126,12 @@ final class ActionCall {
 
     Map<String, ?> put(Entity entity) throws IamException {
         requireOwn(entity);
+        if (entity.kind() == EntityKind.POLICY
+                && account.referringTo(entity).anyMatch(holder -> holder.details() instanceof Entity.Role role
+                        && Authenticator.weaker(role.access(), access()) != role.access())) {
+            throw new IamException(Code.ACCESS_DENIED,
+                    "The policy is attached to a role that can bypass governance; change it with a key that can.");
+        }
         Entity capped = entity.details() instanceof Entity.Role role
                 ? entity.with(role.withAccess(Authenticator.weaker(role.access(), access())))
                 : entity;

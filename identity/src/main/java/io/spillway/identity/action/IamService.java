@@ -79,7 +79,7 @@ public final class IamService implements IamApi {
             case "GetSessionToken" -> sts.sessionToken(caller(request));
             case "AssumeRole" -> {
                 Caller caller = caller(request);
-                yield assumed(request, caller.arn(), sts.assumeRole(caller));
+                yield assumed(request, described(caller), sts.assumeRole(caller));
             }
             case "AssumeRoleWithWebIdentity" -> {
                 ExternalUser user = providers.oidc()
@@ -87,7 +87,8 @@ public final class IamService implements IamApi {
                 yield assumed(request, user.name(), sts.assumeRole(user));
             }
             case "AssumeRoleWithLDAPIdentity" -> {
-                ExternalUser user = providers.ldap().authenticate(sts.parameters.required("LDAPUsername", ".+"),
+                ExternalUser user = providers.ldap().authenticateFrom(request.client(),
+                        sts.parameters.required("LDAPUsername", ".+"),
                         sts.parameters.required("LDAPPassword", ".+"));
                 yield assumed(request, user.name(), sts.assumeRole(user));
             }
@@ -95,6 +96,12 @@ public final class IamService implements IamApi {
                     ? attempt(request, action(name))
                     : change(request, action(name));
         };
+    }
+
+    /** Names the key behind a session too, so that a search for a leaked key finds what its sessions did. */
+    private static String described(Caller caller) {
+        return caller.arn() + " (" + caller.key().id()
+                + (caller.session().isPresent() ? ", from " + caller.sources() : "") + ")";
     }
 
     /** Not in the audit log, where busy clients would displace the changes. */
@@ -128,7 +135,7 @@ public final class IamService implements IamApi {
             if (result.get("AccessKey") instanceof Map<?, ?> created) {
                 subject.put("AccessKeyId", String.valueOf(created.get("AccessKeyId")));
             }
-            observer.changed(caller.arn() + " (" + caller.key().id() + ")", "iam:" + request.action(), subject,
+            observer.changed(described(caller), "iam:" + request.action(), subject,
                     request.client());
             return result;
         } finally {

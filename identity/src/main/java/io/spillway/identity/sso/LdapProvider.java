@@ -33,6 +33,7 @@ import io.spillway.cluster.api.account.IamException.Code;
 public final class LdapProvider {
     private static final int TIMEOUT_MILLIS = (int) SsoSettings.TIMEOUT.toMillis();
     private static final int MAX_FAILURES = 5;
+    private static final int MAX_FAILURES_OF_CLIENT = 30;
     private static final int MAX_CONNECTIONS = 16;
     private static final int MAX_NAME = 256;
     private static final Pattern PLACEHOLDER = Pattern.compile("\\{(dn|user)}");
@@ -45,10 +46,28 @@ public final class LdapProvider {
     private final Cache<String, AtomicInteger> attempts = Caffeine.newBuilder().maximumSize(10_000)
             .expireAfterWrite(Duration.ofMinutes(1)).build();
 
+    private final Cache<String, AtomicInteger> clients = Caffeine.newBuilder().maximumSize(10_000)
+            .expireAfterWrite(Duration.ofMinutes(1)).build();
+
     LdapProvider(SsoSettings.Ldap settings, SSLContext tls, InstantSource clock) {
         this.settings = settings;
         this.tls = tls;
         this.failures = new ProviderFailures(settings.url(), clock);
+    }
+
+    /** Also limits failures by address, against a client that tries one password on many users. */
+    public ExternalUser authenticateFrom(String client, String name, String password) throws IamException {
+        AtomicInteger failed = clients.get(client, _ -> new AtomicInteger());
+        if (failed.get() >= MAX_FAILURES_OF_CLIENT) {
+            throw new IamException(Code.UNAVAILABLE,
+                    "Too many logins from this address have failed; try again in a minute.");
+        }
+        try {
+            return authenticate(name, password);
+        } catch (IamException e) {
+            failed.addAndGet(e.code() == Code.ACCESS_DENIED ? 1 : 0);
+            throw e;
+        }
     }
 
     public ExternalUser authenticate(String name, String password) throws IamException {

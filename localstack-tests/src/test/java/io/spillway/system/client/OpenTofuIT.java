@@ -31,6 +31,8 @@ class OpenTofuIT {
                 .putAll(Map.of("AWS_ENDPOINT_URL", appliance.s3().toString(), "AWS_ENDPOINT_URL_S3",
                         appliance.s3().toString(), "AWS_REGION", "us-east-1", "AWS_SHARED_CREDENTIALS_FILE",
                         appliance.credentialsFile().toString(), "AWS_CONFIG_FILE", "/dev/null"));
+        command.environment().putAll(Map.of("AWS_ENDPOINT_URL_STS", appliance.s3().toString(), "AWS_ENDPOINT_URL_IAM",
+                appliance.s3().toString(), "AWS_EC2_METADATA_DISABLED", "true"));
         Process tofu = command.start();
         String output = new String(tofu.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(tofu.waitFor()).as(output).isZero();

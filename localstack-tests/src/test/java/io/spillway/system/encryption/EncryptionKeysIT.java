@@ -151,4 +151,23 @@ class EncryptionKeysIT {
             site.assertText("parts", 100_000, PLAIN);
         }
     }
+
+    @Test
+    @Tag("faults")
+    void theMasterKeyDoesNotRestoreOnceThereAreLaterKeys() throws Exception {
+        Path plain = folder.resolve("plain");
+        try (Site site = new Site(Site.on(folder.resolve("old"))).withBucket()) {
+            site.putAll();
+            site.ask("target", "add", "plain", "--type", "directory", "--path", plain);
+            site.ask("backup", "--to", "plain");
+            site.ask("target", "add", "sealed", "--type", "directory", "--path", folder.resolve("sealed"),
+                    "--encryption", "on");
+            for (String target : List.of("sealed", "plain")) {
+                Poll.awaitThat("a backup", Site.SOON, () -> site.run("backup", "--to", target).code() == 0);
+            }
+        }
+        assertThat(CommandProcess.within("restore", "--yes", "--from", "plain", "--type", "directory", "--path", plain,
+                "--master-key", folder.resolve("old/master.key"), "--data", folder.resolve("new")))
+                .matches(run -> run.code() == 1 && run.err().contains("--recovery-key"));
+    }
 }

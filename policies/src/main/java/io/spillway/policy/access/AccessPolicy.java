@@ -20,9 +20,13 @@ public record AccessPolicy(List<Statement> statements) {
         return new AccessPolicy(new AccessPolicyParser(name, kind, PolicyJson.read(json)).statements());
     }
 
-    /** The statements that apply, whether they allow or deny. */
+    /** The statements that apply, whether they allow or deny. A query that takes too much work gets a Deny. */
     public List<Statement> matching(AccessQuery query) {
-        return statements.stream().filter(statement -> statement.appliesTo(query)).toList();
+        try {
+            return statements.stream().filter(statement -> statement.appliesTo(query)).toList();
+        } catch (WorkLimit.Exceeded _) {
+            return List.of(Statement.OVER_LIMIT);
+        }
     }
 
     /** Whether a bucket policy is public, as S3's Block Public Access defines it. */
@@ -35,7 +39,7 @@ public record AccessPolicy(List<Statement> statements) {
         String arn = "arn:aws:s3:::" + bucket;
         for (Statement statement : statements) {
             for (Template resource : statement.resources()) {
-                if (!Template.plain(resource.toString().split("/", 2)[0]).matches(arn, _ -> List.of())) {
+                if (!Template.plain(resource.toString().split("/", 2)[0]).matches(arn)) {
                     throw new MalformedPolicyException(
                             "Policy has invalid resource " + resource + "; use " + arn + " or " + arn + "/*");
                 }

@@ -10,7 +10,12 @@ import java.util.function.Function;
  * @param keys the values of each lower-case condition key; none if the request lacks the key
  */
 public record AccessQuery(String account, List<String> arns, String action, String resource,
-        Function<String, List<String>> keys) {
+        Function<String, List<String>> keys, WorkLimit work) {
+    public AccessQuery(String account, List<String> arns, String action, String resource,
+            Function<String, List<String>> keys) {
+        this(account, arns, action, resource, keys, new WorkLimit());
+    }
+
     /** The ARN of an account itself. */
     public static String root(String account) {
         return "arn:aws:iam::" + account + ":root";

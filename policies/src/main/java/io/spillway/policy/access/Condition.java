@@ -58,10 +58,10 @@ final class Condition {
     private BiPredicate<String, AccessQuery> test(Template value) {
         return switch (comparison) {
             case "StringEquals", "BinaryEquals" ->
-                (given, query) -> value.value(query.keys()).filter(given::equals).isPresent();
+                (given, query) -> value.value(query).filter(given::equals).isPresent();
             case "StringEqualsIgnoreCase" ->
-                (given, query) -> value.value(query.keys()).filter(given::equalsIgnoreCase).isPresent();
-            case "StringLike", "ArnEquals", "ArnLike" -> (given, query) -> value.matches(given, query.keys());
+                (given, query) -> value.value(query).filter(given::equalsIgnoreCase).isPresent();
+            case "StringLike", "ArnEquals", "ArnLike" -> (given, query) -> value.matches(given, query);
             case "Bool", "Null" -> {
                 require(value.toString().matches("(?i)true|false"));
                 yield (given, _) -> given.equalsIgnoreCase(value.toString());
@@ -91,6 +91,8 @@ final class Condition {
     }
 
     private static BigDecimal number(String text) {
+        // Parsing takes quadratic time.
+        require(text.length() <= 64);
         return new BigDecimal(text);
     }
 

@@ -7,6 +7,9 @@ import java.util.stream.Collectors;
 
 /** One statement of an access policy. */
 public final class Statement {
+    static final Statement OVER_LIMIT = new Statement("the limit on wildcard and variable matching", true,
+            new Element<>(List.of(), true), new Element<>(List.of(), true), new Element<>(List.of(), true), List.of());
+
     private final String name;
     private final boolean deny;
     private final Element<String> principals;
@@ -48,8 +51,8 @@ public final class Statement {
     boolean appliesTo(AccessQuery query) {
         String action = query.action().toLowerCase(Locale.ROOT);
         return (names(query) || !principals.negated && principals.values.contains(AccessQuery.root(query.account())))
-                && actions.covers(pattern -> pattern.matches(action, query.keys()))
-                && resources.covers(pattern -> pattern.matches(query.resource(), query.keys()))
+                && actions.covers(pattern -> pattern.matches(action, query))
+                && resources.covers(pattern -> pattern.matches(query.resource(), query))
                 && conditions.stream().allMatch(condition -> condition.holds(query));
     }
 

@@ -5,7 +5,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.function.IntUnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -14,6 +13,8 @@ import java.util.stream.IntStream;
 final class Template {
     private static final int ANY = -1;
     private static final int ONE = -2;
+    /** Steps for each substituted character, which keeps an expansion under 1 MiB. */
+    private static final long EXPANSION_COST = 32;
     private static final Pattern VARIABLE = Pattern.compile("\\$\\{([^{},]++)(?:, *+'([^']*+)' *+)?}");
     private static final Set<String> ESCAPES = Set.of("*", "?", "$");
 
@@ -54,13 +55,14 @@ final class Template {
     }
 
     /** Empty if a variable has no single value. */
-    private Optional<int[]> expand(Function<String, List<String>> keys, IntUnaryOperator ofText) {
+    private Optional<int[]> expand(AccessQuery query, IntUnaryOperator ofText) {
         IntStream.Builder points = IntStream.builder();
         for (Part part : parts) {
             switch (part) {
                 case Text(String fixed) -> fixed.codePoints().map(ofText).forEach(points);
                 case Variable(String key, Optional<String> fallback) -> {
-                    List<String> values = keys.apply(key);
+                    List<String> values = query.keys().apply(key);
+                    values.forEach(value -> query.work().spend(EXPANSION_COST * value.length()));
                     if (values.size() != 1 && fallback.isEmpty()) {
                         return Optional.empty();
                     }
@@ -71,23 +73,30 @@ final class Template {
         return Optional.of(points.build().toArray());
     }
 
-    Optional<String> value(Function<String, List<String>> keys) {
-        return expand(keys, point -> point).map(points -> new String(points, 0, points.length));
+    Optional<String> value(AccessQuery query) {
+        return expand(query, point -> point).map(points -> new String(points, 0, points.length));
     }
 
-    boolean matches(String value, Function<String, List<String>> keys) {
+    /** For a text without variables. */
+    boolean matches(String value) {
+        return matches(value, new AccessQuery("", List.of(), "", "", _ -> List.of()));
+    }
+
+    boolean matches(String value, AccessQuery query) {
         return isFixed()
                 ? text.equals(value)
-                : expand(keys, point -> point == '*' ? ANY : point == '?' ? ONE : point)
-                        .filter(pattern -> matches(pattern, value.codePoints().toArray())).isPresent();
+                : expand(query, point -> point == '*' ? ANY : point == '?' ? ONE : point)
+                        .filter(pattern -> matches(pattern, value.codePoints().toArray(), query.work())).isPresent();
     }
 
     /** Backtracks only to the last star, so the time is at most the product of the lengths. */
-    private static boolean matches(int[] pattern, int[] value) {
+    private static boolean matches(int[] pattern, int[] value, WorkLimit work) {
+        work.spend((long) pattern.length + value.length);
         int next = 0;
         int star = -1;
         int resume = 0;
         for (int at = 0; at < value.length;) {
+            work.spend(1);
             if (next < pattern.length && (pattern[next] == ONE || pattern[next] == value[at])) {
                 next++;
                 at++;

@@ -53,7 +53,7 @@ final class Vocabulary {
     }
 
     static boolean isS3Action(Template action) {
-        return ACTIONS.stream().anyMatch(known -> action.matches(known, _ -> List.of()));
+        return ACTIONS.stream().anyMatch(known -> action.matches(known));
     }
 
     /** Returns the key in lower case. Keys of other services and of identity providers are not checked. */

@@ -113,7 +113,7 @@ class AccessPolicyTest {
         for (int i = 0; i < 20_000; i++) {
             String pattern = text(random, "a/*?");
             String value = text(random, "a/*");
-            assertThat(Template.plain(pattern).matches(value, _ -> List.of())).as("%s on %s", pattern, value)
+            assertThat(Template.plain(pattern).matches(value)).as("%s on %s", pattern, value)
                     .isEqualTo(value.matches(pattern.replace("?", ".").replace("*", ".*")));
         }
     }
@@ -121,5 +121,14 @@ class AccessPolicyTest {
     private static String text(Random random, String letters) {
         return random.ints(random.nextInt(7), 0, letters.length()).mapToObj(at -> letters.substring(at, at + 1))
                 .collect(Collectors.joining());
+    }
+
+    @Test
+    void tooMuchExpansionOrBacktrackingDenies() throws Exception {
+        for (String pattern : List.of("${aws:Referer}".repeat(1400), "*" + "a".repeat(7000) + "b")) {
+            assertThat(under("StringLike", "aws:UserAgent", pattern)
+                    .matching(new AccessQuery("", List.of(), "s3:GetObject", "r", _ -> List.of("a".repeat(15_000)))))
+                    .containsExactly(Statement.OVER_LIMIT);
+        }
     }
 }

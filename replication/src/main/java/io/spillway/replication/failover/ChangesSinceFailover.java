@@ -19,6 +19,7 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.directory.DivergentChange;
 import io.spillway.cluster.directory.Section;
 import io.spillway.cluster.directory.engine.DirectoryEngine;
+import io.spillway.cluster.upkeep.EncryptionJob;
 import io.spillway.replication.protocol.DivergentVersion;
 
 /**
@@ -69,7 +70,8 @@ final class ChangesSinceFailover {
     /** What had been late when this site was chosen, and came later, is older than the choice. */
     private static boolean isOfClient(Change change) {
         return switch (change.kind()) {
-            case PUT, MARKER, DELETE, MISSED -> !change.origin().by().equals(Origin.APPLIANCE.by());
+            case PUT, MARKER, DELETE, MISSED ->
+                !change.origin().by().equals(Origin.APPLIANCE.by()) && !change.origin().by().equals(EncryptionJob.NAME);
             case ACL, ATTRIBUTES, TAGS, UNTAGGED, LOCK, TIERED, RELEASED, RECALLED, STORED, SETTINGS -> false;
         };
     }

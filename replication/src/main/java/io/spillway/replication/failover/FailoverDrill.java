@@ -116,6 +116,7 @@ public final class FailoverDrill {
         long length = Math.min(version.head().size(), MOST_BYTES);
         try (ObjectContent content = members.reader().get(context,
                 new ObjectRef(container, version.key(), Optional.of(version.version())))) {
+            members.requireKey(context, content.stat());
             if (length > 0) {
                 content.select(new ByteRange(0, length));
                 ByteBuffer buffer = ByteBuffer.allocate(ObjectContent.PREFERRED_BUFFER);

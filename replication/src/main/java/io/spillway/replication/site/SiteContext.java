@@ -7,8 +7,12 @@ import java.util.List;
 import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.account.SealedAccessKeys;
 import io.spillway.cluster.account.SealedIdentities;
+import io.spillway.cluster.api.encryption.Envelope;
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.object.ObjectReader;
+import io.spillway.cluster.api.object.ObjectStat;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.object.RequestContext;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
 import io.spillway.cluster.registry.SealedSites;
 import io.spillway.cluster.registry.SealedSites.Site;
@@ -49,5 +53,13 @@ public record SiteContext(ClusterNode node, ObjectReader reader, SealedSites sit
             end = begin + parts[i].length();
         }
         return name.length() - last.length() >= end && name.endsWith(last);
+    }
+
+    /** Fails unless this site can decrypt an object that it holds. Customer keys are never at hand. */
+    public void requireKey(RequestContext context, ObjectStat object) throws ObjectStoreException {
+        if (Envelope.of(object.attributes()).filter(envelope -> envelope.holder() != Envelope.KeyHolder.CUSTOMER)
+                .isPresent()) {
+            node.store().get(context, object.ref()).close();
+        }
     }
 }

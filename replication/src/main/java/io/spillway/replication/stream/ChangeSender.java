@@ -40,8 +40,6 @@ public final class ChangeSender {
     private static final String LOWEST = "\u0001";
     /** Of one object: each time, it was overwritten meanwhile. */
     private static final int TRIES = 5;
-    /** The sizes and nonces of more parts may not fit a log entry beside a full section. */
-    private static final int MANY_PARTS = 1_000;
     /** Slots that are compared at a time; they fit a few sections if they differ. */
     private static final int COMPARED = 1_000;
     /** Until both are seen at the same position, while clients write. */
@@ -435,11 +433,7 @@ public final class ChangeSender {
     private Optional<Section> next(ContainerRef container, Progress now, List<LateSlot> wanted,
             Map<VersionId, String> unsendable) throws ObjectStoreException {
         Map<String, String> readable = shared.both().orElse(Map.of());
-        Optional<Section> full = stream().next(container,
-                new Ask(FOLLOWER, now.there(), wanted, unsendable, readable, now.most()));
-        return full.stream().flatMap(Section::encrypted).anyMatch(head -> head.partSizes().size() > MANY_PARTS)
-                ? stream().next(container, new Ask(FOLLOWER, now.there(), wanted, unsendable, readable, now.most() / 8))
-                : full;
+        return stream().next(container, new Ask(FOLLOWER, now.there(), wanted, unsendable, readable, now.most()));
     }
 
     private boolean anyArrived(Progress now) {

@@ -89,6 +89,14 @@ public record RecoveredKeys(Optional<RecoveryKey> key, Map<EncryptionKey, String
         return new RecoveredKeys(copies.isEmpty() ? Optional.empty() : given, owners, destroyed, there);
     }
 
+    /** False if the target has later keys, wrapped for another recovery key, that the restore cannot do without. */
+    public boolean sufficeFor(CloudReader target, ClusterId cluster, Missing missing) throws CloudException {
+        List<WrappedKey> all = copies(target, cluster, Optional.empty());
+        Set<String> gone = all.stream().filter(WrappedKey::isDestroyed).map(WrappedKey::id).collect(Collectors.toSet());
+        return all.stream().noneMatch(copy -> copy.there() == Encryption.ON
+                || missing == Missing.REFUSED && !gone.contains(copy.id()) && find(copy.id()).isEmpty());
+    }
+
     /** Whether the lost node itself says that it did not encrypt there. */
     public boolean isKnownToBePlain() {
         return key.isPresent() && there == Encryption.OFF;

@@ -18,6 +18,7 @@ import io.spillway.cluster.api.object.Checksum;
 import io.spillway.cluster.api.object.Containers.StoredLifecycle;
 import io.spillway.cluster.api.object.Containers.Versioning;
 import io.spillway.cluster.api.object.ObjectLock;
+import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
 import io.spillway.cluster.api.object.Tags;
 import io.spillway.cluster.api.transition.Intent;
 import io.spillway.cluster.api.transition.TransitionState.Evidence;
@@ -59,13 +60,26 @@ public record Section(List<Epoch> epochs, long from, long to, Instant complete, 
     /** The lowest format level at which a site can store all of it. */
     public FormatLevel minimumLevel() {
         if (items.stream().anyMatch(
-                item -> item instanceof Item.Version version && Checksum.needLevel24(version.head().checksums()))) {
+                item -> item instanceof Item.Version version && (Checksum.needLevel24(version.head().checksums())
+                        || hasLongSystemAttribute(version.head().attributes())))) {
             return FormatLevel.V24;
         }
         boolean namesTarget = settings.flatMap(Settings::lifecycle).filter(StoredLifecycle::namesTarget).isPresent();
         return namesTarget || encrypted().findAny().isPresent() || settings.flatMap(Settings::documents).isPresent()
                 ? FormatLevel.V24
                 : FormatLevel.BASE;
+    }
+
+    /** Format 23 returns system attributes as headers, and clients and proxies refuse long ones. */
+    private static boolean hasLongSystemAttribute(ObjectAttributes attributes) {
+        return attributes.headers().entrySet().stream().anyMatch(header -> header.getValue().length() > 2048
+                && !attributes.visible().headers().containsKey(header.getKey()));
+    }
+
+    /** Only settings and many parts make a section much longer than was asked for. */
+    public boolean mayBeLong() {
+        return settings.isPresent() || items.stream()
+                .anyMatch(item -> item instanceof Item.Version version && version.head().partSizes().size() > 100);
     }
 
     /** The versions with server-side encryption. */

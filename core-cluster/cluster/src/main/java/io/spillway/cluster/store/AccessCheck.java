@@ -1,6 +1,9 @@
 package io.spillway.cluster.store;
 
+import java.util.List;
+
 import io.spillway.cluster.access.StoredAccess;
+import io.spillway.cluster.api.access.AccessRequest;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
@@ -11,8 +14,10 @@ import io.spillway.cluster.api.object.MultipartUploads.UploadRef;
 import io.spillway.cluster.api.object.ObjectLock.Bypass;
 import io.spillway.cluster.api.object.ObjectRef;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.object.ObjectWriter.CopyRequest;
 import io.spillway.cluster.api.object.RequestContext;
 import io.spillway.cluster.api.object.RequestContext.Principal;
+import io.spillway.cluster.api.object.Tags;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
 import io.spillway.cluster.directory.Directory;
 
@@ -85,6 +90,20 @@ final class AccessCheck {
         authoriser.authorise(context, Action.WRITE_OBJECT, new Resource.ObjectResource(container.account(), name, key),
                 stored(container));
         return container;
+    }
+
+    /** A copy that keeps its source's tags reads and writes them. */
+    void inheritTags(RequestContext context, CopyRequest copy, Tags tags) throws ObjectStoreException {
+        AccessRequest asked = context.access();
+        if (!tags.pairs().isEmpty() && !asked.isOperator()) {
+            RequestContext tagging = new RequestContext(context.principal(), context.requestId(), context.client(),
+                    context.deadline(),
+                    new AccessRequest(List.of("s3:PutObject", "s3:PutObjectTagging"),
+                            asked.source().map(read -> read + "Tagging"), asked.keys(), asked.acl()));
+            enter(tagging, Action.READ_OBJECT, copy.source());
+            enter(tagging.with(keys -> keys.addRequestTags(tags.pairs())), Action.WRITE_OBJECT, copy.container(),
+                    copy.key());
+        }
     }
 
     /** What the caller may pass over of what it asks to. One without the right is not refused before a lock binds it, as in S3. */

@@ -317,6 +317,9 @@ public final class ClusterObjectStore extends ClusterContainers implements Objec
                 node.conscience().nodes());
         node.requireAllowed(request.lock().retention());
         ObjectVersion source = resolve(origin, request.source());
+        if (request.tags().isEmpty()) {
+            access.inheritTags(context, request, source.head().tags());
+        }
         if (from.ref().equals(to.ref()) && request.source().key().equals(request.key())
                 && request.checksums().isEmpty() && request.lock().equals(ObjectLock.NONE)
                 && policy.name().equals(source.head().storagePolicy())

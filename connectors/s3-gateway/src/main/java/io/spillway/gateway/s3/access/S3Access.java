@@ -7,6 +7,7 @@ import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -109,6 +110,8 @@ public final class S3Access {
         headers.names().stream()
                 .filter(name -> (name.startsWith("x-amz-") || name.startsWith("if-")) && !name.contains("customer-key"))
                 .forEach(name -> keys.add("s3:" + name, headers.get(name).orElseThrow()));
+        headers.get("x-amz-storage-class").ifPresent(
+                name -> keys.replace(Map.of("s3:x-amz-storage-class", List.of(name.toUpperCase(Locale.ROOT)))));
         for (String name : List.of("prefix", "delimiter", "max-keys")) {
             request.head().query().get(name).ifPresent(value -> keys.add("s3:" + name, value));
         }

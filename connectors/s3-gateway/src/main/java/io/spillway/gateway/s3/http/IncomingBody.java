@@ -37,6 +37,7 @@ final class IncomingBody implements BodyReader {
     /** Of the reading thread alone. */
     private @Nullable ByteBuf current;
     private boolean continueExpected;
+    private boolean readsAhead = true;
 
     /** What the body asks of its connection; both return at once. */
     interface Port {
@@ -106,6 +107,11 @@ final class IncomingBody implements BodyReader {
         if (more) {
             port.askForPiece();
         }
+    }
+
+    /** For the reading thread. Without read-ahead, the body holds one small piece at a time. */
+    void readAhead(boolean allowed) {
+        readsAhead = allowed;
     }
 
     /** Whether it is read, or dropped, as fast as it comes. */
@@ -221,7 +227,7 @@ final class IncomingBody implements BodyReader {
         boolean more;
         lock.lock();
         try {
-            reading = true;
+            reading = readsAhead || discarded;
             more = claimRoom();
         } finally {
             lock.unlock();

@@ -182,6 +182,8 @@ final class RequestRunner {
                 return answerSite();
             }
             RequestHead head = RequestHead.parse(request.method().name(), request.uri(), headers(request));
+            // Forms and IAM calls are read before they have a request slot.
+            exchange.body().readAhead(false);
             if (IamEndpoint.accepts(head)) {
                 return answerIam(head);
             }
@@ -265,6 +267,7 @@ final class RequestRunner {
         private boolean perform(S3Call routed) throws S3Exception, ObjectStoreException, IOException {
             call = Optional.of(routed);
             awaitTurn(places, routed.account());
+            exchange.body().readAhead(true);
             exchange.connection().begins();
             try {
                 return routed.operation().takesLong() ? answerSoon(routed) : send(answerTo(routed));

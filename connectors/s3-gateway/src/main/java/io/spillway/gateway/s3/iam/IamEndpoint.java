@@ -46,7 +46,7 @@ public final class IamEndpoint {
 
     /** Whether this is a request of the Query protocol. No S3 operation has its shape. */
     public static boolean accepts(RequestHead head) {
-        if (head.path().length != 1) {
+        if (head.path().length != 1 || head.headers().get("host").orElse("").contains(".s3-website")) {
             return false;
         }
         boolean post = head.method().equals("POST");

@@ -36,7 +36,8 @@ final class AccessLogRecord {
                 quoted(head.method() + " " + head.canonicalPath() + (query.isEmpty() ? "" : "?" + query) + " HTTP/1.1"),
                 Integer.toString(request.status()), request.failure().map(RequestObserver.Failure::code).orElse(NONE),
                 request.sent() == 0 ? NONE : Long.toString(request.sent()), NONE,
-                Long.toString(request.duration().toMillis()), NONE, quoted(head.headers().get("referer").orElse(NONE)),
+                Long.toString(request.duration().toMillis()), NONE,
+                quoted(SECRET.matcher(head.headers().get("referer").orElse(NONE)).replaceAll("$1=XXXX")),
                 quoted(head.headers().get("user-agent").orElse(NONE)), word(head.query().get("versionId")), NONE,
                 header || head.query().has("X-Amz-Signature")
                         ? "SigV4"

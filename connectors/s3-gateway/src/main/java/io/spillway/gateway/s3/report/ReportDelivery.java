@@ -46,12 +46,17 @@ public final class ReportDelivery {
             throws S3Exception, ObjectStoreException, IOException {
         Identity identity = new Identity.Iam(List.of(route.service), List.of(), Optional.empty(),
                 Map.of("aws:sourcearn", List.of("arn:aws:s3:::" + route.source), "aws:sourceaccount",
-                        List.of(route.account.value())));
+                        List.of(route.account.value()),
+                        // A service belongs to no account, so grants to the destination's own account must not match it.
+                        "aws:principalaccount", List.of(), "aws:principalarn", List.of(), "aws:principalisawsservice",
+                        List.of("true")));
         var principal = new Principal.AccountPrincipal(store.configuration(route.destination).owner(), route.service,
                 KeyRights.ALL, identity);
         AccessRequest access = new AccessRequest(List.of("s3:PutObject"), Optional.empty(), keys -> {
             keys.add("s3:x-amz-acl", "bucket-owner-full-control");
             keys.add("aws:SecureTransport", "true");
+            keys.add("aws:CurrentTime", clock.instant());
+            keys.add("aws:EpochTime", clock.instant().getEpochSecond());
         }, Optional.empty());
         return store.put(
                 new RequestContext(principal, route.service, Optional.empty(), clock.instant().plus(TIMEOUT), access),

@@ -25,7 +25,7 @@ public final class XmlOutput {
 
     /** A document of another service than S3. */
     public static XmlOutput in(String namespace, String root) {
-        return new XmlOutput(root, " xmlns=\"" + namespace + "\"");
+        return new XmlOutput(DECLARATION, root, " xmlns=\"" + namespace + "\"");
     }
 
     /** An error, which has no namespace. */

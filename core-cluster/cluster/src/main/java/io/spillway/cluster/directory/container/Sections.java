@@ -72,7 +72,16 @@ final class Sections {
 
     /** The next section; empty if the follower has everything, or is none. */
     static Optional<Section> next(Database file, Ask ask) {
-        return new Sections(file, ask).next();
+        // A log entry holds half as much again as the follower asks for. A long last item or the settings can exceed that.
+        for (int most = ask.most();; most /= 2) {
+            Optional<Section> next = new Sections(file,
+                    new Ask(ask.follower(), ask.there(), ask.again(), ask.unsendable(), ask.readable(), most)).next();
+            if (most <= 1 || next.filter(
+                    section -> section.mayBeLong() && Cbor.encode(section, Section.class).length > ask.most() * 3L / 2)
+                    .isEmpty()) {
+                return next;
+            }
+        }
     }
 
     /** The object that a slot holds, for a site that lacks it; empty if none is here, or not a sound one. */
@@ -123,6 +132,8 @@ final class Sections {
                 break;
             }
             settings |= change.slot().isEmpty();
+            // Counted, so that the smallest section holds the settings alone.
+            bytes += change.slot().isEmpty() ? 1 : 0;
             change.slot().ifPresent(slot -> tell(slot.key(), slot.publicId().orElse(VersionId.NULL)));
         }
         if (to == header.lastChange) {
