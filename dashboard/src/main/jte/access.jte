@@ -18,6 +18,7 @@
 @endfor
 </tbody>
 </table>
+<section>
 <h2 id="test">Test a request</h2>
 @if(access.decision() != null)
 <p role="status"><strong>${access.decision().summary()}</strong></p>
@@ -29,4 +30,5 @@
 <p><label>Condition key<br><input name="context" value="${field.apply("context")}" placeholder="aws:SourceIp=192.0.2.7"></label></p>
 <button>Test</button>
 </form>
+</section>
 `)

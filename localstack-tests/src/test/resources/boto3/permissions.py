@@ -74,6 +74,8 @@ class Permissions(unittest.TestCase):
             self.policy("GetObject", who="*")
         with self.fails("MalformedPolicy"):
             self.policy("GetObject", "-other/*")
+        with self.fails("MalformedPolicy"):
+            self.policy("DeleteObject", "", effect="Deny")
         with self.fails("NoSuchBucketPolicy"):
             owner.get_bucket_policy(**self.b)
         with self.fails("AccessControlListNotSupported"):
@@ -88,6 +90,9 @@ class Permissions(unittest.TestCase):
         owner.delete_public_access_block(**self.b)
         self.reads(anyone)
         self.assertTrue(owner.get_bucket_policy_status(**self.b)["PolicyStatus"]["IsPublic"])
+        owner.put_object(**self.new, Body=b"x", ServerSideEncryption="aws:kms")
+        with self.fails():
+            anyone.get_object(**self.new)
         for call in anyone.put_object, anyone.delete_object, anyone.get_object_tagging:
             with self.fails():
                 call(**self.k)

@@ -108,7 +108,9 @@ public class AccessController {
     private AccountPrincipal caller(String id) {
         return credentials.find(id)
                 .orElseThrow(
-                        () -> new IllegalArgumentException("no active access key has this ID; see: spillway key list"))
+                        () -> new IllegalArgumentException(
+                                "no active long-term key has this ID; see \"spillway key list\" and \"spillway identity list\"."
+                                        + " Sessions cannot be explained"))
                 .principal();
     }
 
@@ -124,7 +126,7 @@ public class AccessController {
         Map<String, List<String>> named = new HashMap<>();
         for (String line : context.lines().toList()) {
             String[] pair = line.split("=", 2);
-            if (pair.length < 2) {
+            if (pair.length < 2 || !pair[0].contains(":")) {
                 throw new IllegalArgumentException(
                         "write each condition key as KEY=VALUE, such as aws:SourceIp=192.0.2.7");
             }

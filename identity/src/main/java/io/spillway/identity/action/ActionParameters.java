@@ -56,7 +56,7 @@ final class ActionParameters {
     }
 
     String document(String name) throws IamException {
-        return required(name, "[\\t\\n\\r\\x20-\\xFF]+");
+        return required(name, "\\uFEFF?[\\t\\n\\r\\x20-\\xFF]+").replace("\uFEFF", "");
     }
 
     Optional<String> path(String name) throws IamException {

@@ -14,8 +14,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 @Tag("faults")
 class PolicyConsistencyIT {
-    private static final String POLICY = "{\"Statement\":{\"Effect\":\"%s\",\"Principal\":\"*\",\"Action\":\"s3:*Object\",\"Resource\":\"*\"}}";
-
     @Test
     void everyNodeFollowsAPolicyFromTheNextRequest(@TempDir Path folder) throws Exception {
         try (Nodes nodes = Nodes.start(folder, 3);
@@ -26,7 +24,9 @@ class PolicyConsistencyIT {
             for (int round = 0; round < 60; round++) {
                 boolean allowed = round % 2 == 0;
                 owner.putBucketPolicy(
-                        request -> request.bucket("shared").policy(POLICY.formatted(allowed ? "Allow" : "Deny")));
+                        request -> request.bucket("shared").policy(
+                                "{\"Statement\":{\"Effect\":\"%s\",\"Principal\":\"*\",\"Action\":\"s3:*Object\",\"Resource\":\"*\"}}"
+                                        .formatted(allowed ? "Allow" : "Deny")));
                 HttpRequest next = HttpRequest.newBuilder(nodes.node(round % 3).s3().resolve("/shared/k"))
                         .method(round < 30 ? "PUT" : "GET", HttpRequest.BodyPublishers.ofString("x")).build();
                 assertThat(anyone.send(next, HttpResponse.BodyHandlers.discarding()).statusCode()).as("round %d", round)

@@ -38,6 +38,10 @@ public record AccessPolicy(List<Statement> statements) {
     public void requireAbout(String bucket) throws MalformedPolicyException {
         String arn = "arn:aws:s3:::" + bucket;
         for (Statement statement : statements) {
+            if (statement.lacksObjects()) {
+                throw new MalformedPolicyException("Action does not apply to any resource(s) in " + statement
+                        + "; for objects, use " + arn + "/*");
+            }
             for (Template resource : statement.resources()) {
                 if (!Template.plain(resource.toString().split("/", 2)[0]).matches(arn)) {
                     throw new MalformedPolicyException(

@@ -60,6 +60,14 @@ public final class Statement {
         return !deny && principals.values.contains("*") && conditions.stream().noneMatch(Condition::restrictsCallers);
     }
 
+    /** Whether it has only actions on objects, and only a bucket as its resource. */
+    boolean lacksObjects() {
+        return !actions.negated && !resources.negated
+                && resources.values.stream()
+                        .allMatch(resource -> resource.isFixed() && !resource.toString().contains("/"))
+                && actions.values.stream().noneMatch(Vocabulary::coversBucketAction);
+    }
+
     List<Template> resources() {
         return resources.values;
     }

@@ -56,6 +56,11 @@ final class Vocabulary {
         return ACTIONS.stream().anyMatch(known -> action.matches(known));
     }
 
+    static boolean coversBucketAction(Template action) {
+        return ACTIONS.stream().filter(action::matches)
+                .anyMatch(known -> !known.matches("s3:((get|put|delete|restore)object|bypass|abort|listmultipart).*"));
+    }
+
     /** Returns the key in lower case. Keys of other services and of identity providers are not checked. */
     static String key(String name) throws MalformedPolicyException {
         String key = name.toLowerCase(Locale.ROOT);

@@ -12,10 +12,12 @@ import io.spillway.cluster.api.access.Acl.Permission;
 import io.spillway.cluster.api.access.BucketAccess;
 import io.spillway.cluster.api.access.ConditionKeys;
 import io.spillway.cluster.api.access.Identity;
+import io.spillway.cluster.api.encryption.Envelope;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.object.Authoriser;
 import io.spillway.cluster.api.object.Authoriser.Action;
 import io.spillway.cluster.api.object.Authoriser.Resource;
+import io.spillway.cluster.api.object.Encryption;
 import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.object.RequestContext.Principal.AccountPrincipal;
@@ -149,6 +151,11 @@ public final class AccessEvaluation {
         Acl acl = bucket.effective(
                 onObject.isPresent() ? object.orElseThrow().attributes().system(Acl.NAME) : bucket.storedAcl(),
                 resource.owner());
+        if (caller.isAnonymous() && onObject.equals(Optional.of(Permission.READ))
+                && Envelope.of(object.orElseThrow().attributes())
+                        .filter(envelope -> envelope.encryption().kind() == Encryption.Kind.KMS).isPresent()) {
+            return new Decision(Effect.IMPLICIT_DENY, "an object with SSE-KMS needs a signed request");
+        }
         boolean owns = isOf(acl.owner());
         boolean delegated = own.filter(List::isEmpty).isEmpty();
         if (owns && delegated) {
