@@ -54,8 +54,9 @@ final class ServeCommand implements Callable<Integer> {
         Appliance appliance = Appliance.start(builder.build(), Release.VERSION, System.getenv(), Clock.systemUTC(),
                 join);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(appliance), "stop"));
-        out.println("ready s3=%s admin=%s data=%s".formatted(appliance.s3(), appliance.admin(), appliance.data()));
-        out.println("pages " + pages(appliance));
+        // One write, so that a script that sees the first line finds the second too.
+        out.println("ready s3=%s admin=%s data=%s%npages %s".formatted(appliance.s3(), appliance.admin(),
+                appliance.data(), pages(appliance)));
         out.flush();
         HeapTrimmer.start();
         new CountDownLatch(1).await();
