@@ -60,6 +60,7 @@
     <httpcore4.version>4.4.16</httpcore4.version>
     <jakarta-inject.version>2.0.1</jakarta-inject.version>
     <htmx.version>2.0.10</htmx.version>
+    <uplot.version>1.6.30</uplot.version>
     <jspecify.version>1.0.1</jspecify.version>
     <jte.version>3.2.5</jte.version>
     <junit.version>5.14.1</junit.version>
@@ -207,6 +208,7 @@
       <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><version>${jspecify.version}</version></dependency>
       <dependency><groupId>gg.jte</groupId><artifactId>jte-runtime</artifactId><version>${jte.version}</version></dependency>
       <dependency><groupId>org.webjars.npm</groupId><artifactId>htmx.org</artifactId><version>${htmx.version}</version></dependency>
+      <dependency><groupId>org.webjars.npm</groupId><artifactId>uplot</artifactId><version>${uplot.version}</version></dependency>
       <dependency><groupId>com.microsoft.playwright</groupId><artifactId>playwright</artifactId><version>${playwright.version}</version></dependency>
       <dependency><groupId>com.deque.html.axe-core</groupId><artifactId>playwright</artifactId><version>${axe.version}</version></dependency>
       <dependency><groupId>com.deque.html.axe-core</groupId><artifactId>dequeutilites</artifactId><version>${axe.version}</version></dependency>

@@ -14,23 +14,28 @@
 </head>
 <body hx-headers='{"X-Spillway-Proof":"${visit.proof()}"}'>
 <a class="skip" href="#main">Skip to content</a>
-<header>
-<a class="name" href="/">Spillway</a>
-<nav class="wide" aria-label="Pages">@template.part.menu(visit = visit)</nav>
+<div class="frame">
+<header><div class="sidebar">
+<a class="brand" href="/"><img src="${Assets.path("icon.svg")}" alt="" width="26" height="26">Spillway</a>
+<nav aria-label="Pages">@template.part.menu(visit = visit)</nav>
 <details class="narrow">
 <summary>Menu</summary>
 <nav aria-label="Menu">@template.part.menu(visit = visit)</nav>
 </details>
-<form class="who" hx-post="/logout"><span title="${"Role: " + visit.role()}">${visit.user()}</span> <button class="quiet">Log out</button></form>
-</header>
-<p id="silent" role="status" hidden></p>
+<form class="who" hx-post="/logout"><span title="${visit.user()}">${visit.user()}<small>${visit.role()}</small></span> <button class="quiet">Log out</button></form>
+</div></header>
+<div class="content">
+<p id="silent" class="notice bad" role="status" hidden></p>
 <main id="main">
 ${content}
 </main>
 <footer>
-<p>The same on the command line: <code>${command}</code></p>
+<p>Command line: <code>${command}</code></p>
 </footer>
+</div>
+</div>
 <svg class="patterns" width="0" height="0" aria-hidden="true" focusable="false"><defs>
+@template.part.icons()
 @for(int i = 1; i <= 4; i++)
 <pattern id="${"stripes-" + i}" width="8" height="8" patternunits="userSpaceOnUse" patterntransform="rotate(45)"><rect width="8" height="8" class="${"place-" + i}"></rect><rect width="3" height="8" class="gap"></rect></pattern>
 @endfor

@@ -1,3 +1,4 @@
+@import io.spillway.dashboard.Assets
 @import io.spillway.dashboard.ExternalLogin
 @param String problem
 @param ExternalLogin providers
@@ -8,7 +9,7 @@
 </head>
 <body>
 <main class="login">
-<h1>Spillway</h1>
+<h1 class="brand"><img src="${Assets.path("icon.svg")}" alt="" width="32" height="32">Spillway</h1>
 @if(!problem.isEmpty())
 <p class="alarm" role="alert">${problem}</p>
 @endif

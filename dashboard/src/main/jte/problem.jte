@@ -3,7 +3,10 @@
 @param Visit visit
 @param String message
 @template.layout(visit = visit, title = "Not possible", command = "spillway status", content = @`
+<section class="empty">
+@template.part.icon(name = "alert")
 <h1>This cannot be shown.</h1>
-<p class="alarm" role="alert">${Words.sentence(message)}</p>
-<p><a href="/">To the overview</a></p>
+<p role="alert">${Words.sentence(message)}</p>
+<a class="button" href="/">Go to the start page</a>
+</section>
 `)

@@ -3,9 +3,13 @@ package io.spillway.dashboard;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import java.util.zip.CRC32;
 
 import io.micronaut.http.HttpHeaders;
@@ -25,10 +29,19 @@ import io.spillway.dashboard.PageAccess.BeforeLogin;
 @Controller("/assets")
 @ExecuteOn(TaskExecutors.BLOCKING)
 public class Assets {
+    private static final String SCRIPT = "text/javascript;charset=utf-8";
     private static final Map<String, String> TYPES = new TreeMap<>(Map.of("style.css", "text/css;charset=utf-8",
-            "pages.js", "text/javascript;charset=utf-8", "htmx.js", "text/javascript;charset=utf-8", "icon.svg",
-            "image/svg+xml"));
-    private static final String HTMX = "htmx.org";
+            "pages.js", SCRIPT, "htmx.js", SCRIPT, "uplot.js", SCRIPT, "icon.svg", "image/svg+xml"));
+    /** Served as one style.css and one pages.js. */
+    private static final List<String> SOURCES = """
+            style.css
+            components.css
+            charts.css
+            editor.css
+            pages.js
+            tables.js
+            editor.js
+            """.lines().toList();
 
     /** Made when the first page is. */
     private static final class Version {
@@ -58,23 +71,36 @@ public class Assets {
     }
 
     private static byte[] read(String file) {
-        return resource(file.equals("htmx.js") ? htmx() : "/io/spillway/dashboard/" + file);
+        String text = switch (file) {
+            case "htmx.js" -> webjar("htmx.org", "htmx.min.js");
+            case "uplot.js" -> webjar("uplot", "uPlot.iife.min.js");
+            case "style.css" -> webjar("uplot", "uPlot.min.css") + sources(".css").collect(Collectors.joining("\n"));
+            // A block gives each file its own names.
+            case "pages.js" -> sources(".js").collect(Collectors.joining("}\n{\n", "'use strict';\n{\n", "}\n"));
+            default -> resource(file);
+        };
+        return text.getBytes(StandardCharsets.UTF_8);
+    }
+
+    private static Stream<String> sources(String extension) {
+        return SOURCES.stream().filter(file -> file.endsWith(extension)).map(Assets::resource);
     }
 
     /** The library's jar names its version, which is part of the path. */
-    private static String htmx() {
+    private static String webjar(String library, String file) {
         Properties properties = new Properties();
-        try (InputStream stream = open("/META-INF/maven/org.webjars.npm/" + HTMX + "/pom.properties")) {
+        try (InputStream stream = open("/META-INF/maven/org.webjars.npm/" + library + "/pom.properties")) {
             properties.load(stream);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        return "/META-INF/resources/webjars/" + HTMX + "/" + properties.getProperty("version") + "/dist/htmx.min.js";
+        return resource(
+                "/META-INF/resources/webjars/" + library + "/" + properties.getProperty("version") + "/dist/" + file);
     }
 
-    private static byte[] resource(String path) {
+    private static String resource(String path) {
         try (InputStream stream = open(path)) {
-            return stream.readAllBytes();
+            return new String(stream.readAllBytes(), StandardCharsets.UTF_8);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -24,8 +24,8 @@ public record Chromium(Path program, Map<String, String> environment) {
             set -e
             mkdir -p "$1/archives/partial" && cd "$1"
             options="-o Debug::NoLocking=1 -o Dir::Cache::archives=$1/archives -o APT::Sandbox::User="
-            apt-get $options -qq -y --no-install-recommends --download-only install chromium fonts-dejavu-core \\
-                || { apt-get -qq update && apt-get $options -qq -y --no-install-recommends --download-only install chromium fonts-dejavu-core; }
+            apt-get $options -qq -y --no-install-recommends --download-only install chromium fonts-dejavu-core fonts-inter \\
+                || { apt-get -qq update && apt-get $options -qq -y --no-install-recommends --download-only install chromium fonts-dejavu-core fonts-inter; }
             rm -rf new && mkdir new
             for package in archives/*.deb; do dpkg-deb -x "$package" new; done
             rm -rf archives root && mv new root

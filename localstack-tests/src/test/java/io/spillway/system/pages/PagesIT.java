@@ -9,32 +9,23 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-import com.deque.html.axecore.playwright.AxeBuilder;
 import com.deque.html.axecore.results.Rule;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.microsoft.playwright.Browser;
-import com.microsoft.playwright.BrowserContext;
-import com.microsoft.playwright.BrowserType;
 import com.microsoft.playwright.Download;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
-import com.microsoft.playwright.Playwright;
 import com.microsoft.playwright.PlaywrightException;
 import com.microsoft.playwright.assertions.LocatorAssertions;
-import com.microsoft.playwright.options.ColorScheme;
 import io.spillway.system.appliance.ApplianceCredentials;
 import io.spillway.system.appliance.ApplianceProcess;
 import io.spillway.system.appliance.Bucket;
 import io.spillway.system.command.CommandProcess;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
@@ -58,10 +49,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class PagesIT {
-    private static final Pattern LINK = Pattern.compile("^pages (\\S+)", Pattern.MULTILINE);
     private static final String HOSTILE = "<img src=x onerror=alert(1)>.mov";
-    /** A move takes a backup of the metadata before local bytes go. */
-    private static final double PATIENCE_MILLIS = 40_000;
     private static final Map<String, String> PAGES = Map.ofEntries(Map.entry("overview", "/"),
             Map.entry("objects", "/objects"), Map.entry("bucket", "/objects/raw-films"),
             Map.entry("expired", "/objects/exports/expired"),
@@ -80,16 +68,14 @@ class PagesIT {
     @TempDir
     private static Path folder;
     private static ApplianceProcess appliance;
-    private static Playwright playwright;
-    private static Browser browser;
-    private static BrowserContext context;
+    @AutoClose
+    private static Console console;
     private static Page page;
-    private static final List<String> COMPLAINTS = new ArrayList<>();
 
     @BeforeAll
     static void start() throws Exception {
-        Optional<Chromium> chromium = Chromium.find();
-        Assumptions.assumeTrue(chromium.isPresent(), "no Chromium");
+        console = Console.open();
+        page = console.page();
         Path data = folder.resolve("data");
         Path prices = Files.writeString(folder.resolve("prices.yaml"), """
                 apiVersion: spillway/v1
@@ -113,37 +99,10 @@ class PagesIT {
         }
         assertThat(CommandProcess.within("target", "add", "cold", "--type", "directory", "--path",
                 folder.resolve("cold"), "--data", data).code()).isZero();
-        try {
-            playwright = Playwright.create(
-                    new Playwright.CreateOptions().setEnv(Map.of("PLAYWRIGHT_SKIP_BROWSER_DOWNLOAD", "1")));
-            browser = playwright.chromium().launch(new BrowserType.LaunchOptions()
-                    .setExecutablePath(chromium.get().program()).setEnv(chromium.get().environment())
-                    .setArgs(List.of("--no-sandbox")));
-        } catch (PlaywrightException e) {
-            System.out.println(
-                    "PagesIT: " + chromium.get().program() + " does not start here, so the pages were NOT tried in a"
-                            + " browser: " + e.getMessage());
-            Assumptions.abort("Chromium does not start");
-        }
-        context = browser.newContext(new Browser.NewContextOptions().setViewportSize(1280, 900));
-        page = context.newPage();
-        page.setDefaultTimeout(15_000);
-        page.onConsoleMessage(message -> {
-            // Who types on takes back the check of the text before.
-            if (message.type().equals("error") && !message.text().contains("htmx:sendAbort")
-                    && !message.text().contains("htmx:afterRequest")) {
-                COMPLAINTS.add(page.url() + ": " + message.text());
-            }
-        });
-        page.onPageError(error -> COMPLAINTS.add(page.url() + ": " + error));
-        page.onDialog(dialog -> COMPLAINTS.add("a name was carried out: " + dialog.message()));
     }
 
     @AfterAll
     static void stop() throws IOException {
-        if (playwright != null) {
-            playwright.close();
-        }
         if (appliance != null) {
             appliance.close();
         }
@@ -152,7 +111,7 @@ class PagesIT {
     @Test
     @Order(1)
     void aPolicyIsWrittenSeenAndPutInForceAndAnObjectComesBack() throws Exception {
-        page.navigate(link(appliance));
+        console.logIn(appliance);
         assertThat(page.locator("h1")).hasText("All is well.");
 
         page.getByText("Write the first one").click();
@@ -176,7 +135,7 @@ class PagesIT {
         assertThat(page.locator("#bill")).containsText("once, then");
         Locator apply = page.locator("#plan button.main");
         assertThat(apply).containsText("move 3 objects now");
-        picture("editor");
+        console.picture("editor");
         apply.click();
         assertThat(page.locator("h1")).hasText("archive");
 
@@ -196,7 +155,7 @@ class PagesIT {
         page.getByText("Recall this object").click();
         page.locator("button", new Page.LocatorOptions().setHasText("Recall")).click();
         awaitStory("Its data is on local volumes.");
-        assertThat(COMPLAINTS).isEmpty();
+        assertThat(console.errors()).isEmpty();
     }
 
     /** Browsers treat a form on 127.0.0.1 in ways of their own. */
@@ -210,7 +169,7 @@ class PagesIT {
         page.locator("input[name=token]").fill(Files.readString(folder.resolve("data/admin-token")).strip());
         page.locator("main button, form button").first().click();
         assertThat(page.locator("h1")).hasText("All is well.");
-        assertThat(COMPLAINTS).isEmpty();
+        assertThat(console.errors()).isEmpty();
     }
 
     @Test
@@ -229,7 +188,7 @@ class PagesIT {
         text.fill("object.extens");
         page.keyboard().press("Control+Space");
         assertThat(text).hasValue("object.extension");
-        assertThat(COMPLAINTS).isEmpty();
+        assertThat(console.errors()).isEmpty();
     }
 
     @Test
@@ -277,7 +236,7 @@ class PagesIT {
         assertThat(page.locator("tbody tr")).hasCount(8);
         page.navigate(appliance.admin().resolve("/objects/exports").toString());
         assertThat(page.locator("tbody tr")).hasCount(1);
-        assertThat(COMPLAINTS).isEmpty();
+        assertThat(console.errors()).isEmpty();
     }
 
     /** One document with versions, tags and locks, and one that somebody has deleted. */
@@ -315,7 +274,7 @@ class PagesIT {
     void everyPageIsReadableByAllInBothThemesAndTwoWidths() throws Exception {
         fileContracts();
         spillway("webhook", "add", "indexer", "https://hooks.example.com/spillway");
-        readable(PAGES);
+        console.readable(PAGES);
         page.navigate(appliance.admin().resolve("/usage").toString());
         assertThat(page.locator("td[data-name='Quota']").first()).isVisible();
     }
@@ -350,7 +309,7 @@ class PagesIT {
             page.reload();
         }
         assertThat(page.locator("main")).containsText("Delivery is failing");
-        readable(Map.of("expired-braked", "/objects/exports/expired", "webhooks-away", "/settings/webhooks",
+        console.readable(Map.of("expired-braked", "/objects/exports/expired", "webhooks-away", "/settings/webhooks",
                 "overview-troubles", "/"));
     }
 
@@ -377,82 +336,31 @@ class PagesIT {
             page.reload();
             assertThat(page.locator("h1")).hasText("This site is the primary; site lyon is the secondary.");
             assertThat(page.locator("tr", new Page.LocatorOptions().setHasText("notes"))).containsText("up to date");
-            press("Compare both now");
+            console.press("Compare both now");
             assertThat(page.locator("main")).containsText("the same at both");
-            press("Run a drill now");
+            console.press("Run a drill now");
             assertThat(page.locator("td[data-name='Result']").last()).hasText("ready for failover");
             assertThat(page.locator(".lag"))
-                    .isVisible(new LocatorAssertions.IsVisibleOptions().setTimeout(PATIENCE_MILLIS));
-            readable(Map.of("sites", "/sites"));
-            picture("sites");
+                    .isVisible(new LocatorAssertions.IsVisibleOptions().setTimeout(Console.SLOW_MILLIS));
+            console.readable(Map.of("sites", "/sites"));
+            console.picture("sites");
 
-            page.navigate(link(lyon));
+            console.logIn(lyon);
             page.navigate(lyon.admin().resolve("/sites").toString());
             page.getByText("Promote this site").click();
             assertThat(page.locator("main")).containsText("No data is lost.");
-            assertThat(violations()).isEmpty();
-            screenshot("sites-promotion");
+            assertThat(console.violations()).isEmpty();
+            console.screenshot("sites-promotion");
             page.getByText("Fail over from site paris").click();
             assertThat(page.locator("h1")).hasText("This site is the primary; site paris is the secondary.",
-                    new LocatorAssertions.HasTextOptions().setTimeout(PATIENCE_MILLIS));
+                    new LocatorAssertions.HasTextOptions().setTimeout(Console.SLOW_MILLIS));
         }
-        assertThat(COMPLAINTS).isEmpty();
-    }
-
-    /** Waits until the page has loaded anew, as it does after a deed: who goes elsewhere meanwhile is brought back. */
-    private static void press(String button) {
-        page.evaluate("document.body.dataset.before = 'yes'");
-        page.getByText(button).click();
-        page.waitForFunction("() => document.readyState === 'complete' && !document.body.dataset.before", null,
-                new Page.WaitForFunctionOptions().setTimeout(PATIENCE_MILLIS));
-    }
-
-    /** What makes the page hard to use for some. The other mode opens one more page each time, for frames, of which there are none. */
-    private static List<Rule> violations() {
-        return new AxeBuilder(page).setLegacyMode(true).analyze().getViolations();
-    }
-
-    private static void readable(Map<String, String> pages) throws IOException {
-        List<String> problems = new ArrayList<>();
-        boolean whole = Boolean.getBoolean("spillway.faults") || Boolean.getBoolean("spillway.regenerate");
-        for (ColorScheme theme : List.of(ColorScheme.LIGHT, ColorScheme.DARK)) {
-            page.emulateMedia(new Page.EmulateMediaOptions().setColorScheme(theme));
-            int number = 0;
-            for (Map.Entry<String, String> one : pages.entrySet()) {
-                // In a plain build each page is seen in one theme, which saves a minute.
-                if (number++ % 2 == (theme == ColorScheme.LIGHT ? 0 : 1) && !whole) {
-                    continue;
-                }
-                page.setViewportSize(1280, 900);
-                page.navigate(appliance.admin().resolve(one.getValue()).toString());
-                String name = one.getKey() + "-" + theme.name().toLowerCase(Locale.ROOT);
-                for (Rule rule : violations()) {
-                    problems.add(name + ": " + rule.getId() + ", " + rule.getNodes().getFirst().getHtml());
-                }
-                screenshot(name);
-                if (theme == ColorScheme.LIGHT && List.of("overview", "object").contains(one.getKey())) {
-                    picture(one.getKey());
-                }
-                page.setViewportSize(390, 844);
-                if ((int) page.evaluate("document.documentElement.scrollWidth") > 390) {
-                    problems.add(name + " is wider than a telephone");
-                }
-                screenshot(name + "-390");
-            }
-        }
-        assertThat(problems).isEmpty();
-        assertThat(COMPLAINTS).isEmpty();
-    }
-
-    private static String link(ApplianceProcess of) throws IOException {
-        Matcher link = LINK.matcher(of.output());
-        assertThat(link.find()).as(of.output()).isTrue();
-        return link.group(1);
+        assertThat(console.errors()).isEmpty();
     }
 
     /** The page of an object does not change by itself. */
     private static void awaitStory(String sentence) {
-        long end = System.nanoTime() + Duration.ofMillis((long) PATIENCE_MILLIS).toNanos();
+        long end = System.nanoTime() + Duration.ofMillis((long) Console.SLOW_MILLIS).toNanos();
         while (!page.locator(".story").textContent().contains(sentence) && System.nanoTime() < end) {
             page.waitForTimeout(300);
             try {
@@ -465,18 +373,4 @@ class PagesIT {
                 new LocatorAssertions.ContainsTextOptions().setTimeout(1));
     }
 
-    /** Those of the documentation, which are made anew as its tables are: with {@code -Dspillway.regenerate=true}. */
-    private static void picture(String name) {
-        if (Boolean.getBoolean("spillway.regenerate")) {
-            page.screenshot(new Page.ScreenshotOptions().setPath(Path.of("..", "docs", "pictures", name + ".png"))
-                    .setFullPage(true));
-        }
-    }
-
-    private static void screenshot(String name) {
-        String target = System.getProperty("spillway.screenshots", "");
-        if (!target.isEmpty()) {
-            page.screenshot(new Page.ScreenshotOptions().setPath(Path.of(target, name + ".png")).setFullPage(true));
-        }
-    }
 }

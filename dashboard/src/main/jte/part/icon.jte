@@ -1,0 +1,2 @@
+@param String name
+<svg class="icon" aria-hidden="true" focusable="false"><use href="#icon-${name}"></use></svg>

@@ -1,0 +1,159 @@
+package io.spillway.system.pages;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+import com.deque.html.axecore.playwright.AxeBuilder;
+import com.deque.html.axecore.results.Rule;
+import com.microsoft.playwright.Browser;
+import com.microsoft.playwright.BrowserType;
+import com.microsoft.playwright.Page;
+import com.microsoft.playwright.Playwright;
+import com.microsoft.playwright.PlaywrightException;
+import com.microsoft.playwright.assertions.PlaywrightAssertions;
+import com.microsoft.playwright.options.ColorScheme;
+import io.spillway.system.appliance.ApplianceProcess;
+import org.junit.jupiter.api.Assumptions;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** The dashboard in Chromium. {@code -Dspillway.screenshots=DIR} keeps a screenshot of each page that is checked. */
+final class Console implements AutoCloseable {
+    /** For moves, which back up the metadata first. */
+    static final double SLOW_MILLIS = 40_000;
+    private static final Pattern LINK = Pattern.compile("^pages (\\S+)", Pattern.MULTILINE);
+
+    private final Playwright playwright;
+    private final Page page;
+    private final List<String> errors = new ArrayList<>();
+
+    private Console(Playwright playwright, Browser browser) {
+        this.playwright = playwright;
+        page = browser.newContext(new Browser.NewContextOptions().setViewportSize(1280, 900)).newPage();
+        page.setDefaultTimeout(SLOW_MILLIS);
+        PlaywrightAssertions.setDefaultAssertionTimeout(SLOW_MILLIS);
+        page.onConsoleMessage(message -> {
+            // Typing aborts the check of the earlier text.
+            if (message.type().equals("error") && !message.text().contains("htmx:sendAbort")
+                    && !message.text().contains("htmx:afterRequest")) {
+                errors.add(page.url() + ": " + message.text());
+            }
+        });
+        page.onPageError(error -> errors.add(page.url() + ": " + error));
+        page.onDialog(dialog -> {
+            if (!dialog.type().equals("confirm")) {
+                errors.add("a script opened a dialog: " + dialog.message());
+            }
+            dialog.accept();
+        });
+    }
+
+    /** Skips the test where Chromium cannot run. */
+    static Console open() throws IOException, InterruptedException {
+        Chromium chromium = Chromium.find().orElseGet(() -> Assumptions.abort("no Chromium"));
+        try {
+            Playwright playwright = Playwright
+                    .create(new Playwright.CreateOptions().setEnv(Map.of("PLAYWRIGHT_SKIP_BROWSER_DOWNLOAD", "1")));
+            return new Console(playwright, playwright.chromium().launch(new BrowserType.LaunchOptions()
+                    .setExecutablePath(chromium.program()).setEnv(chromium.environment())));
+        } catch (PlaywrightException e) {
+            System.out.println(chromium.program() + " does not start, so the dashboard was NOT tested in a browser: "
+                    + e.getMessage());
+            return Assumptions.abort("Chromium does not start");
+        }
+    }
+
+    Page page() {
+        return page;
+    }
+
+    /** What the browser has logged. A test that provokes an error clears it. */
+    List<String> errors() {
+        return errors;
+    }
+
+    /** Opens a path of the current appliance. */
+    void go(String path) {
+        page.navigate(page.evaluate("location.origin") + path);
+    }
+
+    /** Clicks, and waits for the reload that follows. */
+    void press(String button) {
+        page.evaluate("document.body.dataset.before = 'yes'");
+        page.getByText(button).click();
+        page.waitForFunction("() => document.readyState === 'complete' && !document.body.dataset.before", null,
+                new Page.WaitForFunctionOptions().setTimeout(SLOW_MILLIS));
+    }
+
+    /** Accessibility violations. The default mode would open another page for each check. */
+    List<Rule> violations() {
+        return new AxeBuilder(page).setLegacyMode(true).analyze().getViolations();
+    }
+
+    /** Checks pages, by name and path, for accessibility and for a phone's width. */
+    void readable(Map<String, String> pages) {
+        List<String> problems = new ArrayList<>();
+        boolean whole = Boolean.getBoolean("spillway.faults") || Boolean.getBoolean("spillway.regenerate");
+        for (ColorScheme theme : List.of(ColorScheme.LIGHT, ColorScheme.DARK)) {
+            page.emulateMedia(new Page.EmulateMediaOptions().setColorScheme(theme));
+            int number = 0;
+            for (Map.Entry<String, String> one : new TreeMap<>(pages).entrySet()) {
+                // In a plain build each page is seen in one theme, which saves a minute.
+                if (number++ % 2 == (theme == ColorScheme.LIGHT ? 0 : 1) && !whole) {
+                    continue;
+                }
+                page.setViewportSize(1280, 900);
+                go(one.getValue());
+                String name = one.getKey() + "-" + theme.name().toLowerCase(Locale.ROOT);
+                for (Rule rule : violations()) {
+                    problems.add(name + ": " + rule.getId() + ", " + rule.getNodes().getFirst().getHtml());
+                }
+                screenshot(name);
+                if (theme == ColorScheme.LIGHT && List.of("overview", "object").contains(one.getKey())) {
+                    picture(one.getKey());
+                }
+                page.setViewportSize(390, 844);
+                if ((int) page.evaluate("document.documentElement.scrollWidth") > 390) {
+                    problems.add(name + " is wider than a telephone");
+                }
+                screenshot(name + "-390");
+            }
+        }
+        assertThat(problems).isEmpty();
+        assertThat(errors).isEmpty();
+    }
+
+    void logIn(ApplianceProcess of) throws IOException {
+        Matcher link = LINK.matcher(of.output());
+        assertThat(link.find()).as(of.output()).isTrue();
+        page.navigate(link.group(1));
+        page.waitForSelector(".frame");
+    }
+
+    /** Writes a screenshot of the manual, with {@code -Dspillway.regenerate=true}. */
+    void picture(String name) {
+        if (Boolean.getBoolean("spillway.regenerate")) {
+            page.screenshot(new Page.ScreenshotOptions().setPath(Path.of("..", "docs", "pictures", name + ".png"))
+                    .setFullPage(true));
+        }
+    }
+
+    void screenshot(String name) {
+        String target = System.getProperty("spillway.screenshots", "");
+        if (!target.isEmpty()) {
+            page.screenshot(new Page.ScreenshotOptions().setPath(Path.of(target, name + ".png")).setFullPage(true));
+        }
+    }
+
+    @Override
+    public void close() {
+        playwright.close();
+    }
+}
