@@ -478,7 +478,7 @@
       </properties>
     </profile>
     <profile>
-      <!-- Real programs as S3 clients, which micromamba installs from conda-forge. -->
+      <!-- Real programs as S3 clients, from Debian, conda-forge, PyPI and Maven Central. -->
       <id>programs</id>
       <properties>
         <excluded.test.groups>faults,packages,releases,s3-services,fuzz,sso</excluded.test.groups>

@@ -3,7 +3,7 @@ terraform {
     aws = { source = "spillway.test/hashicorp/aws" }
   }
   backend "s3" {
-    bucket         = "tofu-state"
+    bucket         = "opentofu"
     key            = "main.tfstate"
     acl            = "bucket-owner-full-control"
     encrypt        = true
@@ -59,7 +59,7 @@ resource "aws_s3_bucket_website_configuration" "site" {
 
 resource "aws_s3_bucket_logging" "site" {
   bucket        = aws_s3_bucket.site.id
-  target_bucket = "tofu-state"
+  target_bucket = "opentofu"
   target_prefix = "logs/"
 }
 

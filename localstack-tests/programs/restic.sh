@@ -1,0 +1,19 @@
+#!/usr/bin/env bash
+# shellcheck source=common.sh
+source "$(dirname "$0")/common.sh"
+
+require conda restic=0.18.1
+connect
+export RESTIC_REPOSITORY=s3:$AWS_ENDPOINT_URL/restic RESTIC_PASSWORD=test
+
+restic init
+for _ in 1 2; do
+    sample_files 40M
+    restic backup original
+done
+restic forget --keep-last 1 --prune
+restic check --read-data
+restic restore latest --target restored
+diff -r original restored/original
+
+report "restic $(version restic version)" "two backups, prune, check of all data, restore" none
