@@ -26,7 +26,7 @@
 <form action="/objects/${access.bucket()}/access#test">
 <p><label>Action<br><input name="action" value="${field.apply("action")}" placeholder="s3:GetObject" required></label></p>
 <p><label>Object key or prefix<br><input name="key" value="${field.apply("key")}"></label></p>
-<p><label>Access key ID<br><input name="as" value="${field.apply("as")}" placeholder="anonymous"></label></p>
+<p><label>Access key ID or ARN<br><input name="as" value="${field.apply("as")}" placeholder="anonymous"></label></p>
 <p><label>Condition key<br><input name="context" value="${field.apply("context")}" placeholder="aws:SourceIp=192.0.2.7"></label></p>
 <button>Test</button>
 </form>

@@ -40,6 +40,9 @@ iam.add_user_to_group(GroupName="staff", UserName="alice")
 iam.update_group(GroupName="staff", NewGroupName="team")
 alice.put_object(**FILE, Body=b"text")
 refused("AccessDenied", alice.put_object, Bucket="home", Key="bob/file")
+for name, allowed in (("alice/file", True), ("bob/file", False)):
+    explained = admin(f"access?bucket=home&key={name}&action=PutObject&accessKey=arn:aws:iam::default:user/alice")
+    assert explained["decision"]["allowed"] == allowed, explained
 deny = policy("s3:GetObject", "Deny", Resource="*")
 iam.put_user_policy(UserName="alice", PolicyName="no", PolicyDocument=deny)
 assert iam.get_user_policy(UserName="alice", PolicyName="no")["PolicyDocument"] == json.loads(deny)

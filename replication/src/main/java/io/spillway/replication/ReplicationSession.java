@@ -462,6 +462,10 @@ final class ReplicationSession implements AutoCloseable {
         }
         if (site.role() != Role.FOLLOWS) {
             kept.addAll(replicator.chosen().keptThere());
+            if (replicator.withholdsIdentities()) {
+                troubles.add("IAM users, roles and policies are not replicated, and a failover would lose them;"
+                        + " upgrade the standby and run there: spillway upgrade finish");
+            }
         }
         replicator.stillThere().forEach((bucket, trouble) -> troubles.add("bucket " + bucket + ": " + trouble));
         return new PairStatus(site, roles.heard(), roles.complete(), buckets, alone, kept,

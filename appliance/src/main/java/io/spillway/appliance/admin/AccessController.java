@@ -27,6 +27,8 @@ import io.spillway.cluster.access.AccessExplanation;
 import io.spillway.cluster.api.access.BucketAccess;
 import io.spillway.cluster.api.access.ConditionKeys;
 import io.spillway.cluster.api.account.AccessKeyRegister;
+import io.spillway.cluster.api.account.AccessKeys.AccessKey;
+import io.spillway.cluster.api.account.IamException;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
@@ -61,7 +63,7 @@ public class AccessController {
     /**
      * Lists who can reach a bucket or object. With an action, it also decides that request.
      *
-     * @param accessKey the caller's access key ID; anonymous without one
+     * @param accessKey the caller's access key ID, or the ARN of a user or role; anonymous without one
      * @param context condition keys, one KEY=VALUE on each line
      */
     @Get
@@ -106,12 +108,14 @@ public class AccessController {
     }
 
     private AccountPrincipal caller(String id) {
-        return credentials.find(id)
-                .orElseThrow(
-                        () -> new IllegalArgumentException(
-                                "no active long-term key has this ID; see \"spillway key list\" and \"spillway identity list\"."
-                                        + " Sessions cannot be explained"))
-                .principal();
+        try {
+            return (id.startsWith("arn:") ? credentials.principal(id) : credentials.find(id).map(AccessKey::principal))
+                    .orElseThrow(() -> new IllegalArgumentException(
+                            "there is no such active key, user or role; see \"spillway key list\" and"
+                                    + " \"spillway identity list\". For a session, name its role's ARN"));
+        } catch (IamException e) {
+            throw new HttpStatusException(HttpStatus.SERVICE_UNAVAILABLE, e.text());
+        }
     }
 
     private static String permission(String action) {

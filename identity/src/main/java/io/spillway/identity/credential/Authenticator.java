@@ -3,6 +3,7 @@ package io.spillway.identity.credential;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -19,6 +20,7 @@ import io.spillway.cluster.api.account.IamException.Code;
 import io.spillway.cluster.api.account.Secret;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.object.KeyRights;
+import io.spillway.cluster.api.object.RequestContext.Principal.AccountPrincipal;
 import io.spillway.identity.store.AccountEntities;
 import io.spillway.identity.store.Entity;
 import io.spillway.identity.store.EntityKind;
@@ -85,6 +87,29 @@ public final class Authenticator implements AccessKeys {
                 : longTerm(signer.accessKeyId()).orElseThrow(Authenticator::invalid);
     }
 
+    /** A user, or a session of a role, for explaining what it may do. It has no credentials. */
+    public Optional<AccountPrincipal> principal(String arn) throws IamException {
+        store.awaitCurrent();
+        for (AccountEntities account : store.accounts()) {
+            for (Entity entity : account.entities().values()) {
+                boolean role = entity.kind() == EntityKind.ROLE;
+                if ((role || entity.kind() == EntityKind.USER) && account.arn(entity).equals(arn)) {
+                    Map<String, List<String>> keys = conditionKeys(account, entity, role ? "AssumedRole" : "User",
+                            entity.id());
+                    KeyRights.Access access = role
+                            ? entity.role().access()
+                            : entity.keys().stream().map(Entity.Key::access)
+                                    .min(Comparator.naturalOrder()).orElse(KeyRights.ALL.access());
+                    return Optional
+                            .of(new AccountPrincipal(account.name(), arn, new KeyRights(access, Optional.empty(), ""),
+                                    new Identity.Iam(List.of(arn), ParsedPolicies.of(account, entity), Optional.empty(),
+                                            keys)));
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
     /** Issues a session with exactly the permissions of a long-term key. */
     public Issued issue(AccessKey key, SessionClaims claims) throws IamException {
         return sign(key.id(), key.secret(), claims);
@@ -129,7 +154,7 @@ public final class Authenticator implements AccessKeys {
         }
         String arn = account.arn(owner);
         Map<String, List<String>> keys = conditionKeys(account, owner, "User", owner.id());
-        keys.put("aws:username", List.of(owner.name()));
+
         var identity = new Identity.Iam(List.of(arn), ParsedPolicies.of(account, owner), Optional.empty(), keys);
         return Optional.of(new Caller(new AccessKey(id, secret, account.name(), rights, identity), arn, owner.id(),
                 Optional.of(owner), Optional.empty(), Optional.empty(), List.of(id)));
@@ -235,6 +260,9 @@ public final class Authenticator implements AccessKeys {
         keys.put("aws:principalaccount", List.of(account.name().value()));
         keys.put("aws:principaltype", List.of(type));
         keys.put("aws:userid", List.of(userId));
+        if (entity.kind() == EntityKind.USER) {
+            keys.put("aws:username", List.of(entity.name()));
+        }
         entity.tags().forEach(
                 (name, value) -> keys.put("aws:principaltag/" + name.toLowerCase(Locale.ROOT), List.of(value)));
         return keys;

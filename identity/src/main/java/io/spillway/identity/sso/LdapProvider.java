@@ -136,19 +136,23 @@ public final class LdapProvider {
     }
 
     private void bindUser(LDAPConnection connection, String dn, String password) throws LDAPException, IamException {
-        // Counted before the bind, so that parallel guesses count too.
-        if (attempts.get(dn, _ -> new AtomicInteger()).incrementAndGet() > MAX_FAILURES) {
-            throw refused();
-        }
-        try {
-            connection.bind(dn, password);
-        } catch (LDAPException e) {
-            if (e.getResultCode().equals(ResultCode.INVALID_CREDENTIALS)) {
+        AtomicInteger failed = attempts.get(dn, _ -> new AtomicInteger());
+        // One bind of a user at a time, so that parallel guesses all count and parallel logins all pass.
+        synchronized (failed) {
+            if (failed.get() >= MAX_FAILURES) {
                 throw refused();
             }
-            throw e;
+            try {
+                connection.bind(dn, password);
+            } catch (LDAPException e) {
+                if (e.getResultCode().equals(ResultCode.INVALID_CREDENTIALS)) {
+                    failed.incrementAndGet();
+                    throw refused();
+                }
+                throw e;
+            }
+            failed.set(0);
         }
-        attempts.invalidate(dn);
     }
 
     private List<String> groups(LDAPConnection connection, String dn, String user) throws LDAPException {

@@ -39,7 +39,7 @@ class PermissionsIT {
         assertThat(run.code()).as(run.output()).isZero();
 
         assertThat(spillway(appliance, "access explain anonymous-access")).contains("Public access: yes",
-                "*: allow s3:getobject");
+                "*: allow s3:GetObject");
         assertThat(spillway(appliance, "access explain anonymous-access/k --action GetObject"))
                 .contains("Allowed: statement 1 of the bucket policy");
         assertThat(spillway(appliance, "access explain anonymous-access/k --action s3:PutObject"))

@@ -1,8 +1,11 @@
 package io.spillway.system.identity;
 
 import java.nio.file.Path;
+import java.time.Duration;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.spillway.system.appliance.ApplianceProcess;
+import io.spillway.system.appliance.Poll;
 import io.spillway.system.command.CommandProcess;
 import io.spillway.system.python.PythonTool;
 import org.junit.jupiter.api.Tag;
@@ -49,6 +52,27 @@ class IamIT {
         try (ApplianceProcess _ = ApplianceProcess.start(ApplianceProcess.Launch.on(restored))) {
             assertThat(CommandProcess.within("identity", "list", "--data", restored).out()).contains("user/alice")
                     .isEqualTo(before);
+        }
+    }
+
+    @Test
+    @Tag("faults")
+    void aStandbyGetsTheUsersOfAnAccountWithoutKeysOrBuckets() throws Exception {
+        Path data = folder.resolve("paris");
+        Path there = folder.resolve("lyon");
+        try (ApplianceProcess paris = ApplianceProcess.start(ApplianceProcess.Launch.on(data));
+                ApplianceProcess lyon = ApplianceProcess.start(ApplianceProcess.Launch.on(there))) {
+            IdentityScripts.run("keyless.py", paris, data);
+            String invitation = new ObjectMapper()
+                    .readTree(CommandProcess.within("site", "invite", "--data", there, "--json").out()).get("token")
+                    .asText();
+            assertThat(CommandProcess
+                    .within("site", "add", "lyon", "--endpoint", lyon.s3(), "--invitation", invitation, "--data", data)
+                    .code()).isZero();
+            Poll.awaitThat("the user at the standby", Duration.ofMinutes(1),
+                    () -> CommandProcess.within("identity", "list", "--data", there).out()
+                            .contains("keyless:user/erin"));
+            assertThat(CommandProcess.within("site", "status", "--data", data).out()).doesNotContain("IAM");
         }
     }
 }

@@ -3,7 +3,6 @@ package io.spillway.policy.access;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -101,7 +100,7 @@ final class AccessPolicyParser {
     }
 
     private Template action(String text) throws MalformedPolicyException {
-        Template action = Template.plain(text.toLowerCase(Locale.ROOT));
+        Template action = Template.lowerCase(text);
         require(text.matches("\\*|[A-Za-z0-9-]+:[A-Za-z0-9*?]+")
                 && (kind != Kind.BUCKET || Vocabulary.isS3Action(action)),
                 "Policy has invalid action " + text + "; use one such as s3:GetObject");

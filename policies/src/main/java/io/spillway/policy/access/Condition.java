@@ -26,6 +26,7 @@ final class Condition {
             "aws:principalorgid", "aws:userid",
             "aws:sourceaccount", "aws:sourcearn", "aws:sourcevpc", "aws:sourcevpce");
 
+    private final String written;
     private final String key;
     private final String comparison;
     private final boolean negated;
@@ -42,6 +43,7 @@ final class Condition {
         }
         this.key = Vocabulary.key(key);
         this.values = values;
+        written = key + " " + operator;
         comparison = parts.group(2).replace("Not", "");
         negated = parts.group(2).contains("Not");
         needsAll = parts.group(1).isEmpty() ? negated : parts.group(1).startsWith("ForAll");
@@ -148,5 +150,10 @@ final class Condition {
         return RESTRICTING.contains(key) && comparison.matches("(String|Arn).*")
                 && values.stream()
                         .allMatch(value -> value.isFixed() && !value.toString().equalsIgnoreCase("anonymous"));
+    }
+
+    @Override
+    public String toString() {
+        return written + " " + values;
     }
 }

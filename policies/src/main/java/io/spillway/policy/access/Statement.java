@@ -80,7 +80,9 @@ public final class Statement {
     /** What it allows or denies, for people. */
     public String what() {
         return (deny ? "deny " : "allow ") + actions + " on " + resources
-                + (conditions.isEmpty() ? "" : ", under conditions");
+                + (conditions.isEmpty()
+                        ? ""
+                        : conditions.stream().map(String::valueOf).collect(Collectors.joining(" and ", ", if ", "")));
     }
 
     /** Its number, its Sid, and its policy. */

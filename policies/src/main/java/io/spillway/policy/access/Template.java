@@ -3,6 +3,7 @@ package io.spillway.policy.access;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntUnaryOperator;
@@ -19,6 +20,7 @@ final class Template {
     private static final Set<String> ESCAPES = Set.of("*", "?", "$");
 
     private final String text;
+    private final String written;
     private final List<Part> parts = new ArrayList<>();
 
     private sealed interface Part {}
@@ -27,13 +29,22 @@ final class Template {
 
     /** Takes a dollar sign literally, as policies of version 2008-10-17 do. */
     static Template plain(String text) {
-        Template template = new Template(text);
+        return plain(text, text);
+    }
+
+    private static Template plain(String text, String written) {
+        Template template = new Template(text, written);
         template.parts.add(new Text(text));
         return template;
     }
 
+    /** Matches lower-case values, and prints as it was written. */
+    static Template lowerCase(String text) {
+        return plain(text.toLowerCase(Locale.ROOT), text);
+    }
+
     static Template withVariables(String text) throws MalformedPolicyException {
-        Template template = new Template(text);
+        Template template = new Template(text, text);
         int end = 0;
         for (Matcher variable = VARIABLE.matcher(text); variable.find(); end = variable.end()) {
             String name = variable.group(1).strip();
@@ -46,7 +57,8 @@ final class Template {
         return template;
     }
 
-    private Template(String text) {
+    private Template(String text, String written) {
+        this.written = written;
         this.text = text;
     }
 
@@ -115,6 +127,6 @@ final class Template {
 
     @Override
     public String toString() {
-        return text;
+        return written;
     }
 }

@@ -23,6 +23,7 @@ import io.spillway.cluster.api.account.Limit;
 import io.spillway.cluster.api.change.ChangeLog.Change;
 import io.spillway.cluster.api.change.ChangeLog.Feed;
 import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
@@ -84,7 +85,7 @@ public final class Replicator implements AutoCloseable {
     private Map<ContainerRef, Instant> behind = new HashMap<>();
     private Instant lastLook = Instant.EPOCH;
     private List<String> strict = List.of();
-    private @Nullable Told told;
+    private volatile @Nullable Told told;
     private volatile int levelThere;
     private Instant toldAt = Instant.EPOCH;
     private boolean troubled;
@@ -118,6 +119,11 @@ public final class Replicator implements AutoCloseable {
         levelThere = level;
         sender.levelThere(level);
         targets.levelThere(level);
+    }
+
+    /** Whether this site has IAM data that the standby's format level cannot store. */
+    public boolean withholdsIdentities() {
+        return told != null && levelThere < FormatLevel.V24.number() && !members.identities().revisions().isEmpty();
     }
 
     /** Has all that has changed sent, and answers up to which time nothing is missing there but what is late. */

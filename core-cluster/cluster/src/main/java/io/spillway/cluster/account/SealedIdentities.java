@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -130,10 +131,11 @@ public final class SealedIdentities {
 
     /** Gives these accounts exactly the documents that the primary has shared, if the format level allows any. */
     public void takeOver(Map<String, Map<String, String>> shared, Predicate<AccountName> accounts) throws IOException {
-        Set<AccountName> known = revisions().keySet();
-        for (AccountName account : directory.accounts()) {
+        Set<AccountName> known = new HashSet<>(revisions().keySet());
+        shared.keySet().forEach(account -> known.add(new AccountName(account)));
+        for (AccountName account : known) {
             Map<String, String> wanted = shared.getOrDefault(account.value(), Map.of());
-            if (isSupported() && (known.contains(account) || !wanted.isEmpty()) && accounts.test(account)) {
+            if (isSupported() && accounts.test(account)) {
                 update(account, stored -> {
                     Map<String, String> changes = new HashMap<>(wanted);
                     stored.keySet().forEach(id -> changes.putIfAbsent(id, ""));
@@ -152,7 +154,8 @@ public final class SealedIdentities {
         try {
             for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
                 awaitCurrent();
-                String revision = directory.texts().find(IdentityRows.REVISIONS + account).orElse("");
+                String revision = directory.texts().find(IdentityRows.REVISIONS + account)
+                        .orElse(IdentityRows.NEW_ACCOUNT);
                 if (write(account, revision, changes.apply(documents(account)))) {
                     return;
                 }

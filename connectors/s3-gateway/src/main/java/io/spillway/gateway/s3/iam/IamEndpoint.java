@@ -32,6 +32,8 @@ public final class IamEndpoint {
     private static final int MAX_PARAMETERS = 160;
     /** The body is held as bytes, as text, and decoded. */
     private static final long COPIES = 4;
+    /** The connection limit bounds this much, so strangers who fill the shared heap cannot stop ordinary calls. */
+    private static final long UNCOUNTED = 16 << 10;
     private static final String STS_VERSION = "2011-06-15";
 
     private final IamApi api;
@@ -71,7 +73,7 @@ public final class IamEndpoint {
             XmlOutput xml = XmlOutput.in(namespace, action + "Response");
             write(xml, action + "Result", result);
             byte[] document = xml.open("ResponseMetadata").element("RequestId", requestId).bytes();
-            heap.hold(document.length);
+            hold(heap, document.length);
             return response(200, document, requestId);
         } catch (IamException e) {
             return error(e.code().status(), e.code().text(), e.text(), requestId);
@@ -88,9 +90,15 @@ public final class IamEndpoint {
             if (form.size() > MAX_BODY) {
                 throw invalid("The request body exceeds " + MAX_BODY + " bytes.");
             }
-            heap.hold(COPIES * form.size());
+            hold(heap, COPIES * form.size());
         }
         return form.toByteArray();
+    }
+
+    private static void hold(HeapBudget.Share heap, long bytes) throws IOException, S3Exception {
+        if (bytes > UNCOUNTED) {
+            heap.hold(bytes);
+        }
     }
 
     private static Map<String, String> parameters(RequestHead head, byte[] form) throws IamException {

@@ -13,6 +13,9 @@ public final class IdentityRows {
     /** Followed by the account. */
     public static final String REVISIONS = "iam/revision/";
 
+    /** As the expected revision: the account has no documents, and is created if it is missing. */
+    public static final String NEW_ACCOUNT = "new";
+
     private IdentityRows() {}
 
     /** What the names of an account's documents begin with. */
@@ -22,10 +25,14 @@ public final class IdentityRows {
 
     static Outcome change(Database file, NamespaceCommand.ChangeIdentities change) {
         AccountName account = change.account();
+        boolean creates = change.expected().equals(NEW_ACCOUNT);
+        if (creates) {
+            file.update("INSERT OR IGNORE INTO account VALUES (?)", account.value());
+        }
         if (file.one("SELECT 1 FROM account WHERE name=?", _ -> true, account.value()).isEmpty()) {
             return new Outcome.Refused(new Refusal.NoSuchAccount());
         }
-        if (!RegistryRows.findSetting(file, REVISIONS + account).orElse("").equals(change.expected())) {
+        if (!RegistryRows.findSetting(file, REVISIONS + account).orElse("").equals(creates ? "" : change.expected())) {
             return new Outcome.Refused(new Refusal.ConditionFailed());
         }
         new TreeMap<>(change.documents()).forEach((id, sealed) -> RegistryCommands.keep(file, documents(account) + id,
