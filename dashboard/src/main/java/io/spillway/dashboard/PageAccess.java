@@ -60,7 +60,7 @@ public final class PageAccess implements Ordered {
     /** Whether the request is for a page, so that this filter and no other decides about it. */
     public static boolean decides(HttpRequest<?> request) {
         return RouteAttributes.getRouteInfo(request)
-                .map(route -> route.getDeclaringType().getPackage().equals(PageAccess.class.getPackage()))
+                .map(route -> route.getDeclaringType().getPackageName().startsWith(PageAccess.class.getPackageName()))
                 .orElseGet(() -> isLost(request));
     }
 
@@ -118,7 +118,7 @@ public final class PageAccess implements Ordered {
     }
 
     /** Who sent a request that was let in. */
-    static Visit visit(HttpRequest<?> request) {
+    public static Visit visit(HttpRequest<?> request) {
         return request.getAttribute(VISIT, Visit.class)
                 .orElseThrow(() -> new IllegalStateException(request.getPath() + " was reached without a session"));
     }

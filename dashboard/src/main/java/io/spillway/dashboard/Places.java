@@ -24,11 +24,11 @@ public final class Places {
         this.targets = targets.stream().sorted().toList();
     }
 
-    static Places of(Visit visit) throws UnreachableException, RefusedException {
+    public static Places of(Visit visit) throws UnreachableException, RefusedException {
         return of(List.of(visit.call(TargetCalls.list())));
     }
 
-    static Places of(List<TargetAnswer> targets) {
+    public static Places of(List<TargetAnswer> targets) {
         return new Places(targets.stream().map(TargetAnswer::name).toList());
     }
 

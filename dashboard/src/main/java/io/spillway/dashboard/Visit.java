@@ -19,7 +19,7 @@ import io.spillway.dashboard.Sessions.Session;
 
 /** One request of somebody who is logged in: who it is, and the API as this person may use it. */
 public final class Visit {
-    static final String HTML = "text/html;charset=utf-8";
+    public static final String HTML = "text/html;charset=utf-8";
     /** Each may do what those before it may. */
     private static final List<String> ROLES = List.of("viewer", "author", "operator");
 
@@ -61,11 +61,11 @@ public final class Visit {
         return session;
     }
 
-    <T> T call(Call<T> call) throws UnreachableException, RefusedException {
+    public <T> T call(Call<T> call) throws UnreachableException, RefusedException {
         return client().call(call);
     }
 
-    void execute(Call<?> call) throws UnreachableException, RefusedException {
+    public void execute(Call<?> call) throws UnreachableException, RefusedException {
         client().execute(call);
     }
 
@@ -74,7 +74,7 @@ public final class Visit {
     }
 
     /** The fields of a form that were filled in; an empty one is as good as none. */
-    static Map<String, String> given(Map<String, String> form, String... names) {
+    public static Map<String, String> given(Map<String, String> form, String... names) {
         Map<String, String> given = new HashMap<>();
         for (String name : names) {
             String value = form.getOrDefault(name, "").strip();
@@ -86,27 +86,27 @@ public final class Visit {
     }
 
     /** Fills in a template. */
-    interface Template {
+    public interface Template {
         void write(HtmlTemplateOutput out);
     }
 
-    static MutableHttpResponse<String> show(HttpStatus status, Template template) {
+    public static MutableHttpResponse<String> show(HttpStatus status, Template template) {
         StringOutput text = new StringOutput();
         template.write(new OwaspHtmlTemplateOutput(text));
         return HttpResponse.<String>status(status).contentType(HTML).body(text.toString());
     }
 
-    static MutableHttpResponse<String> show(Template template) {
+    public static MutableHttpResponse<String> show(Template template) {
         return show(HttpStatus.OK, template);
     }
 
     /** After a deed: the browser goes to the page that shows what is so now. */
-    static HttpResponse<String> go(String page) {
+    public static HttpResponse<String> go(String page) {
         return HttpResponse.<String>noContent().header("HX-Redirect", page);
     }
 
     /** After a deed: the page that it was done on is loaded again. */
-    static HttpResponse<String> again() {
+    public static HttpResponse<String> again() {
         return HttpResponse.<String>noContent().header("HX-Refresh", "true");
     }
 }

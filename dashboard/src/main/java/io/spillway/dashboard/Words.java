@@ -113,7 +113,7 @@ public final class Words {
     }
 
     /** A day of this year without the year. */
-    static String day(LocalDate day) {
+    public static String day(LocalDate day) {
         return (day.getYear() == LocalDate.now(ZoneId.systemDefault()).getYear()
                 ? SHORT_DAY
                 : DateTimeFormatter.ofPattern("d MMM yyyy", Locale.ENGLISH)).format(day);

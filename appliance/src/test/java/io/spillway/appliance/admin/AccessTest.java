@@ -83,7 +83,8 @@ class AccessTest {
         List<UriRouteInfo<?, ?>> routes = server.router().uriRoutes()
                 .filter(route -> route.getDeclaringType().getPackageName().startsWith("io.spillway"))
                 // Pages want a session instead: PagesTest looks at each of them.
-                .filter(route -> !route.getDeclaringType().getPackageName().equals("io.spillway.dashboard")).toList();
+                .filter(route -> !route.getDeclaringType().getPackageName().startsWith("io.spillway.dashboard"))
+                .toList();
         Secret viewer = keys.create("sweep-viewer", Role.VIEWER);
         Secret author = keys.create("sweep-author", Role.AUTHOR);
 

@@ -67,7 +67,8 @@ class PagesTest {
     @Test
     void noPageOpensWithoutASessionNorByAToken() throws Exception {
         List<UriRouteInfo<?, ?>> pages = server.router().uriRoutes()
-                .filter(route -> route.getDeclaringType().getPackageName().equals("io.spillway.dashboard")).toList();
+                .filter(route -> route.getDeclaringType().getPackageName().startsWith("io.spillway.dashboard"))
+                .toList();
 
         assertThat(pages).hasSizeGreaterThan(20);
         for (UriRouteInfo<?, ?> page : pages) {
