@@ -19,9 +19,10 @@ public record RecoveryAnswer(@Nullable String recoveryKey, boolean confirmed, Li
      *
      * @param file where it is
      * @param left targets that no backup has begun to, a sentence each
+     * @param vaultKey the Vault key that wraps it; null if it is stored as plaintext
      */
     @Serdeable
-    public record MasterKeyAnswer(String file, List<String> left) {}
+    public record MasterKeyAnswer(String file, List<String> left, @Nullable String vaultKey) {}
 
     /**
      * An account whose encryption key was destroyed.

@@ -2,6 +2,8 @@ package io.spillway.dashboard;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import gg.jte.generated.precompiled.JtenodesGenerated;
 import io.micronaut.http.HttpRequest;
@@ -132,6 +134,9 @@ public class NodePages {
             long lost = run.count("lost") + run.count("damaged");
             return Words.count(run.count("examined")) + " checked, " + made
                     + (waiting > 0 ? ", " + Words.count(waiting) + " waiting" : "")
+                    + Stream.of("versioned", "tiered").filter(kind -> run.count(kind) > 0)
+                            .map(kind -> ", " + Words.count(run.count(kind)) + " skipped as " + kind)
+                            .collect(Collectors.joining())
                     + (lost > 0 ? ", " + Words.count(lost) + " lost" : "");
         }
     }

@@ -99,7 +99,7 @@ final class ReplicationSession implements AutoCloseable {
         Link link = dialled.isPresent() ? this::call : awaited;
         members.node().arriving().forget();
         this.receiver = new ChangeReceiver(members.node(), members.keys(),
-                new PointerVerifier(members.targets().chunks(), threads));
+                new PointerVerifier(members.targets().chunks(), threads), members.targets());
         this.replicator = new Replicator(members, link, receiver, timeouts, threads);
         this.leftBehind = new DivergentWrites(members, link, replicator::hasGoneBack);
         this.roles = new SiteRoles(members, site, replicator, leftBehind, timeouts.silence(), doubt);
@@ -281,7 +281,7 @@ final class ReplicationSession implements AutoCloseable {
                     yield stands;
                 }
                 case Message.Bytes bytes -> receiver.take(bytes);
-                case Message.Lend(ContainerRef container, var key, var slot) -> receiver.lend(container, key, slot);
+                case Message.Lend wanted -> receiver.lend(wanted);
                 case Message.LendBytes wanted when receiver.isShared(wanted.container()) -> replicator.lend(wanted);
                 case Message.LendBytes _ -> new Message.Failed("the bucket is not shared");
                 case Message.BeginDrill(long number) -> new Message.Drilled(drill.of(number, roles.complete()));

@@ -3,15 +3,21 @@ package io.spillway.replication;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
 import io.spillway.cluster.api.access.Acl;
 import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.encryption.Envelope;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.name.StoragePolicyName;
+import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.Containers.StoredLifecycle;
+import io.spillway.cluster.api.object.Encryption;
 import io.spillway.cluster.api.object.ObjectRef;
 import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
@@ -20,6 +26,7 @@ import io.spillway.cluster.api.object.ObjectWriter.WriteCondition;
 import io.spillway.cluster.api.object.SourceHistory;
 import io.spillway.cluster.directory.ContainerCommand;
 import io.spillway.cluster.directory.NamespaceCommand;
+import io.spillway.cluster.directory.ObjectHead;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.namespace.NamespaceRefit;
 import io.spillway.policy.lifecycle.Lifecycle.SmallObjects;
@@ -124,5 +131,53 @@ class FormatLevelsOfSitesTest extends TwoSites {
         a.pairWith(b, "*");
         awaitDocumentsAtB(documents);
         SiteOnDisk.awaitEqual(a, b, BUCKET);
+    }
+
+    @Test
+    void longDocumentsAndTenThousandEncryptedPartsFitTheSmallProfile() throws Exception {
+        createWithLongDocuments();
+        ObjectHead head = putTenThousandParts(a);
+        a.pairWith(b, "*");
+        awaitObject(b, head);
+        assertThat(b.node().directory().documents().documents(ref(b))).hasSize(2);
+    }
+
+    @Test
+    void theyAlsoFitWhenAFormerPrimaryRejoins() throws Exception {
+        createWithLongDocuments();
+        a.pairWith(b, "*");
+        SiteOnDisk.awaitEqual(a, b, BUCKET);
+        awaitDocumentsAtB(a.node().directory().documents().documents(ref(a)));
+        b.cutOff();
+        b.pair().promote(true);
+        ObjectHead head = putTenThousandParts(b);
+        b.fail(SiteOnDisk.Fault.NONE);
+        awaitObject(a, head);
+    }
+
+    private void createWithLongDocuments() throws Exception {
+        a.create(BUCKET);
+        for (String kind : List.of("cors", "website")) {
+            a.node().directory().documents().setDocument(ref(a), kind, Optional.of("x".repeat(65_000)));
+        }
+    }
+
+    /** Writes the metadata of such an object, without its 50 GiB. */
+    private static ObjectHead putTenThousandParts(SiteOnDisk site) throws Exception {
+        var envelope = new Envelope(Encryption.S3, Envelope.KeyHolder.VAULT, "key:wrapped", "n".repeat(120_000));
+        ObjectAttributes attributes = Envelope.replace(ObjectAttributes.NONE, Optional.of(envelope))
+                .withSystem("parts-crc32", Optional.of("c".repeat(53_336)));
+        var head = new ObjectHead(new ObjectKey("k"), 1, "etag-10000", attributes, List.of(),
+                new StoragePolicyName("single"), Collections.nCopies(10_000, 5L << 20));
+        site.node().rewrites().putCiphertext(SiteOnDisk.context(), new ContainerName(BUCKET), head,
+                WriteCondition.ALWAYS, new SiteOnDisk.Bytes(new byte[1]));
+        return head;
+    }
+
+    private static void awaitObject(SiteOnDisk site, ObjectHead head) throws Exception {
+        SiteOnDisk.await("the object",
+                () -> site.node().directory().findContainer(new ContainerName(BUCKET)).isPresent()
+                        && site.node().directory().exact(ref(site), head.key(), VersionId.NULL)
+                                .filter(found -> found.head().equals(head)).isPresent());
     }
 }

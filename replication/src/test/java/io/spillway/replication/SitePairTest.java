@@ -37,6 +37,7 @@ import io.spillway.cluster.api.object.Tags;
 import io.spillway.replication.protocol.Message;
 import io.spillway.replication.site.BucketSelector;
 import io.spillway.replication.site.Intervals;
+import io.spillway.replication.site.LocalTargets;
 import io.spillway.replication.status.PairStatus;
 import io.spillway.replication.stream.ChangeReceiver;
 import io.spillway.replication.stream.ChangeSender;
@@ -153,7 +154,8 @@ class SitePairTest extends TwoSites {
         ContainerRef ref = a.node().directory().findContainer(new ContainerName(BUCKET)).orElseThrow().ref();
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             assertThat(
-                    new ChangeReceiver(b.node(), b.keys(), new PointerVerifier(RemoteChunks.NONE, threads)).where(ref))
+                    new ChangeReceiver(b.node(), b.keys(), new PointerVerifier(RemoteChunks.NONE, threads),
+                            LocalTargets.NONE).where(ref))
                     .isInstanceOf(Message.Failed.class);
         }
         a.pairWith(b, "*");

@@ -75,7 +75,8 @@ public class EncryptionController {
     @Needs(Role.OPERATOR)
     MasterKeyAnswer renewMasterKey() throws IOException, TierException {
         changes.renewMasterKey();
-        return new MasterKeyAnswer(facts.dataDirectory().resolve("master.key").toString(), backUpEverywhere());
+        return new MasterKeyAnswer(facts.dataDirectory().resolve("master.key").toString(), backUpEverywhere(),
+                keys.master().vaultKey().orElse(null));
     }
 
     /** Answers where none has begun, a sentence each. */

@@ -98,7 +98,7 @@ public class StatusController {
                         .map(now -> new RedundancyAnswer(now.volumes(), now.nodes(), now.objectBytes(),
                                 now.storedBytes(), now.degraded(), now.misplaced()))
                         .orElse(null),
-                Stream.of(unconfirmed(),
+                Stream.of(unconfirmed(), masterKey(),
                         count.stream().filter(counted -> counted.lostObjects() > 0).map(StatusController::lost),
                         status.damages().stream().map(damage -> new StatusAnswer.Warning(damage.subject(),
                                 damage.message(), damage.since(), damage.times())),
@@ -108,6 +108,16 @@ public class StatusController {
                         .toList(),
                 policies.paused().stream().map(paused -> new StatusAnswer.Paused(paused.what(), paused.since()))
                         .toList());
+    }
+
+    private Stream<StatusAnswer.Warning> masterKey() {
+        if (keys.master().isStoredAsConfigured()) {
+            return Stream.empty();
+        }
+        return Stream.of(new StatusAnswer.Warning("master key", keys.master().configuredVaultKey()
+                .map(name -> "It is not wrapped by the Vault key " + name + " yet. Run")
+                .orElse("Vault wraps it, but encryption.vault.master-key is unset. Set that, or store the key as plaintext")
+                + ": spillway master-key renew", clock.instant(), 1));
     }
 
     private Stream<StatusAnswer.Warning> unconfirmed() {

@@ -3,6 +3,7 @@ package io.spillway.appliance.command;
 import java.io.PrintWriter;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -11,8 +12,10 @@ import io.spillway.admin.AdminClient;
 import io.spillway.admin.JobAnswer;
 import io.spillway.admin.JobAnswer.NodeRun;
 import io.spillway.admin.call.ClusterCalls;
+import io.spillway.appliance.text.Paragraph;
 import io.spillway.appliance.text.TextTable;
 import io.spillway.cluster.api.text.DataSize;
+import io.spillway.cluster.upkeep.EncryptionJob;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -62,7 +65,23 @@ final class JobsCommand implements Callable<Integer> {
                         run.count("waiting") + run.count("leaving"), run.count("lost") + run.count("damaged"));
             }
         }
-        return table.toString();
+        // Only the leader runs this job, so the runs of other nodes are outdated.
+        return table
+                + jobs.stream().filter(job -> job.job().equals(EncryptionJob.NAME)).flatMap(job -> job.runs().stream())
+                        .max(Comparator.comparing(NodeRun::begun)).map(JobsCommand::unencrypted).orElse("");
+    }
+
+    private static String unencrypted(NodeRun run) {
+        long versioned = run.count(EncryptionJob.VERSIONED);
+        long tiered = run.count(EncryptionJob.TIERED);
+        return (versioned == 0
+                ? ""
+                : Paragraph.of("Unencrypted versions in versioned buckets: " + versioned
+                        + ". Copy each object onto itself, then let its old versions expire."))
+                + (tiered == 0
+                        ? ""
+                        : Paragraph.of("Tiered objects without server-side encryption: " + tiered
+                                + ". The job encrypts them after a recall, which the provider may charge for."));
     }
 
     @Command(name = "pause", description = "Pauses a job on all nodes.", footer = {"%nExample:",

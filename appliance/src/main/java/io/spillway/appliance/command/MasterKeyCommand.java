@@ -29,6 +29,7 @@ final class MasterKeyCommand {
             String answered = client.json(AccessCalls.rotateMasterKey());
             MasterKeyAnswer renewed = AdminClient.read(answered, MasterKeyAnswer.class);
             answer.print(out, answered, () -> "the master key is renewed\n"
+                    + (renewed.vaultKey() == null ? "" : "The Vault key " + renewed.vaultKey() + " wraps it.\n")
                     + Paragraph.of(
                             "If you keep a copy of it, copy " + renewed.file()
                                     + " again. Backups that were made before still need the former copy; new ones have begun.")

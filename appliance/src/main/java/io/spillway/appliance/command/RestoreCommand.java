@@ -20,6 +20,7 @@ import io.spillway.appliance.command.ServeCommand.ConfigurationOptions;
 import io.spillway.appliance.command.TargetCommand.TargetOptions;
 import io.spillway.appliance.configuration.NodeConfiguration;
 import io.spillway.appliance.node.NodeRestore;
+import io.spillway.appliance.node.VaultConnection;
 import io.spillway.appliance.text.Progress;
 import io.spillway.appliance.text.TextTable;
 import io.spillway.cluster.api.name.Shell;
@@ -109,8 +110,9 @@ final class RestoreCommand implements Callable<Integer> {
             }
             long begun = System.nanoTime();
             NodeRestore.Restored restored;
-            try (Progress progress = new Progress(spec.commandLine().getErr())) {
-                restored = new NodeRestore(configuration, (bucket, of) -> progress.say(
+            try (Progress progress = new Progress(spec.commandLine().getErr());
+                    VaultConnection vault = VaultConnection.open(configuration.encryption())) {
+                restored = new NodeRestore(configuration, vault.masterKeys(), (bucket, of) -> progress.say(
                         "fetching bucket %,d of %,d".formatted(bucket, of)), Clock.systemUTC()).run(from,
                                 new NodeRestore.KeptKeys(masterKey, recovery,
                                         withoutRecoveryKey ? Missing.ACCEPTED : Missing.REFUSED,

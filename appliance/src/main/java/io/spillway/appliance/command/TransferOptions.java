@@ -99,8 +99,8 @@ final class TransferOptions {
     /** Without it the configuration decides, as for any other client of the API. */
     private Optional<MasterKey> masterKey() {
         try {
-            return Optional.of(MasterKey.load(appliance.localData().orElseThrow().resolve(NodeFolders.MASTER_KEY),
-                    /* mayCreate= */ false, new SecureRandom()));
+            return Optional.of(MasterKey.ofReaders(appliance.localData().orElseThrow().resolve(NodeFolders.MASTER_KEY),
+                    new SecureRandom()));
         } catch (IOException _) {
             return Optional.empty();
         }

@@ -128,6 +128,9 @@ final class Keys {
     static final Key<Optional<String>> VAULT_KEY = new Key<>("encryption.vault.key", SINGLE,
             ValueType.optional(ValueType.text("name", "\\w[\\w.-]*", "write the name of a transit key")), "",
             "The Vault key for SSE-S3, and for SSE-KMS without a key ID. If unset, those use the built-in key store.");
+    static final Key<Optional<String>> VAULT_MASTER_KEY = new Key<>("encryption.vault.master-key", SINGLE,
+            VAULT_KEY.type(), "",
+            "The Vault key that wraps master.key. An existing node applies a change with: spillway master-key renew.");
     static final Key<Boolean> SSE_C_OVER_HTTP = new Key<>("s3.sse-c-over-http", SINGLE, ValueType.YES_OR_NO, "no",
             "Accepts customer-provided keys (SSE-C) without TLS, for a proxy in front that terminates it.");
     static final Key<Path> IMPORT_FOLDERS = new Key<>(TransferConfiguration.IMPORT_FOLDERS, LIST, ValueType.PATH, "",
@@ -227,7 +230,8 @@ final class Keys {
 
     private static final List<Key<?>> GENERAL = List.of(DATA, VOLUMES, BUCKETS, PROFILE, SLOTS, STORAGE_POLICIES,
             DEFAULT_STORAGE_POLICY,
-            ENCRYPT_ALWAYS, ENCRYPT_EXISTING, VAULT_ADDRESS, VAULT_TOKEN_FILE, VAULT_CA, VAULT_KEY, SSE_C_OVER_HTTP,
+            ENCRYPT_ALWAYS, ENCRYPT_EXISTING, VAULT_ADDRESS, VAULT_TOKEN_FILE, VAULT_CA, VAULT_KEY, VAULT_MASTER_KEY,
+            SSE_C_OVER_HTTP,
             METACHUNK_SIZE, INLINE_MAX,
             IDLE_UPLOADS, KEPT_CHANGES, LONGEST_RETENTION, VERIFY_EVERY, ACCOUNT_BUCKETS, ACCOUNT_UPLOADS,
             ACCOUNT_OBJECTS,

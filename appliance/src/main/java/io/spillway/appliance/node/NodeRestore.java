@@ -1,6 +1,7 @@
 package io.spillway.appliance.node;
 
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -20,6 +21,7 @@ import io.spillway.appliance.configuration.Configuration;
 import io.spillway.appliance.configuration.NodeConfiguration;
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cluster.account.MasterKey;
+import io.spillway.cluster.account.MasterKeySource;
 import io.spillway.cluster.account.SealedAccessKeys;
 import io.spillway.cluster.api.account.CredentialsException;
 import io.spillway.cluster.api.format.FormatLevel;
@@ -65,12 +67,15 @@ public final class NodeRestore {
     private final Configuration configuration;
     private final Restore.Progress progress;
     private final Clock clock;
+    private final MasterKeySource masterKeys;
     private final SecureRandom random = new SecureRandom();
 
-    public NodeRestore(Configuration configuration, Restore.Progress progress, Clock clock) {
+    public NodeRestore(Configuration configuration, MasterKeySource masterKeys, Restore.Progress progress,
+            Clock clock) {
         this.progress = progress;
         this.configuration = configuration;
         this.clock = clock;
+        this.masterKeys = masterKeys;
     }
 
     /**
@@ -122,6 +127,8 @@ public final class NodeRestore {
             Secrets secrets = masterKey.isPresent()
                     ? take(masterKey.get(), data.resolve(NodeFolders.MASTER_KEY))
                     : new Secrets.Dropped();
+            // A new key may need Vault, which must fail before the target is taken over.
+            MasterKey _ = MasterKey.load(data.resolve(NodeFolders.MASTER_KEY), true, masterKeys, random);
             PlainBackups plain = kept.recoveryKey().isEmpty() || keys.isKnownToBePlain()
                     ? PlainBackups.TRUSTED
                     : kept.plain();
@@ -146,11 +153,11 @@ public final class NodeRestore {
     }
 
     /** A node without a recovery key has wrapped its keys for one that is derived from its master key. */
-    private static RecoveredKeys unlock(RestoreSource from, KeptKeys kept)
+    private RecoveredKeys unlock(RestoreSource from, KeptKeys kept)
             throws CredentialsException, TierException, StartException {
         if (kept.recoveryKey().isEmpty() && kept.masterKey().isPresent()) {
             try {
-                for (RecoveryKey derived : RecoveryKey.derivedFrom(kept.masterKey().get())) {
+                for (RecoveryKey derived : RecoveryKey.derivedFrom(kept.masterKey().get(), masterKeys)) {
                     try {
                         RecoveredKeys keys = from.unlock(Optional.of(derived), kept.missing());
                         if (keys.sufficeFor(from.target().store(), from.cluster(), kept.missing())) {
@@ -163,7 +170,8 @@ public final class NodeRestore {
             } catch (CloudException e) {
                 throw new StartException(String.valueOf(e.getMessage()), e);
             } catch (IOException e) {
-                throw new StartException("--master-key " + kept.masterKey().get() + " cannot be read: " + e, e);
+                throw new StartException("--master-key " + kept.masterKey().get() + " cannot be read: "
+                        + (e instanceof FileSystemException ? e : e.getMessage()), e);
             }
         }
         return from.unlock(kept.recoveryKey(), kept.missing());
@@ -194,7 +202,7 @@ public final class NodeRestore {
                     + " bytes, so it is no master key; name a copy of the lost node's master.key");
         }
         PrivateFile.copy(masterKey, place);
-        MasterKey master = MasterKey.load(place, false, random);
+        MasterKey master = MasterKey.load(place, false, masterKeys, random);
         return new Secrets.Kept((keys, targets) -> {
             try {
                 SealedAccessKeys.requireOpen(keys, master);
@@ -212,7 +220,8 @@ public final class NodeRestore {
             throws IOException, StartException {
         try (DirectoryEngine engine = DirectoryEngine.open(DirectorySettings.in(data.resolve(NodeFolders.DIRECTORY)),
                 clock, random)) {
-            MasterKey master = MasterKey.load(data.resolve(NodeFolders.MASTER_KEY), !engine.holdsSecrets(), random);
+            MasterKey master = MasterKey.load(data.resolve(NodeFolders.MASTER_KEY), !engine.holdsSecrets(), masterKeys,
+                    random);
             TargetRecords records = SealedTargets.open(engine, engine::targets, master);
             String name = from.target().name();
             records.put(from.record(report.owner(), records.find(name).map(TargetRecord::settings)

@@ -7,7 +7,7 @@ import java.util.OptionalLong;
 import io.spillway.transfer.job.JobStore.Seal;
 
 /**
- * The evidence that a request comes from a local command line. It is sealed with the master key, which only the appliance's user and
+ * The evidence that a request comes from a local command line. It is sealed with the content of master.key, which only the appliance's user and
  * root can read, so its holder gains no access through the appliance. Every node has that key, so the leader can verify it.
  */
 public final class FolderGrant {

@@ -1,7 +1,10 @@
 package io.spillway.appliance.transfer;
 
+import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -12,6 +15,7 @@ import java.util.Set;
 import java.util.TreeMap;
 
 import io.micronaut.serde.annotation.Serdeable;
+import io.spillway.cluster.account.MasterKey;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
@@ -23,7 +27,6 @@ import io.spillway.transfer.TransferException.Refused;
 import io.spillway.transfer.TransferRequest;
 import io.spillway.transfer.TransferRequest.Option;
 import io.spillway.transfer.TransferRequest.Route;
-import io.spillway.transfer.job.JobStore.Seal;
 import io.spillway.transfer.job.TransferJob;
 import io.spillway.transfer.job.TransferJobs;
 import io.spillway.transfer.job.Transfers;
@@ -42,7 +45,7 @@ public final class TransferRequests {
     private final TransferJobs jobs;
     private final Transfers transfers;
     private final DirectoryEngine directory;
-    private final Seal seal;
+    private final Path masterKey;
 
     /**
      * An import from {@code source}, an absolute folder or {@code s3://BUCKET[/PREFIX]}, into {@code bucket} under {@code prefix}.
@@ -69,11 +72,11 @@ public final class TransferRequests {
             @Nullable Boolean checksum,
             @Nullable String grant) {}
 
-    public TransferRequests(TransferJobs jobs, Transfers transfers, DirectoryEngine directory, Seal seal) {
+    public TransferRequests(TransferJobs jobs, Transfers transfers, DirectoryEngine directory, Path masterKey) {
         this.jobs = jobs;
         this.transfers = transfers;
         this.directory = directory;
-        this.seal = seal;
+        this.masterKey = masterKey;
     }
 
     public TransferJobs jobs() {
@@ -134,9 +137,15 @@ public final class TransferRequests {
     }
 
     private OptionalLong granted(@Nullable String grant, String folder) {
-        return grant == null
-                ? OptionalLong.empty()
-                : FolderGrant.verify(seal, grant, folder, transfers.clock().instant());
+        try {
+            return grant == null
+                    ? OptionalLong.empty()
+                    : FolderGrant.verify(new MasterSeal(MasterKey.ofReaders(masterKey, new SecureRandom())), grant,
+                            folder, transfers.clock().instant());
+        } catch (IOException _) {
+            // The configured folders decide, as for a caller without a grant.
+            return OptionalLong.empty();
+        }
     }
 
     private static Route s3(String path, WantedImport wanted) throws Refused {

@@ -3,13 +3,11 @@ package io.spillway.appliance.wiring;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import javax.net.ssl.SSLContext;
 
 import io.micronaut.context.annotation.Factory;
 import io.spillway.appliance.configuration.Configuration;
@@ -19,11 +17,12 @@ import io.spillway.appliance.node.AdoptedVolumes;
 import io.spillway.appliance.node.Bootstrap;
 import io.spillway.appliance.node.NodeFolders;
 import io.spillway.appliance.node.StartException;
-import io.spillway.cloud.api.network.Network;
-import io.spillway.cloud.api.network.Route;
+import io.spillway.appliance.node.VaultConnection;
 import io.spillway.cluster.ClusterConfiguration;
 import io.spillway.cluster.ClusterConfiguration.Storage;
 import io.spillway.cluster.ClusterNode;
+import io.spillway.cluster.account.MasterKey;
+import io.spillway.cluster.account.MasterKeySource;
 import io.spillway.cluster.account.UsageCounter;
 import io.spillway.cluster.api.encryption.KeyService;
 import io.spillway.cluster.api.name.Shell;
@@ -40,7 +39,6 @@ import io.spillway.cluster.view.NodeView;
 import io.spillway.membership.ClusterMembership;
 import io.spillway.replication.failover.SiteAuthoriser;
 import io.spillway.tiering.keys.BuiltInKeyService;
-import io.spillway.tiering.keys.VaultKeyService;
 import jakarta.inject.Singleton;
 
 /** Assembles the object store and its cluster membership. */
@@ -66,20 +64,41 @@ final class ClusterFactory {
     }
 
     @Singleton
-    ClusterMembership membership(Bootstrap bootstrap) throws IOException {
-        return shutdown.add("cluster port",
-                new ClusterMembership(configuration.node().data(), identity, bootstrap.address(), random, clock));
+    VaultConnection vault() throws StartException {
+        return shutdown.add("Vault client", VaultConnection.open(configuration.encryption()));
+    }
+
+    /** Unwraps the master key early: a node that cannot start must not become a member that writes wait for. */
+    @Singleton
+    MasterKeySource masterKeySource(VaultConnection vault) throws StartException {
+        Path file = configuration.node().data().resolve(NodeFolders.MASTER_KEY);
+        try {
+            if (Files.isReadable(file) && MasterKey.mayBe(file)) {
+                vault.masterKeys().requireUsable(Files.readAllBytes(file));
+            }
+            return vault.masterKeys();
+        } catch (IOException e) {
+            throw new StartException(String.valueOf(e.getMessage()), e);
+        }
     }
 
     @Singleton
-    ClusterNode cluster(ClusterMembership membership, BackReferences above) throws StartException, IOException {
+    ClusterMembership membership(Bootstrap bootstrap, MasterKeySource masterKeys) throws IOException {
+        return shutdown.add("cluster port",
+                new ClusterMembership(configuration.node().data(), identity, bootstrap.address(), masterKeys, random,
+                        clock));
+    }
+
+    @Singleton
+    ClusterNode cluster(ClusterMembership membership, BackReferences above, VaultConnection vault)
+            throws StartException, IOException {
 
         Authoriser authoriser = new SiteAuthoriser(AUTHORISER, () -> above.sitePair().siteForWrite());
         try {
             membership.prepare(configuration.node().data().resolve(NodeFolders.DIRECTORY));
             ClusterNode cluster = shutdown.add("object store", ClusterNode.open(settings(membership.member()),
                     new ClusterNode.Surroundings(authoriser, above.clientReads(), clock, System::nanoTime, random,
-                            encryption(above))));
+                            encryption(above, vault))));
             membership.enter(cluster);
             return cluster;
         } catch (ChunkException.VolumeRefused | IOException | DamagedFileException e) {
@@ -88,27 +107,12 @@ final class ClusterFactory {
         }
     }
 
-    private EncryptionSettings encryption(BackReferences above) throws StartException {
+    private EncryptionSettings encryption(BackReferences above, VaultConnection vault) {
         EncryptionConfiguration encryption = configuration.encryption();
-        Optional<EncryptionConfiguration.Vault> vault = encryption.vault();
         return new EncryptionSettings(Optional.of(new BuiltInKeyService(above::accountKeys)),
-                vault.isPresent() ? Optional.of(vault(vault.get())) : Optional.empty(),
-                vault.flatMap(EncryptionConfiguration.Vault::key), encryption.always(), encryption.existing());
-    }
-
-    private KeyService vault(EncryptionConfiguration.Vault vault) throws StartException {
-        try {
-            SSLContext tls = SSLContext.getInstance("TLS");
-            tls.init(null,
-                    vault.authorities().isEmpty()
-                            ? null
-                            : new Network(Route.SDK_DEFAULT,
-                                    Network.certificates(Files.readString(vault.authorities().get()))).trustManagers(),
-                    null);
-            return shutdown.add("Vault client", new VaultKeyService(vault.address(), vault.tokenFile(), tls));
-        } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
-            throw new StartException("encryption.vault.ca must name a PEM file with certificates: " + e, e);
-        }
+                vault.client().map(KeyService.class::cast),
+                encryption.vault().flatMap(EncryptionConfiguration.Vault::key), encryption.always(),
+                encryption.existing());
     }
 
     private String remedy(ClusterMembership membership) {

@@ -12,6 +12,7 @@ import io.spillway.appliance.node.StartException;
 import io.spillway.appliance.transfer.MasterSeal;
 import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.account.MasterKey;
+import io.spillway.cluster.account.MasterKeySource;
 import io.spillway.cluster.account.SealedAccessKeys;
 import io.spillway.cluster.account.SealedIdentities;
 import io.spillway.cluster.api.object.ObjectStoreException;
@@ -45,10 +46,10 @@ final class KeyFactory {
     }
 
     @Singleton
-    MasterKey masterKey(ClusterMembership nodes) throws StartException {
+    MasterKey masterKey(ClusterMembership nodes, MasterKeySource source) throws StartException {
         try {
             MasterKey master = MasterKey.load(configuration.node().data().resolve(NodeFolders.MASTER_KEY),
-                    !directory.holdsSecrets(), random);
+                    !directory.holdsSecrets(), source, random);
             if (!opens(master, directory)) {
                 nodes.takeMasterKey();
                 master.readAgain();
@@ -105,7 +106,8 @@ final class KeyFactory {
 
     @Singleton
     KeyRotation keyRotation(AccountKeys keys, OpenTargets targets, TargetRecords records, MasterKeyRotation master) {
-        return new KeyRotation(keys, targets, records, master, directory::lockedObject);
+        return new KeyRotation(keys, targets, records, master, directory::lockedObject,
+                () -> directory.levels().current());
     }
 
     private static boolean opens(MasterKey master, DirectoryEngine directory) {

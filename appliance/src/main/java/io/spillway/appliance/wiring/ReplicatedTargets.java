@@ -45,6 +45,11 @@ public record ReplicatedTargets(TargetRecords records, AccountKeys accountKeys, 
     }
 
     @Override
+    public boolean lacksKey(String id) {
+        return accountKeys.lacks(id);
+    }
+
+    @Override
     public void takeKeys(String keys, Set<AccountName> shared) throws IOException {
         accountKeys.takeOver(keys, shared);
     }

@@ -9,6 +9,7 @@ import java.util.function.Supplier;
 import io.micronaut.context.annotation.Factory;
 import io.spillway.appliance.configuration.Configuration;
 import io.spillway.appliance.configuration.TransferConfiguration;
+import io.spillway.appliance.node.NodeFolders;
 import io.spillway.appliance.transfer.EngineTiering;
 import io.spillway.appliance.transfer.TransferRequests;
 import io.spillway.cluster.ClusterNode;
@@ -72,6 +73,7 @@ final class TransferFactory {
                 (subject, message) -> message.ifPresentOrElse(text -> alarms.raise(subject, text),
                         () -> alarms.clear(subject)),
                 random));
-        return new TransferRequests(jobs, transfers, cluster.directory(), store.seal());
+        return new TransferRequests(jobs, transfers, cluster.directory(),
+                configuration.node().data().resolve(NodeFolders.MASTER_KEY));
     }
 }

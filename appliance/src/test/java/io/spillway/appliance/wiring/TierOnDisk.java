@@ -25,6 +25,7 @@ import io.spillway.cluster.ClusterConfiguration;
 import io.spillway.cluster.ClusterConfiguration.Storage;
 import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.account.MasterKey;
+import io.spillway.cluster.account.MasterKeySource;
 import io.spillway.cluster.account.Quotas;
 import io.spillway.cluster.account.SealedAccessKeys;
 import io.spillway.cluster.account.SealedIdentities;
@@ -155,8 +156,9 @@ public final class TierOnDisk implements AutoCloseable {
                                 TieringFactory.class,
                                 PolicyFactory.class, NotificationFactory.class, TransferFactory.class)));
         var membership = parts.add("membership",
-                new ClusterMembership(folder.resolve("data"), identity, Optional.empty(), random, clock));
-        List.of(configuration, identity, clock, random, parts, membership, SiteCopies.NONE)
+                new ClusterMembership(folder.resolve("data"), identity, Optional.empty(), MasterKeySource.LOCAL, random,
+                        clock));
+        List.of(configuration, identity, clock, random, parts, membership, SiteCopies.NONE, MasterKeySource.LOCAL)
                 .forEach(beans::registerSingleton);
         beans.start();
         ClusterNode cluster = parts.add("cluster", ClusterNode.open(

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 
+import io.spillway.cluster.account.MasterKeySource;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.name.NodeId;
@@ -97,7 +98,7 @@ public final class ClusterJoin {
                 granted.readUTF());
         NodeCertificates _ = NodeCertificates.accept(MemberFile.certificates(data),
                 granted.readNBytes(granted.readInt()));
-        boolean _ = new SecretReplication(data).merge(granted.readNBytes(granted.readInt()));
+        boolean _ = new SecretReplication(data, MasterKeySource.LOCAL).merge(granted.readNBytes(granted.readInt()));
         membership.write(data);
     }
 }

@@ -20,6 +20,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 
 import io.spillway.cluster.ClusterNode;
+import io.spillway.cluster.account.MasterKeySource;
 import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.schedule.PeriodicTask;
@@ -93,14 +94,15 @@ public final class ClusterMembership implements AutoCloseable {
     private long round;
 
     /** @param configured where others reach this node, if the configuration says so */
-    public ClusterMembership(Path data, NodeIdentity identity, Optional<NodeAddress> configured, SecureRandom random,
+    public ClusterMembership(Path data, NodeIdentity identity, Optional<NodeAddress> configured,
+            MasterKeySource masterKeys, SecureRandom random,
             Clock clock) throws IOException {
         this.data = data;
         this.identity = identity;
         this.configured = configured;
         this.random = random;
         this.clock = clock;
-        this.files = new SecretReplication(data);
+        this.files = new SecretReplication(data, masterKeys);
         this.upgrade = new Upgrade(this, data, identity);
         this.invitations = new Invitations(clock);
         this.membership = MemberFile.read(data);
@@ -480,7 +482,8 @@ public final class ClusterMembership implements AutoCloseable {
             with(other, () -> {
                 byte[] _ = other.call("POST", CHANGED, all, TIMEOUT);
                 if (!files.isSame(other.call("GET", FILES, new byte[0], TIMEOUT))) {
-                    throw new IOException("its key files change just now");
+                    throw new IOException(
+                            "its key files are changing, or it cannot unwrap the master key with Vault (see its log)");
                 }
             });
         }

@@ -17,18 +17,24 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 import io.spillway.cluster.account.MasterKey;
+import io.spillway.cluster.account.MasterKeySource;
 import io.spillway.cluster.datadirectory.PrivateFile;
 import io.spillway.cluster.datadirectory.SecretFiles;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Replicates key and token files between nodes. They stay out of the directory, because that is backed up. */
 final class SecretReplication {
+    private static final Logger LOG = LoggerFactory.getLogger(SecretReplication.class);
     private static final String MASTER_KEY = "master.key";
     private static final List<String> NAMES = List.of(MASTER_KEY, "credentials", "admin-token", SecretFiles.ADMIN_KEYS);
     private static final int LARGEST = 1 << 20;
 
     private final Path data;
+    private final MasterKeySource source;
 
-    SecretReplication(Path data) {
+    SecretReplication(Path data, MasterKeySource source) {
+        this.source = source;
         this.data = data;
     }
 
@@ -91,6 +97,9 @@ final class SecretReplication {
             if (!Files.exists(path) && !isDestroyed(file.getKey(), files)
                     || Files.exists(path) && time(path) < sent.time
                             && !Arrays.equals(Files.readAllBytes(path), sent.bytes)) {
+                if (file.getKey().equals(MASTER_KEY) && Files.exists(path) && !isUsable(sent)) {
+                    continue;
+                }
                 Files.createDirectories(path.getParent());
                 PrivateFile.write(path, sent.bytes);
                 Files.setLastModifiedTime(path, FileTime.fromMillis(sent.time));
@@ -105,6 +114,17 @@ final class SecretReplication {
             }
         }
         return changed;
+    }
+
+    /** Keeping the old file makes the rotation fail before the new key seals anything. */
+    private boolean isUsable(Sent masterKey) {
+        try {
+            source.requireUsable(masterKey.bytes);
+            return true;
+        } catch (IOException e) {
+            LOG.warn("this node rejects the new master key of another node: {}", e.getMessage());
+            return false;
+        }
     }
 
     private static Map<String, Sent> sent(byte[] all) throws IOException {

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 
+import io.spillway.cluster.account.MasterKeySource;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,8 +26,8 @@ class SecretReplicationTest {
 
     @BeforeEach
     void makeFolders() throws IOException {
-        own = new SecretReplication(here);
-        others = new SecretReplication(there);
+        own = new SecretReplication(here, MasterKeySource.LOCAL);
+        others = new SecretReplication(there, MasterKeySource.LOCAL);
         for (Path data : new Path[]{here, there}) {
             Files.createDirectories(data.resolve("encryption"));
             write(data, "credentials", "first", 1);

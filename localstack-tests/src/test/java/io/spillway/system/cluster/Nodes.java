@@ -38,7 +38,7 @@ import software.amazon.awssdk.services.s3.S3Client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Some nodes of one cluster, each a process with a data directory of its own. */
-final class Nodes implements AutoCloseable {
+public final class Nodes implements AutoCloseable {
     private static final Pattern TOKEN = Pattern.compile("--join (\\S+)");
     private static final Pattern LEADER = Pattern.compile("127\\.0\\.0\\.1:(\\d+) +leader");
 
@@ -106,7 +106,7 @@ final class Nodes implements AutoCloseable {
         return token.group(1);
     }
 
-    private static int freePorts() throws IOException {
+    public static int freePorts() throws IOException {
         while (true) {
             try (ServerSocket one = new ServerSocket(0); ServerSocket _ = new ServerSocket(one.getLocalPort() + 1)) {
                 return one.getLocalPort();

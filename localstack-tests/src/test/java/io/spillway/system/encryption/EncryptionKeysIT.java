@@ -2,8 +2,6 @@ package io.spillway.system.encryption;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
+import software.amazon.awssdk.services.s3.model.S3Object;
 
 import static io.spillway.system.encryption.Site.BUCKET;
 import static io.spillway.system.encryption.Site.CUSTOMER;
@@ -46,13 +45,7 @@ class EncryptionKeysIT {
             recoveryKey = site.ask("target", "add", "cold", "--type", "directory", "--path", target, "--encryption",
                     targetEncryption).findPath("recoveryKey");
             assertThat(site.run("status").out()).contains("spillway recovery renew");
-            site.ask("policy", "apply", Files.writeString(folder.resolve("policy.yaml"), """
-                    apiVersion: spillway/v1
-                    policy: all
-                    applies: { containers: [secrets] }
-                    rules: [{ name: cold, when: object.age > days(1), then: { tier: cold } }]
-                    """), "--yes");
-            site.ask("policy", "run", "all", "--at", Instant.now().plus(Duration.ofDays(2)), "--wait");
+            site.tierAll(folder);
             assertThat(site.head("customer", CUSTOMER).storageClassAsString()).isNotNull();
             site.ask("master-key", "renew");
             Poll.awaitThat("a backup", Site.SOON, () -> site.run("backup", "--to", "cold").code() == 0);
@@ -113,6 +106,40 @@ class EncryptionKeysIT {
     }
 
     @Test
+    @Tag("faults")
+    void anObjectIsLateWithoutItsKeyAndBringsItAlongAfterAFailover() throws Exception {
+        Launch first = Site.on(folder.resolve("a"));
+        try (Site a = new Site(first).withBucket()) {
+            a.put("shredded", 100, S3);
+            a.ask("account", "shred", "default", "--yes");
+            a.put("keyless", 100_000, S3);
+            a.put("plain", 100, PLAIN);
+        }
+        Path key;
+        try (var keys = Files.newDirectoryStream(first.data().resolve("encryption"), "*.key")) {
+            key = keys.iterator().next();
+        }
+        Path aside = Files.move(key, folder.resolve("aside"));
+        try (Site b = new Site(Site.on(folder.resolve("b"))).withKeyOf(first)) {
+            try (Site a = new Site(first)) {
+                a.replicateTo(b);
+                Poll.awaitThat("the remedy", Site.SOON,
+                        () -> a.run("site", "status").out().contains("encryption/" + key.getFileName()));
+                assertThat(b.s3.listObjectsV2(list -> list.bucket(BUCKET)).contents()).extracting(S3Object::key)
+                        .containsExactly("plain", "shredded");
+            }
+            Poll.awaitThat("the failover", Site.SOON,
+                    () -> b.run("site", "promote", "--lost", "--yes").err().isEmpty());
+            Files.move(aside, key);
+            try (Site _ = new Site(first)) {
+                Poll.awaitThat("the late object", Site.SOON,
+                        () -> b.s3.listObjectsV2(list -> list.bucket(BUCKET)).keyCount() == 3);
+                b.assertText("keyless", 100_000, S3);
+            }
+        }
+    }
+
+    @Test
     @Tag("releases")
     void aSecondaryOfFormat23NeverReceivesCiphertext() throws Exception {
         try (Site a = new Site(Site.on(folder.resolve("a"))).withBucket();
@@ -130,10 +157,13 @@ class EncryptionKeysIT {
     @Test
     @Tag("faults")
     void settingsEncryptNewAndExistingObjects() throws Exception {
-        Launch launch = Launch.on(folder.resolve("data"));
+        Launch launch = Launch.on(folder.resolve("data")).with("tier.release-grace=0s");
         HeadObjectResponse before;
         try (Site site = new Site(launch).withBucket()) {
             refused(400, "InvalidArgument", () -> site.put("without-tls", 1, CUSTOMER));
+            site.put("tiered", 300_000, PLAIN);
+            site.ask("target", "add", "cold", "--type", "directory", "--path", folder.resolve("cold"));
+            site.tierAll(folder);
             site.put("inline", 100, PLAIN);
             String upload = site.begin("parts", Map.of("x-amz-meta-colour", "red", "x-amz-tagging", "a=b"));
             site.complete("parts", upload, site.part("parts", upload, 1, Site.text(100_000), PLAIN));
@@ -144,11 +174,24 @@ class EncryptionKeysIT {
         try (Site site = new Site(launch.with("encryption.always=yes", "encryption.existing=yes"))) {
             assertThat(site.put("new", 1, PLAIN).serverSideEncryptionAsString()).isEqualTo("AES256");
             Poll.awaitThat("the job", Site.SOON,
-                    () -> Stream.of("\"replaced\":2", "\"waiting\":1").allMatch(site.run("jobs").out()::contains));
+                    () -> Stream.of("\"replaced\":2", "\"versioned\":1", "\"tiered\":1")
+                            .allMatch(site.run("jobs").out()::contains));
             assertThat(site.head("parts", PLAIN))
                     .hasToString(before.toBuilder().serverSideEncryption("AES256").build().toString());
             site.assertText("inline", 100, PLAIN);
             site.assertText("parts", 100_000, PLAIN);
+            assertThat(CommandProcess.within("jobs", "--data", launch.data()).out()).contains("versioned buckets: 1.",
+                    "server-side encryption: 1.");
+            assertThat(site.s3
+                    .copyObject(copy -> copy.sourceBucket("versioned").sourceKey("stays").destinationBucket("versioned")
+                            .destinationKey("stays").serverSideEncryption("AES256"))
+                    .serverSideEncryptionAsString()).isEqualTo("AES256");
+            site.ask("recall", BUCKET + "/tiered", "--wait");
+        }
+        try (Site site = new Site(launch.with("encryption.always=yes", "encryption.existing=yes"))) {
+            Poll.awaitThat("the recalled object", Site.SOON,
+                    () -> site.head("tiered", PLAIN).serverSideEncryption() != null);
+            site.assertText("tiered", 300_000, PLAIN);
         }
     }
 

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
@@ -25,6 +26,7 @@ import software.amazon.awssdk.awscore.AwsRequestOverrideConfiguration;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.S3ClientBuilder;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
 import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
 import software.amazon.awssdk.services.s3.model.PutObjectResponse;
@@ -52,7 +54,7 @@ final class Site implements AutoCloseable {
     Site(Launch launch) throws IOException, InterruptedException {
         this.launch = launch;
         process = ApplianceProcess.start(launch);
-        s3 = client(launch);
+        s3 = client(launch).build();
     }
 
     static Launch on(Path data) {
@@ -60,16 +62,16 @@ final class Site implements AutoCloseable {
                 "tier.interval=200ms");
     }
 
-    private S3Client client(Launch credentials) throws IOException {
+    S3ClientBuilder client(Launch credentials) throws IOException {
         return S3Client.builder().endpointOverride(process.s3())
                 .credentialsProvider(ApplianceCredentials.of(credentials.data()))
                 .region(Region.US_EAST_1).forcePathStyle(true)
-                .overrideConfiguration(override -> override.retryStrategy(retries -> retries.maxAttempts(1))).build();
+                .overrideConfiguration(override -> override.retryStrategy(retries -> retries.maxAttempts(1)));
     }
 
     Site withKeyOf(Launch other) throws IOException {
         s3.close();
-        s3 = client(other);
+        s3 = client(other).build();
         return this;
     }
 
@@ -198,6 +200,17 @@ final class Site implements AutoCloseable {
         CommandProcess answer = run(words);
         assertThat(answer.code()).as(answer.err() + answer.out()).isZero();
         return new ObjectMapper().readTree(answer.out());
+    }
+
+    /** Moves the bucket's objects to the target "cold". */
+    void tierAll(Path scratch) throws IOException {
+        ask("policy", "apply", Files.writeString(scratch.resolve("policy.yaml"), """
+                apiVersion: spillway/v1
+                policy: all
+                applies: { containers: [secrets] }
+                rules: [{ name: cold, when: object.age > days(1), then: { tier: cold } }]
+                """), "--yes");
+        ask("policy", "run", "all", "--at", Instant.now().plus(Duration.ofDays(2)), "--wait");
     }
 
     void replicateTo(Site other) throws IOException {

@@ -213,10 +213,18 @@ public sealed interface Message {
     record Offer(long epoch) implements Said {}
 
     /** Asks for what a slot holds, which never came to the site that was chosen. */
-    record Lend(ContainerRef container, ObjectKey key, VersionId slot) implements Said {}
+    record Lend(ContainerRef container, ObjectKey key, VersionId slot, Optional<Integer> level) implements Said {}
 
-    /** @param version empty if the other site lacks it too */
-    record Lent(Optional<Item.Version> version) implements Answered {}
+    /**
+     * @param version empty if the other site lacks it too
+     * @param keys the account's keys, if the version is encrypted
+     */
+    record Lent(Optional<Item.Version> version, Optional<String> keys) implements Answered {
+        @Override
+        public String toString() {
+            return "lent " + version;
+        }
+    }
 
     /**
      * Asks for a piece of its bytes. The answer is {@link Bytes}.

@@ -43,6 +43,11 @@ public interface LocalTargets {
         }
 
         @Override
+        public boolean lacksKey(String id) {
+            return true;
+        }
+
+        @Override
         public void takeKeys(String keys, Set<AccountName> shared) {
             // Nothing is encrypted with them here.
         }
@@ -68,6 +73,9 @@ public interface LocalTargets {
 
     /** The accounts' keys for server-side encryption, in the form of {@link #keys}. The other site needs them even without a target. */
     String sseKeys(Set<AccountName> accounts);
+
+    /** Whether an account key is missing here, although it was not shredded. */
+    boolean lacksKey(String id);
 
     /**
      * Has the other site's {@link #keys} besides its own.

@@ -6,6 +6,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 import io.spillway.cluster.api.change.ContainerRef;
@@ -15,6 +16,7 @@ import io.spillway.cluster.directory.Section.LateSlot;
 import io.spillway.cluster.directory.engine.DirectoryStream;
 import io.spillway.replication.protocol.Link;
 import io.spillway.replication.protocol.Message;
+import io.spillway.replication.site.SiteContext;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,6 +28,7 @@ final class Backfill {
     private static final Logger LOG = LoggerFactory.getLogger(Backfill.class);
     private static final int PAGE = 100;
 
+    private final SiteContext site;
     private final DirectoryStream stream;
     private final ChangeReceiver receiver;
     private final Link link;
@@ -34,8 +37,9 @@ final class Backfill {
     private final Map<ContainerRef, Instant> lacking = new ConcurrentHashMap<>();
 
     /** @param pause between two tries: what the other site cannot read now, it may read later */
-    Backfill(DirectoryStream stream, ChangeReceiver receiver, Link link, Duration pause) {
-        this.stream = stream;
+    Backfill(SiteContext site, ChangeReceiver receiver, Link link, Duration pause) {
+        this.site = site;
+        this.stream = site.node().directory().stream();
         this.receiver = receiver;
         this.link = link;
         this.pause = pause;
@@ -68,16 +72,23 @@ final class Backfill {
             List<LateSlot> page = stream.late(container, after, PAGE);
             while (!page.isEmpty()) {
                 for (LateSlot slot : page) {
-                    if (ask(new Message.Lend(container, slot.key(),
-                            slot.slot())) instanceof Message.Lent(Optional<Item.Version> lent)
-                            && lent.isPresent()) {
-                        receiver.take(container, lent.get(), this::bytes);
-                    }
+                    fetch(container, slot);
                 }
                 after = Optional.of(page.getLast());
                 page = stream.late(container, after, PAGE);
             }
             look(container);
+        }
+    }
+
+    private void fetch(ContainerRef container, LateSlot slot) throws IOException, ObjectStoreException {
+        int level = site.node().directory().levels().current().number();
+        Message.Answered answer = ask(new Message.Lend(container, slot.key(), slot.slot(), Optional.of(level)));
+        if (answer instanceof Message.Lent(Optional<Item.Version> lent, Optional<String> keys) && lent.isPresent()) {
+            if (keys.isPresent()) {
+                site.targets().takeKeys(keys.get(), Set.of());
+            }
+            receiver.take(container, lent.get(), this::bytes);
         }
     }
 

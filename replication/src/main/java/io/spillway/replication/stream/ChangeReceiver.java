@@ -17,11 +17,11 @@ import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.account.SealedAccessKeys;
 import io.spillway.cluster.api.account.Limit;
 import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.encryption.Envelope;
+import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.location.Location;
 import io.spillway.cluster.api.location.Location.RemoteCopy;
 import io.spillway.cluster.api.name.AccountName;
-import io.spillway.cluster.api.name.ObjectKey;
-import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 import io.spillway.cluster.directory.ContainerCommand.Arrived;
@@ -42,6 +42,7 @@ import io.spillway.cluster.directory.engine.DirectoryStream;
 import io.spillway.cluster.directory.engine.DirectoryStream.Arrival;
 import io.spillway.cluster.store.ArrivingChunks;
 import io.spillway.replication.protocol.Message;
+import io.spillway.replication.site.LocalTargets;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -58,13 +59,15 @@ public final class ChangeReceiver {
     /** Whether the other site sends a container, as far as its file knows it too: it is not read each time. */
     private final Map<ContainerRef, Boolean> sent = new ConcurrentHashMap<>();
     private final PointerVerifier proofs;
+    private final LocalTargets local;
 
-    public ChangeReceiver(ClusterNode node, SealedAccessKeys keys, PointerVerifier proofs) {
+    public ChangeReceiver(ClusterNode node, SealedAccessKeys keys, PointerVerifier proofs, LocalTargets local) {
         this.directory = node.directory();
         this.stream = directory.stream();
         this.chunks = node.arriving();
         this.keys = keys;
         this.proofs = proofs;
+        this.local = local;
     }
 
     private interface Work {
@@ -124,6 +127,10 @@ public final class ChangeReceiver {
     /** @param targets fingerprints of those in which the other site may remove something */
     public Message.Answered take(ContainerRef container, Section section, Set<String> targets) {
         return in(container, () -> {
+            List<Message.Reason> keyless = section.items().stream().flatMap(item -> missingKey(item).stream()).toList();
+            if (!keyless.isEmpty()) {
+                return new Message.Unreadable(keyless);
+            }
             List<Arrived> arrived = new ArrayList<>();
             List<Message.Lacking> lacking = new ArrayList<>();
             List<Item.Version> pointed = new ArrayList<>();
@@ -156,6 +163,17 @@ public final class ChangeReceiver {
             arrived.forEach(each -> chunks.taken(container, each.write()));
             return stands(container, there);
         });
+    }
+
+    /** A version must not count as replicated while this site cannot decrypt it. */
+    private Optional<Message.Reason> missingKey(Item item) {
+        if (!(item instanceof Item.Version version)) {
+            return Optional.empty();
+        }
+        return Envelope.of(version.head().attributes()).flatMap(Envelope::builtInKeyId).filter(local::lacksKey)
+                .map(id -> new Message.Reason(version.version(),
+                        "its encryption key has not arrived; if that lasts, put back encryption/"
+                                + id + ".key in the primary's data directory and restart it"));
     }
 
     /** The first metachunk of a version, if that is here. */
@@ -212,8 +230,18 @@ public final class ChangeReceiver {
         }
     }
 
-    public Message.Answered lend(ContainerRef container, ObjectKey key, VersionId slot) {
-        return in(container, () -> new Message.Lent(stream.lend(container, key, slot)));
+    public Message.Answered lend(Message.Lend wanted) {
+        return in(wanted.container(), () -> {
+            Optional<Item.Version> version = stream.lend(wanted.container(), wanted.key(), wanted.slot());
+            if (version.filter(found -> Envelope.isIn(found.head().attributes())).isEmpty()) {
+                return new Message.Lent(version, Optional.empty());
+            }
+            // An older site would serve the ciphertext, so the object stays late until its upgrade.
+            return wanted.level().orElse(0) < FormatLevel.V24.number()
+                    ? new Message.Lent(Optional.empty(), Optional.empty())
+                    : new Message.Lent(version, directory.findContainer(wanted.container())
+                            .map(entry -> local.sseKeys(Set.of(entry.account()))));
+        });
     }
 
     /** Whoever has the bytes of a version that this site lacks. */

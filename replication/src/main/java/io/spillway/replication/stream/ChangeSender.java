@@ -93,11 +93,8 @@ public final class ChangeSender {
         /** The same of those that both read, by name; empty as long as the other site has not said. */
         Optional<Map<String, String>> both();
 
-        /** Tells the other site what bytes in targets are encrypted with. */
+        /** Sends the account keys for shared targets and for server-side encryption. */
         void tellKeys() throws IOException;
-
-        /** Returns when the other site has stored the keys for server-side encryption. */
-        void sendSseKeys() throws IOException;
     }
 
     /** The format level of the other site, as it said last. */
@@ -162,9 +159,6 @@ public final class ChangeSender {
         while (next.isPresent()) {
             Section section = next.get();
             requireLevel(section);
-            if (section.encrypted().findAny().isPresent()) {
-                shared.sendSseKeys();
-            }
             boolean inOrder = strict.test(container);
             boolean mayLackKeys = !toldKeys;
             // Whether the next turn can go on from here. It does not know what could not be sent in this one.
@@ -312,6 +306,8 @@ public final class ChangeSender {
 
     /** Compares a container with the other site's, and lists there again what differs. Nobody else sends it meanwhile. */
     OfBucket compare(ContainerRef container, String name) throws IOException, ObjectStoreException {
+        // Equal ciphertext is useless to a secondary that has lost a key file.
+        shared.tellKeys();
         Optional<Mark> after = Optional.empty();
         long slots = 0;
         long bytes = 0;

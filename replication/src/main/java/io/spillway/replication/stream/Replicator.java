@@ -101,7 +101,7 @@ public final class Replicator implements AutoCloseable {
         this.targets = new SharedTargetSync(members.targets(), link);
         this.transfers = new ObjectUploader(directory, members.reader(), link, timeouts.large());
         this.sender = new ChangeSender(directory, transfers, link, timeouts, members.clock(), this::isStrict, targets);
-        this.retrieval = new Backfill(stream, receiver, link, timeouts.late());
+        this.retrieval = new Backfill(members, receiver, link, timeouts.late());
         this.silence = timeouts.silence();
     }
 

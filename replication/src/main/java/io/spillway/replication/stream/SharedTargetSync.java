@@ -25,7 +25,6 @@ final class SharedTargetSync implements ChangeSender.SharedTargets {
     private volatile Set<AccountName> accounts = Set.of();
     private volatile Optional<String> keys = Optional.empty();
     private volatile boolean takesSseKeys;
-    private volatile String sentSseKeys = "";
 
     SharedTargetSync(LocalTargets own, Link link) {
         this.own = own;
@@ -41,7 +40,6 @@ final class SharedTargetSync implements ChangeSender.SharedTargets {
     /** The keys that the other site needs when it has buckets of these accounts. */
     Optional<String> keysOf(Set<AccountName> owners) throws IOException {
         accounts = Set.copyOf(owners);
-        sentSseKeys = "";
         keys = currentKeys();
         return keys;
     }
@@ -56,15 +54,6 @@ final class SharedTargetSync implements ChangeSender.SharedTargets {
         takesSseKeys = level >= FormatLevel.V24.number();
     }
 
-    @Override
-    public void sendSseKeys() throws IOException {
-        String current = own.sseKeys(accounts);
-        if (!current.equals(sentSseKeys)) {
-            send(current);
-            sentSseKeys = current;
-        }
-    }
-
     /** Tells the keys of now from others, without a call. */
     int mark() {
         return keys.map(String::hashCode).orElse(0);
@@ -72,11 +61,9 @@ final class SharedTargetSync implements ChangeSender.SharedTargets {
 
     @Override
     public void tellKeys() throws IOException {
-        send(own.keys(accounts));
-    }
-
-    private void send(String shared) throws IOException {
-        if (link.say(new Message.TargetKeys(shared)) instanceof Message.Failed(String reason)) {
+        Optional<String> current = currentKeys();
+        if (current.isPresent()
+                && link.say(new Message.TargetKeys(current.get())) instanceof Message.Failed(String reason)) {
             throw new IOException(reason);
         }
     }

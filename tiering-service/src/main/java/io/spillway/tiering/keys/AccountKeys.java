@@ -56,6 +56,8 @@ public final class AccountKeys {
     private final Map<String, Kept> keys = new ConcurrentHashMap<>();
     /** Ids: as many as accounts were shredded. */
     private final Set<String> destroyed = ConcurrentHashMap.newKeySet();
+    /** IDs that the other site has destroyed and this one never had. That site repeats them on demand. */
+    private final Set<String> destroyedElsewhere = ConcurrentHashMap.newKeySet();
     private final List<Path> damaged = new CopyOnWriteArrayList<>();
     private volatile Optional<Recovery> recovery;
     private final Spread spread;
@@ -142,6 +144,11 @@ public final class AccountKeys {
         } catch (IOException e) {
             LOG.warn("the encryption keys that another node has changed cannot be read: {}", e.toString());
         }
+    }
+
+    /** The key that seals these keys. */
+    public MasterKey master() {
+        return master;
     }
 
     /** Files that cannot be used; their keys are out of service until somebody puts back good copies. */
@@ -319,7 +326,8 @@ public final class AccountKeys {
             keep(recovery.get());
         }
         for (Kept kept : List.copyOf(keys.values())) {
-            store(kept);
+            // Without a recovery key, the former master key would still open the wrapped form in the file.
+            store(dependsOnMasterKey() ? wrapped(kept) : kept);
         }
     }
 
@@ -368,6 +376,11 @@ public final class AccountKeys {
                         .formatted(kept.owner(),
                                 sealed(new Secret(HexFormat.of().formatHex(kept.key().secret())), purpose),
                                 kept.recovery(), kept.wrapped()));
+    }
+
+    /** Whether a key is neither here nor known to be destroyed. */
+    public boolean lacks(String id) {
+        return !keys.containsKey(id) && !destroyed.contains(id) && !destroyedElsewhere.contains(id);
     }
 
     Optional<EncryptionKey> find(String id) {
@@ -449,7 +462,9 @@ public final class AccountKeys {
             String[] words = line.split(" ", -1);
             if (words[0].equals("destroyed")) {
                 Kept known = keys.get(words[1]);
-                if (known == null || owners.contains(known.account())) {
+                if (known == null) {
+                    destroyedElsewhere.add(words[1]);
+                } else if (owners.contains(known.account())) {
                     destroy(words[1]);
                 }
             } else if (words[0].equals(RECOVERY) && recovery.map(pair -> pair.publicHalf().hex().equals(words[1])

@@ -26,6 +26,7 @@ import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.HKDFParameterSpec;
 
 import io.spillway.cluster.account.MasterKey;
+import io.spillway.cluster.account.MasterKeySource;
 
 /**
  * The private half of a pair, which people keep and the appliance does not. Keys are wrapped with the public half: X25519
@@ -52,8 +53,8 @@ public final class RecoveryKey {
     }
 
     /** The stand-ins of a copy of master.key. */
-    public static List<RecoveryKey> derivedFrom(Path masterKey) throws IOException {
-        return MasterKey.derive(masterKey, OF_MASTER_KEY).stream().map(RecoveryKey::new).toList();
+    public static List<RecoveryKey> derivedFrom(Path masterKey, MasterKeySource source) throws IOException {
+        return MasterKey.derive(masterKey, source, OF_MASTER_KEY).stream().map(RecoveryKey::new).toList();
     }
 
     static RecoveryKey create(SecureRandom random) {

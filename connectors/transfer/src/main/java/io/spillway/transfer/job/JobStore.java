@@ -41,10 +41,6 @@ public final class JobStore {
         this.seal = seal;
     }
 
-    public Seal seal() {
-        return seal;
-    }
-
     /** Newest first. */
     List<TransferJob> all() {
         return texts.all(JOB).entrySet().stream()

@@ -17,50 +17,55 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import javax.crypto.Cipher;
 import javax.crypto.KDF;
+import javax.crypto.SecretKey;
 import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.HKDFParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
+import io.spillway.cluster.account.MasterKeyFile.Entry;
+import io.spillway.cluster.account.MasterKeyFile.Plain;
+import io.spillway.cluster.account.MasterKeyFile.Wrapped;
 import io.spillway.cluster.api.account.Secret;
 import io.spillway.cluster.directory.SealedSecret;
 
 /**
- * The key that the node seals secrets with: 32 random bytes in a file that its owner alone may read. AES-256-GCM.
+ * The key that the node seals secrets with: 32 random bytes in a file that its owner alone may read, as plaintext or
+ * wrapped by Vault. AES-256-GCM.
  *
  * <p>While it is renewed, the file has the new key and behind it the former one. So whatever was sealed opens, however far
  * the sealing anew has come, and the former key goes when nothing needs it. With several nodes, the new key opens on all of them before
  * it seals anything.
  */
 public final class MasterKey {
-    private static final int KEY_BYTES = 32;
-    /** Each renewal that broke off with several nodes leaves one, until one is through. */
-    private static final int MOST = 32;
     /** The sizes that GCM is specified with (NIST SP 800-38D). */
     private static final int NONCE_BYTES = 12;
     private static final int TAG_BITS = 128;
 
     private final Path file;
     private final SecureRandom random;
+    private final MasterKeySource source;
+    /** The stored form of {@link #keys}. */
+    private volatile List<Entry> entries;
     /** The first seals, and all open: one, or more while it is renewed. */
-    private volatile List<SecretKeySpec> keys;
+    private volatile List<SecretKey> keys;
     /** Whether another node has changed the file since a key was prepared here. */
     private boolean changedElsewhere;
 
-    private MasterKey(Path file, byte[] content, SecureRandom random) {
+    private MasterKey(Path file, List<Entry> entries, MasterKeySource source, SecureRandom random) throws IOException {
         this.file = file;
         this.random = random;
-        this.keys = keys(content);
+        this.source = source;
+        this.entries = entries;
+        this.keys = source.keys(entries);
     }
 
-    private static List<SecretKeySpec> keys(byte[] content) {
-        List<SecretKeySpec> keys = new ArrayList<>();
-        for (int at = 0; at < content.length; at += KEY_BYTES) {
-            keys.add(new SecretKeySpec(content, at, KEY_BYTES, "AES"));
-        }
-        return List.copyOf(keys);
+    /** Reads or creates a key without Vault. */
+    public static MasterKey load(Path file, boolean mayCreate, SecureRandom random) throws IOException {
+        return load(file, mayCreate, MasterKeySource.LOCAL, random);
     }
 
     /**
@@ -68,35 +73,47 @@ public final class MasterKey {
      *
      * @param mayCreate false once something has been sealed: a new key could not open it
      */
-    public static MasterKey load(Path file, boolean mayCreate, SecureRandom random) throws IOException {
+    public static MasterKey load(Path file, boolean mayCreate, MasterKeySource source, SecureRandom random)
+            throws IOException {
         if (!Files.exists(file)) {
             if (!mayCreate) {
                 throw new IOException("the master key " + file
                         + " is missing, and secrets are encrypted with it; restore the file from its backup");
             }
-            create(file, random);
+            MasterKey created = new MasterKey(file, List.of(source.create(random)), source, random);
+            write(file, MasterKeyFile.encode(created.entries));
+            return created;
         }
+        return new MasterKey(file, read(file), source, random);
+    }
+
+    /** Returns a key that proves read access to the file and needs no Vault. It must not seal anything that is stored. */
+    public static MasterKey ofReaders(Path file, SecureRandom random) throws IOException {
+        List<Entry> entries = read(file).stream().map(entry -> entry instanceof Wrapped(String text)
+                ? Plain.of(derive(new SecretKeySpec(text.getBytes(StandardCharsets.US_ASCII), "Generic"), "readers"))
+                : entry).toList();
+        return new MasterKey(file, entries, MasterKeySource.LOCAL, random);
+    }
+
+    private static List<Entry> read(Path file) throws IOException {
         Set<PosixFilePermission> allowed = PosixFilePermissions.fromString("rw-------");
         if (!allowed.containsAll(Files.getPosixFilePermissions(file))) {
             throw new IOException("the master key " + file + " may be read by others; run chmod 600 on it");
         }
+        return parse(file);
+    }
+
+    private static List<Entry> parse(Path file) throws IOException {
         if (!mayBe(file)) {
             throw new IOException("the master key " + file + " has " + Files.size(file) + " bytes instead of "
-                    + KEY_BYTES + "; restore the file from its backup");
+                    + MasterKeyFile.KEY_BYTES + ", and is no wrapped key; restore the file from its backup");
         }
-        return new MasterKey(file, Files.readAllBytes(file), random);
+        return MasterKeyFile.parse(Files.readAllBytes(file));
     }
 
-    /** Whether a file has the size of one. */
+    /** Whether a file has the form of one. */
     public static boolean mayBe(Path file) throws IOException {
-        long size = Files.size(file);
-        return size > 0 && size % KEY_BYTES == 0 && size <= MOST * KEY_BYTES;
-    }
-
-    private static void create(Path file, SecureRandom random) throws IOException {
-        byte[] bytes = new byte[KEY_BYTES];
-        random.nextBytes(bytes);
-        write(file, bytes);
+        return Files.size(file) <= MasterKeyFile.MAX_BYTES && !MasterKeyFile.parse(Files.readAllBytes(file)).isEmpty();
     }
 
     private static void write(Path file, byte[] bytes) throws IOException {
@@ -124,6 +141,25 @@ public final class MasterKey {
         }
     }
 
+    /** The Vault key that wraps the current key; empty if it is stored as plaintext. */
+    public Optional<String> vaultKey() {
+        return vaultKey(entries.getFirst());
+    }
+
+    private static Optional<String> vaultKey(Entry entry) {
+        return entry instanceof Wrapped wrapped ? Optional.of(wrapped.vaultKey()) : Optional.empty();
+    }
+
+    /** The Vault key that the next rotation uses. */
+    public Optional<String> configuredVaultKey() {
+        return source.vaultKey();
+    }
+
+    /** Whether every key in the file is wrapped, or not, as a new one would be. */
+    public boolean isStoredAsConfigured() {
+        return entries.stream().allMatch(entry -> vaultKey(entry).equals(source.vaultKey()));
+    }
+
     /** Whether what was sealed with a former key may still be about. */
     public boolean isBeingRenewed() {
         return keys.size() > 1;
@@ -134,52 +170,48 @@ public final class MasterKey {
         if (isBeingRenewed()) {
             throw new IllegalStateException("the master key is being renewed already");
         }
-        keep(List.of(fresh(), keys.getFirst()));
+        keep(List.of(source.create(random), entries.getFirst()));
     }
 
     /** Has a new key open, which seals only after {@link #usePrepared}: other nodes are to have it before. */
     public synchronized void prepare() throws IOException {
-        if (keys.size() == MOST) {
+        if (keys.size() == MasterKeyFile.MAX_KEYS) {
             throw new IOException(
-                    "the master key was renewed " + MOST + " times without an end; restore the file " + file
+                    "the master key was renewed " + MasterKeyFile.MAX_KEYS + " times without an end; restore the file "
+                            + file
                             + " from its backup");
         }
-        List<SecretKeySpec> more = new ArrayList<>(keys);
-        more.add(1, fresh());
+        List<Entry> more = new ArrayList<>(entries);
+        more.add(1, source.create(random));
         keep(more);
         changedElsewhere = false;
     }
 
     /** Seals with the key that was prepared last. */
     public synchronized void usePrepared() throws IOException {
-        List<SecretKeySpec> other = new ArrayList<>(keys);
+        List<Entry> other = new ArrayList<>(entries);
         other.addFirst(other.remove(1));
         keep(other);
     }
 
-    private SecretKeySpec fresh() {
-        byte[] key = new byte[KEY_BYTES];
-        random.nextBytes(key);
-        return new SecretKeySpec(key, "AES");
-    }
-
-    private void keep(List<SecretKeySpec> all) throws IOException {
-        ByteBuffer content = ByteBuffer.allocate(all.size() * KEY_BYTES);
-        all.forEach(key -> content.put(key.getEncoded()));
-        write(file, content.array());
-        keys = List.copyOf(all);
+    private void keep(List<Entry> all) throws IOException {
+        List<SecretKey> usable = source.keys(all);
+        write(file, MasterKeyFile.encode(all));
+        entries = List.copyOf(all);
+        keys = usable;
     }
 
     /** After another node has changed the file. */
     public synchronized void readAgain() throws IOException {
-        List<SecretKeySpec> now = keys(Files.readAllBytes(file));
-        changedElsewhere |= !now.equals(keys);
-        keys = now;
+        List<Entry> now = parse(file);
+        changedElsewhere |= !now.equals(entries);
+        keys = source.keys(now);
+        entries = now;
     }
 
     /** Whether one content of a key's file opens all that is sealed with another one. */
     public static boolean opens(byte[] content, byte[] sealing) {
-        return keys(content).contains(keys(sealing).getFirst());
+        return MasterKeyFile.parse(sealing).stream().limit(1).anyMatch(MasterKeyFile.parse(content)::contains);
     }
 
     /** Ends a renewal: everything was sealed anew. */
@@ -188,7 +220,7 @@ public final class MasterKey {
             throw new IOException(
                     "another node renews the master key as well, and all keys still open; renew it again");
         }
-        keep(List.of(keys.getFirst()));
+        keep(List.of(entries.getFirst()));
     }
 
     /** Derives 32 bytes from the current key and, during a rotation, from each other key. */
@@ -197,16 +229,16 @@ public final class MasterKey {
     }
 
     /** Derives from a copy of the key file, as {@link #derive(String)} does. */
-    public static List<byte[]> derive(Path copy, String purpose) throws IOException {
+    public static List<byte[]> derive(Path copy, MasterKeySource source, String purpose) throws IOException {
         return mayBe(copy)
-                ? keys(Files.readAllBytes(copy)).stream().map(key -> derive(key, purpose)).toList()
+                ? source.keys(parse(copy)).stream().map(key -> derive(key, purpose)).toList()
                 : List.of();
     }
 
-    private static byte[] derive(SecretKeySpec key, String purpose) {
+    private static byte[] derive(SecretKey key, String purpose) {
         try {
             return KDF.getInstance("HKDF-SHA256").deriveData(HKDFParameterSpec.ofExtract().addIKM(key)
-                    .thenExpand(purpose.getBytes(StandardCharsets.UTF_8), KEY_BYTES));
+                    .thenExpand(purpose.getBytes(StandardCharsets.UTF_8), MasterKeyFile.KEY_BYTES));
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("every JDK 25 has HKDF-SHA256", e);
         }
@@ -232,7 +264,7 @@ public final class MasterKey {
         byte[] nonce = Arrays.copyOf(bytes, NONCE_BYTES);
         byte[] content = Arrays.copyOfRange(bytes, NONCE_BYTES, bytes.length);
         GeneralSecurityException wrong = new GeneralSecurityException("there is no key");
-        for (SecretKeySpec key : keys) {
+        for (SecretKey key : keys) {
             try {
                 return new Secret(new String(crypt(key, Cipher.DECRYPT_MODE, nonce, purpose, content),
                         StandardCharsets.UTF_8));
@@ -243,7 +275,7 @@ public final class MasterKey {
         throw new IllegalStateException("a secret of " + purpose + " was sealed with another master key", wrong);
     }
 
-    private static byte[] crypt(SecretKeySpec key, int mode, byte[] nonce, String purpose, byte[] input)
+    private static byte[] crypt(SecretKey key, int mode, byte[] nonce, String purpose, byte[] input)
             throws GeneralSecurityException {
         Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
         cipher.init(mode, key, new GCMParameterSpec(TAG_BITS, nonce));

@@ -83,7 +83,7 @@ public record Section(List<Epoch> epochs, long from, long to, Instant complete, 
     }
 
     /** The versions with server-side encryption. */
-    public Stream<ObjectHead> encrypted() {
+    private Stream<ObjectHead> encrypted() {
         return items.stream().filter(Item.Version.class::isInstance).map(item -> ((Item.Version) item).head())
                 .filter(head -> Envelope.isIn(head.attributes()));
     }

@@ -25,11 +25,15 @@ import io.spillway.cluster.store.VersionRewrites;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 /**
- * Applies each bucket's default encryption to its existing objects. It counts versioned and tiered plaintext as waiting: readers,
- * targets and the secondary site rely on the stored bytes of a version ID never changing.
+ * Applies each bucket's default encryption to its existing objects. It only counts versioned plaintext, because readers,
+ * backups and the secondary site rely on the stored bytes of a version ID never changing. It only counts tiered plaintext,
+ * because a recall costs money.
  */
 public final class EncryptionJob implements AutoCloseable {
     public static final String NAME = "encrypt";
+    /** Counts of plaintext versions that no later run encrypts unless the operator acts. */
+    public static final String VERSIONED = "versioned";
+    public static final String TIERED = "tiered";
     private static final Logger LOG = LoggerFactory.getLogger(EncryptionJob.class);
     /** Leaves most of a disk's bandwidth to clients. */
     private static final long DEFAULT_RATE = 50 << 20;
@@ -105,8 +109,13 @@ public final class EncryptionJob implements AutoCloseable {
         if (plain.isEmpty()) {
             return;
         }
-        if (!entry.latest() || !entry.id().equals(VersionId.NULL) || !isReplaceable(container.ref(), plain.get())) {
-            job.count("waiting", 1);
+        if (!entry.latest() || !entry.id().equals(VersionId.NULL)
+                || directory.versioning(container.ref()) == Versioning.ENABLED) {
+            job.count(VERSIONED, 1);
+            return;
+        }
+        if (!isLocal(container.ref(), plain.get())) {
+            job.count(TIERED, 1);
             return;
         }
         job.spend(plain.get().head().size());
@@ -119,11 +128,10 @@ public final class EncryptionJob implements AutoCloseable {
         }
     }
 
-    private boolean isReplaceable(ContainerRef container, ObjectVersion version) throws ObjectStoreException {
-        return directory.versioning(container) != Versioning.ENABLED
-                && directory.metachunks(container, version.version(), 0, 1).stream()
-                        .map(Metachunk::location).allMatch(
-                                location -> location instanceof Location.Local || location instanceof Location.Inline);
+    private boolean isLocal(ContainerRef container, ObjectVersion version) throws ObjectStoreException {
+        return directory.metachunks(container, version.version(), 0, 1).stream()
+                .map(Metachunk::location).allMatch(
+                        location -> location instanceof Location.Local || location instanceof Location.Inline);
     }
 
     @Override

@@ -5,8 +5,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 
 import io.spillway.cloud.api.CloudException;
+import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.object.ObjectRef;
 import io.spillway.cluster.api.object.ObjectStoreException;
@@ -27,6 +29,7 @@ public final class KeyRotation {
     private final TargetRecords records;
     private final MasterKeyRotation masterKey;
     private final LockedObjects locked;
+    private final Supplier<FormatLevel> level;
 
     /** Finds an object of an account of which a version is locked now. */
     @FunctionalInterface
@@ -35,7 +38,8 @@ public final class KeyRotation {
     }
 
     public KeyRotation(AccountKeys keys, OpenTargets open, TargetRecords records, MasterKeyRotation masterKey,
-            LockedObjects locked) {
+            LockedObjects locked, Supplier<FormatLevel> level) {
+        this.level = level;
         this.locked = locked;
         this.masterKey = masterKey;
         this.keys = keys;
@@ -86,6 +90,10 @@ public final class KeyRotation {
         if (!keys.damaged().isEmpty()) {
             throw new TierException("the master key was not renewed: the key files " + keys.damaged()
                     + " are damaged, and only the current master key opens good copies of them; put those back and restart first");
+        }
+        if (keys.master().configuredVaultKey().isPresent() && !level.get().isAtLeast(FormatLevel.V24)) {
+            throw new TierException(
+                    "older releases cannot read a master key that Vault wraps; first run: spillway upgrade finish");
         }
         masterKey.run();
     }

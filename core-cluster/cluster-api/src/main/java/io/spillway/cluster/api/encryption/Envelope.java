@@ -73,4 +73,9 @@ public record Envelope(Encryption encryption, KeyHolder holder, String wrappedKe
                         "The customer-provided key is not the one that the object was written with.")))
                 : Optional.empty();
     }
+
+    /** The ID of the account key that the object depends on; empty if Vault or the customer holds the key. */
+    public Optional<String> builtInKeyId() {
+        return holder == KeyHolder.BUILT_IN ? Optional.of(wrappedKey.split(":", 2)[0]) : Optional.empty();
+    }
 }

@@ -44,6 +44,8 @@ final class Sections {
     private static final int APART = 8;
     /** What a metachunk takes that is told before the section. */
     private static final int OUTLINE = 1_200;
+    /** Ends a stretch before its first slot. */
+    private static final Mark START = new Mark(new ObjectKey("\u0001"), 0);
 
     private final Database file;
     private final Header header;
@@ -76,7 +78,11 @@ final class Sections {
         for (int most = ask.most();; most /= 2) {
             Optional<Section> next = new Sections(file,
                     new Ask(ask.follower(), ask.there(), ask.again(), ask.unsendable(), ask.readable(), most)).next();
-            if (most <= 1 || next.filter(
+            // A limit of 1 leaves one item, and 0 only the settings.
+            int least = next.filter(section -> section.settings().isPresent() && !section.items().isEmpty()).isPresent()
+                    ? 0
+                    : 1;
+            if (most <= least || next.filter(
                     section -> section.mayBeLong() && Cbor.encode(section, Section.class).length > ask.most() * 3L / 2)
                     .isEmpty()) {
                 return next;
@@ -142,7 +148,7 @@ final class Sections {
         Optional<Stretch> stretch = ask.there().whole() || to < header.lastChange || isFull()
                 ? Optional.empty()
                 : Optional.of(page(ask.there().seeded()));
-        return to == from && items.isEmpty() && stretch.isEmpty()
+        return to == from && items.isEmpty() && stretch.isEmpty() && !isFull()
                 ? Optional.empty()
                 : Optional.of(section(to, settings ? Optional.of(settings(file, header)) : Optional.empty(), stretch));
     }
@@ -179,6 +185,9 @@ final class Sections {
         List<VersionRow> rows = after.isEmpty()
                 ? Listings.slots(file, new byte[0], KeyRange.BEHIND_ALL, ROWS)
                 : Listings.slots(file, after.get().key().utf8(), after.get().position(), KeyRange.BEHIND_ALL, ROWS);
+        if (isFull() && !rows.isEmpty() && compare(START.key(), rows.getFirst().key()) < 0) {
+            return Optional.of(START);
+        }
         for (VersionRow row : rows) {
             tell(row.key(), row.publicId(), Optional.of(row));
             if (isFull() && row != rows.getLast()) {

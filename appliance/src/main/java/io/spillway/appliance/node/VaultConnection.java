@@ -1,0 +1,45 @@
+package io.spillway.appliance.node;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.util.Optional;
+import javax.net.ssl.SSLContext;
+
+import io.spillway.appliance.configuration.EncryptionConfiguration;
+import io.spillway.cloud.api.network.Network;
+import io.spillway.cloud.api.network.Route;
+import io.spillway.cluster.account.MasterKeySource;
+import io.spillway.tiering.keys.VaultKeyService;
+/** The client for the configured Vault, if there is one. */
+public record VaultConnection(Optional<VaultKeyService> client, MasterKeySource masterKeys) implements AutoCloseable {
+    /** Sends no request yet. */
+    public static VaultConnection open(EncryptionConfiguration configuration) throws StartException {
+        if (configuration.vault().isEmpty()) {
+            return new VaultConnection(Optional.empty(), MasterKeySource.LOCAL);
+        }
+        EncryptionConfiguration.Vault vault = configuration.vault().get();
+        var client = new VaultKeyService(vault.address(), vault.tokenFile(), tls(vault.authorities()));
+        return new VaultConnection(Optional.of(client), new MasterKeySource(Optional.of(client), vault.masterKey()));
+    }
+
+    private static SSLContext tls(Optional<Path> authorities) throws StartException {
+        try {
+            SSLContext tls = SSLContext.getInstance("TLS");
+            tls.init(null, authorities.isEmpty()
+                    ? null
+                    : new Network(Route.SDK_DEFAULT, Network.certificates(Files.readString(authorities.get())))
+                            .trustManagers(),
+                    null);
+            return tls;
+        } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
+            throw new StartException("encryption.vault.ca must name a PEM file with certificates: " + e, e);
+        }
+    }
+
+    @Override
+    public void close() {
+        client.ifPresent(VaultKeyService::close);
+    }
+}
