@@ -76,6 +76,11 @@ class Permissions(unittest.TestCase):
             self.policy("GetObject", "-other/*")
         with self.fails("MalformedPolicy"):
             self.policy("DeleteObject", "", effect="Deny")
+        for unknown in "nobody", "arn:aws:iam::owner:user/nobody":
+            with self.fails("MalformedPolicy"):
+                self.policy("GetObject", who=unknown)
+        with self.fails("InvalidRequest"):
+            self.block()
         with self.fails("NoSuchBucketPolicy"):
             owner.get_bucket_policy(**self.b)
         with self.fails("AccessControlListNotSupported"):
@@ -89,6 +94,7 @@ class Permissions(unittest.TestCase):
             self.reads(anyone)
         owner.delete_public_access_block(**self.b)
         self.reads(anyone)
+        self.assertEqual(urllib3.PoolManager().request("GET", f"{sys.argv[1]}/{self.name}/k?v=3").data, b"data")
         self.assertTrue(owner.get_bucket_policy_status(**self.b)["PolicyStatus"]["IsPublic"])
         owner.put_object(**self.new, Body=b"x", ServerSideEncryption="aws:kms")
         with self.fails():
@@ -96,6 +102,15 @@ class Permissions(unittest.TestCase):
         for call in anyone.put_object, anyone.delete_object, anyone.get_object_tagging:
             with self.fails():
                 call(**self.k)
+
+    def test_anonymous_writers_only_put(self):
+        owner.delete_public_access_block(**self.b)
+        self.policy("*", who="*")
+        anyone.put_object(**self.new)
+        with self.fails():
+            anyone.create_multipart_upload(**self.new)
+        with self.fails():
+            anyone.copy_object(**self.new, CopySource=self.k)
 
     def test_across_accounts(self):
         self.policy("GetObject PutObject")
@@ -178,6 +193,8 @@ class Permissions(unittest.TestCase):
             anyone.get_object(**self.new)
         acl = owner.get_object_acl(**self.k)
         del acl["ResponseMetadata"]
+        with self.fails("MalformedACLError"):
+            owner.put_object_acl(**self.new, AccessControlPolicy={"Owner": acl["Owner"]})
         owner.put_object_acl(**self.new, AccessControlPolicy=acl)
         anyone.head_object(**self.new)
         self.ownership("BucketOwnerEnforced")
@@ -192,6 +209,7 @@ class Permissions(unittest.TestCase):
         guest.put_object(**self.k, Body=b"data")
         self.reads(guest)
         self.assertEqual(owner.list_objects(**self.b)["Contents"][0]["Owner"]["ID"], "guest")
+        self.assertEqual(owner.list_object_versions(**self.b)["Versions"][0]["Owner"]["ID"], "guest")
         with self.fails():
             self.reads(owner)
         guest.put_object(**self.k, Body=b"data", ACL="bucket-owner-full-control")

@@ -147,6 +147,7 @@ def checksums(bucket: str) -> None:
     completion = {**where, "UploadId": upload, "MultipartUpload": {"Parts": parts}}
     fails("BadDigest", s3.complete_multipart_upload, **completion, ChecksumSHA512=parts[0]["ChecksumSHA512"])
     s3.complete_multipart_upload(**completion)
+    s3.copy_object(**where, CopySource=where, MetadataDirective="REPLACE")
     listed = s3.get_object_attributes(**where, ObjectAttributes=["ObjectParts"])["ObjectParts"]["Parts"]
     assert [part["ChecksumSHA512"] for part in listed] == [part["ChecksumSHA512"] for part in parts]
     last = s3.get_object(**where, PartNumber=2)

@@ -10,12 +10,14 @@ import java.util.concurrent.locks.ReentrantLock;
 import io.spillway.cluster.api.account.IamApi;
 import io.spillway.cluster.api.account.IamException;
 import io.spillway.cluster.api.account.IamException.Code;
+import io.spillway.cluster.api.name.AccountName;
 import io.spillway.identity.credential.Authenticator;
 import io.spillway.identity.credential.Caller;
 import io.spillway.identity.credential.RandomText;
 import io.spillway.identity.sso.ExternalUser;
 import io.spillway.identity.sso.SingleSignOn;
 import io.spillway.identity.store.AccountEntities;
+import io.spillway.identity.store.EntityKind;
 import io.spillway.identity.store.EntityStore;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -70,6 +72,14 @@ public final class IamService implements IamApi {
             observer.ended(e.code() == Code.INVALID_ACTION ? "unknown" : request.action(), e.code().status());
             throw e;
         }
+    }
+
+    @Override
+    public boolean hasPrincipal(AccountName account, String arn) throws IamException {
+        store.awaitCurrent();
+        AccountEntities entities = store.account(account);
+        return entities.byArn(EntityKind.USER, arn).or(() -> entities.byArn(EntityKind.ROLE, arn)).map(entities::arn)
+                .filter(arn::equals).isPresent();
     }
 
     private Map<String, ?> dispatch(IamApi.Request request) throws IamException {

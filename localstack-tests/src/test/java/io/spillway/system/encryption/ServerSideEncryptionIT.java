@@ -149,6 +149,8 @@ class ServerSideEncryptionIT {
         assertThat(site.s3.createMultipartUpload(create -> create.bucket(BUCKET).key("default")).ssekmsKeyId())
                 .isEqualTo("books");
         assertThat(site.put("default", 1, S3).serverSideEncryptionAsString()).isEqualTo("AES256");
+        assertThat(site.s3.copyObject(copy -> copy.sourceBucket(BUCKET).sourceKey("default").destinationBucket(BUCKET)
+                .destinationKey("default")).ssekmsKeyId()).isEqualTo("books");
         site.s3.deleteBucketEncryption(delete -> delete.bucket(BUCKET));
         assertThat(site.put("default", 1, PLAIN).serverSideEncryption()).isNull();
         refused(404, "ServerSideEncryptionConfigurationNotFoundError",

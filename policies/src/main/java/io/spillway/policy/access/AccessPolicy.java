@@ -34,6 +34,11 @@ public record AccessPolicy(List<Statement> statements) {
         return statements.stream().anyMatch(Statement::isPublic);
     }
 
+    /** The ARNs, services and wildcards that its statements name as principals. */
+    public List<String> principals() {
+        return statements.stream().flatMap(statement -> statement.principals().stream()).distinct().toList();
+    }
+
     /** Refuses resources outside the bucket, which a policy copied from another bucket has. */
     public void requireAbout(String bucket) throws MalformedPolicyException {
         String arn = "arn:aws:s3:::" + bucket;

@@ -68,6 +68,10 @@ public final class Statement {
                 && actions.values.stream().noneMatch(Vocabulary::coversBucketAction);
     }
 
+    List<String> principals() {
+        return principals.values;
+    }
+
     List<Template> resources() {
         return resources.values;
     }

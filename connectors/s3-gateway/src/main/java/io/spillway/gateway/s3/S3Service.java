@@ -109,7 +109,7 @@ final class S3Service implements GatewayServer.Operations {
         this.configuration = configuration;
         this.clock = clock;
         this.store = store;
-        this.access = new AccessSettings(store, configuration.ownership());
+        this.access = new AccessSettings(store, iam, configuration.ownership());
         this.acls = new Acls(store);
         this.buckets = new Buckets(store, access, configuration.region());
         this.lists = new ListObjects(store);
@@ -134,7 +134,7 @@ final class S3Service implements GatewayServer.Operations {
         this.notifications = new Notifications(store);
         this.lifecycles = new BucketLifecycle(store, classes);
         this.uploads = new Uploads(store, requested);
-        this.completions = new CompleteUpload(store, requested);
+        this.completions = new CompleteUpload(store, requested, configuration.scheme());
         this.uploadListings = new UploadListings(store);
     }
 
@@ -229,7 +229,7 @@ final class S3Service implements GatewayServer.Operations {
     }
 
     private void check(S3Call call) throws S3Exception, ObjectStoreException {
-        call.operation().actsAs().requireUnderstood(call.request().head());
+        call.operation().actsAs().requireUnderstood(call.request().head(), call.request().principal().isAnonymous());
         EarlyChecks.require(call, store);
 
         if (!call.operation().readsBody()) {

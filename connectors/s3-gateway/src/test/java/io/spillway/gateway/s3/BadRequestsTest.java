@@ -154,6 +154,18 @@ class BadRequestsTest {
     }
 
     @Test
+    void misdirectedRequestsAndTheOrderOfChecks() throws IOException {
+        assertError(new RawRequest("DELETE", "/absent/k?uploadId=x"), 404, "NoSuchBucket");
+        assertError(new RawRequest("DELETE", "/bucket/k?uploadId=x"), 404, "NoSuchUpload");
+        assertError(new RawRequest("GET", "/bucket/absent?partNumber=0"), 400, "InvalidArgument");
+        assertError(new RawRequest("GET", "/bucket/k?versions"), 400, "InvalidRequest");
+        assertError(new RawRequest("PUT", "/bucket/k?partNumber=1").body("x"), 400, "InvalidArgument");
+        assertError(new RawRequest("PUT", "/bucket/k?uploadId=x").body("x"), 405, "MethodNotAllowed");
+        assertError(new RawRequest("PUT", "/bucket/k").header("x-amz-copy-source", "bucket/5%"), 400,
+                "InvalidArgument");
+    }
+
+    @Test
     void listingArgumentsOutOfTheirBounds() throws IOException {
         assertError(new RawRequest("GET", "/bucket?max-keys=-1"), 400, "InvalidArgument");
         assertError(new RawRequest("GET", "/bucket?max-keys=x"), 400, "InvalidArgument");

@@ -28,6 +28,7 @@ import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.S3Object;
+import software.amazon.awssdk.services.s3.model.TargetGrant;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -97,6 +98,25 @@ class BucketReportsTest {
     }
 
     @Test
+    void anAclCanAllowLogDeliveryAndLogsCarryTheTargetGrants() throws Exception {
+        String group = "http://acs.amazonaws.com/groups/s3/LogDelivery";
+        Runnable enable = () -> s3.putBucketLogging(b -> b.bucket("source")
+                .bucketLoggingStatus(s -> s.loggingEnabled(l -> l.targetBucket("reports").targetPrefix("").targetGrants(
+                        TargetGrant.builder().permission("READ").grantee(g -> g.type("Group").uri(group)).build()))));
+        assertThatThrownBy(enable::run).hasMessageContaining("does not allow ACLs");
+        s3.deleteBucketOwnershipControls(b -> b.bucket("reports"));
+        s3.putBucketAcl(b -> b.bucket("reports").acl("log-delivery-write"));
+        enable.run();
+        readAndDeliver();
+
+        assertThat(s3.getBucketLogging(b -> b.bucket("source")).loggingEnabled().targetGrants().getFirst().grantee()
+                .typeAsString()).isEqualTo("Group");
+        assertThat(
+                s3.getObjectAcl(b -> b.bucket("reports").key(keys("").getFirst())).grants().getLast().grantee().uri())
+                .isEqualTo(group);
+    }
+
+    @Test
     void anInventoryIsWrittenOncePerPeriod() throws Exception {
         s3.putBucketVersioning(b -> b.bucket("source").versioningConfiguration(v -> v.status("Enabled")));
         String version = s3.putObject(b -> b.bucket("source").key("in/\"a"), RequestBody.fromString("abc")).versionId();
@@ -105,7 +125,7 @@ class BucketReportsTest {
         s3.putBucketInventoryConfiguration(b -> b.bucket("source").id("All")
                 .inventoryConfiguration(c -> c.id("All").isEnabled(true).includedObjectVersions("All")
                         .schedule(s -> s.frequency("Weekly")).filter(f -> f.prefix("in/"))
-                        .optionalFieldsWithStrings("ChecksumAlgorithm", "Size")
+                        .optionalFieldsWithStrings("ChecksumAlgorithm", "Size", "ObjectOwner", "EncryptionStatus")
                         .destination(d -> d.s3BucketDestination(t -> t.bucket("arn:aws:s3:::reports").format("CSV")))));
         assertThat(s3.listBucketInventoryConfigurations(b -> b.bucket("source")).inventoryConfigurationList())
                 .hasSize(1);
@@ -118,11 +138,11 @@ class BucketReportsTest {
         assertThat(keys("")).hasSize(3);
         String data = keys(".csv.gz").getFirst();
         assertThat(text("source/All/2030-01-07T10-00Z/manifest.json")).contains(data,
-                "Bucket, Key, VersionId, IsLatest, IsDeleteMarker, Size, ChecksumAlgorithm");
+                "Bucket, Key, VersionId, IsLatest, IsDeleteMarker, Size, EncryptionStatus, ChecksumAlgorithm, ObjectOwner");
         try (var csv = new GZIPInputStream(s3.getObject(b -> b.bucket("reports").key(data)))) {
             assertThat(new String(csv.readAllBytes(), StandardCharsets.UTF_8).replace("\"", "").lines())
-                    .containsExactly("source,in/%22a," + marker + ",true,true,,",
-                            "source,in/%22a," + version + ",false,false,3,CRC32");
+                    .containsExactly("source,in/%22a," + marker + ",true,true,,,,",
+                            "source,in/%22a," + version + ",false,false,3,NOT-SSE,CRC32,default");
         }
         runInventory(6);
         s3.deleteBucketInventoryConfiguration(b -> b.bucket("source").id("All"));

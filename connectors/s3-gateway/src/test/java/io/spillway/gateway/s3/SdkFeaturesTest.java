@@ -316,7 +316,6 @@ class SdkFeaturesTest {
         assertThat(range("bytes=8-")).isEqualTo("89");
         assertThat(range("bytes=0-99")).isEqualTo("0123456789");
         assertError(() -> range("bytes=10-"), 416, "InvalidRange");
-        assertError(() -> range("bytes=0-1,3-4"), 501, "NotImplemented");
     }
 
     private String range(String range) {

@@ -198,6 +198,9 @@ public final class AccessEvaluation {
     }
 
     private boolean isGrantee(Acl.Grant grant) {
+        if (grant.grantee().equals(Acl.LOG_DELIVERY)) {
+            return arns.contains(Acl.LOG_SERVICE);
+        }
         return grant.grantee().equals(Acl.EVERYONE) || !caller.isAnonymous()
                 && (grant.grantee().equals(Acl.AUTHENTICATED) || grant.grantee().equals(caller.account().value()));
     }

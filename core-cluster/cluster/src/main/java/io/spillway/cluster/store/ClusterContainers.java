@@ -10,7 +10,10 @@ import io.spillway.cluster.api.name.StoragePolicyName;
 import io.spillway.cluster.api.object.Authoriser;
 import io.spillway.cluster.api.object.Authoriser.Action;
 import io.spillway.cluster.api.object.Containers;
+import io.spillway.cluster.api.object.MultipartUploads.UploadListRequest;
 import io.spillway.cluster.api.object.ObjectLock;
+import io.spillway.cluster.api.object.ObjectReader.ListRequest;
+import io.spillway.cluster.api.object.ObjectReader.VersionListRequest;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.object.RequestContext;
 import io.spillway.cluster.api.object.Tags;
@@ -75,7 +78,28 @@ abstract class ClusterContainers implements Containers {
     @Override
     public void deleteContainer(RequestContext context, ContainerName name) throws ObjectStoreException {
         ContainerEntry container = access.enter(context, Action.DELETE_CONTAINER, name);
-        Proposals.applied(directory.deleteContainer(container.ref()), Subject.of(name));
+        Outcome outcome = directory.deleteContainer(container.ref());
+        while (outcome instanceof Outcome.Refused(Refusal.ContainerNotEmpty _)
+                && node.clock().instant().isBefore(context.deadline()) && abortUploadsIfEmpty(context, container)) {
+            outcome = directory.deleteContainer(container.ref());
+        }
+        Proposals.applied(outcome, Subject.of(name));
+    }
+
+    /** Aborts one page of uploads, unless the container has versions. Returns whether it aborted any. */
+    private boolean abortUploadsIfEmpty(RequestContext context, ContainerEntry container) throws ObjectStoreException {
+        if (!directory.versions(container.ref(), new VersionListRequest("", "", "", Optional.empty(), 1)).entries()
+                .isEmpty()) {
+            return false;
+        }
+        boolean aborted = false;
+        for (var upload : directory
+                .uploads(container.ref(), new UploadListRequest("", "", "", Optional.empty(), ListRequest.MAX_LIMIT))
+                .uploads()) {
+            aborted |= node.proposals().propose(context, new ContainerCommand.AbortUpload(container.ref(), upload.id(),
+                    Optional.empty())) instanceof Outcome.Applied;
+        }
+        return aborted;
     }
 
     @Override

@@ -47,6 +47,7 @@ import io.spillway.cluster.api.object.ObjectWriter.WriteCondition;
 import io.spillway.cluster.api.object.RequestContext;
 import io.spillway.cluster.api.object.RequestContext.Principal.SystemPrincipal;
 import io.spillway.cluster.api.object.SourceHistory;
+import io.spillway.cluster.api.object.StoredPartChecksums;
 import io.spillway.cluster.api.object.Tags;
 import io.spillway.cluster.chunk.ChunkDescription.Provenance;
 import io.spillway.cluster.directory.ContainerCommand;
@@ -330,11 +331,16 @@ public final class ClusterObjectStore extends ClusterContainers implements Objec
         return copyBytes(context, to, source, policy, request);
     }
 
+    private static ObjectAttributes attributesOfCopy(CopyRequest request, ObjectVersion source) {
+        ObjectAttributes original = source.head().attributes();
+        return StoredPartChecksums.inherit(request.replacement().orElse(original), original);
+    }
+
     /** Answers false if the version stays as it is, so that a new one has to be written. */
     private boolean replaceAttributes(RequestContext context, ContainerEntry container, ObjectVersion source,
             CopyRequest request) throws ObjectStoreException {
         ObjectAttributes attributes = access.stored(container).ofNewObject(context,
-                request.replacement().orElse(source.head().attributes()));
+                attributesOfCopy(request, source));
         ObjectRef ref = new ObjectRef(container.name(), source.key(), Optional.of(source.version()));
         Outcome outcome = node.proposals().propose(context, new ContainerCommand.ReplaceAttributes(container.ref(),
                 source.key(), source.version(), Envelope.replace(attributes, Envelope.of(source.head().attributes())),
@@ -349,7 +355,7 @@ public final class ClusterObjectStore extends ClusterContainers implements Objec
     private ObjectStat copyBytes(RequestContext context, ContainerEntry to, ObjectVersion source,
             StoragePolicies.Chosen policy, CopyRequest request) throws ObjectStoreException {
         ObjectAttributes attributes = access.stored(to).ofNewObject(context,
-                request.replacement().orElse(source.head().attributes()));
+                attributesOfCopy(request, source));
         VersionId version = node.newVersion();
         try (ObjectContent content = get(context.ofCopySource(),
                 new ObjectRef(request.source().container(), source.key(), Optional.of(source.version())));

@@ -11,12 +11,17 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 import io.spillway.cluster.api.access.Acl;
 import io.spillway.cluster.api.access.BucketAccess;
 import io.spillway.cluster.api.access.BucketAccess.Block;
 import io.spillway.cluster.api.access.BucketAccess.Ownership;
+import io.spillway.cluster.api.account.IamApi;
+import io.spillway.cluster.api.account.IamException;
+import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.object.Containers;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.ContainerDocuments;
@@ -32,12 +37,16 @@ import io.spillway.policy.access.MalformedPolicyException;
 /** A bucket's policy, public access block and object ownership. */
 public final class AccessSettings {
     static final String OWNERSHIP = "x-amz-object-ownership";
+    private static final Pattern PRINCIPAL = Pattern
+            .compile("arn:aws:(?:iam|sts)::([a-z0-9][a-z0-9._-]{0,63}):(user/|role/)?");
 
     private final Containers containers;
+    private final IamApi iam;
     private final Ownership standard;
 
     /** @param standard the ownership of a new bucket that asks for none */
-    public AccessSettings(Containers containers, Ownership standard) {
+    public AccessSettings(Containers containers, IamApi iam, Ownership standard) {
+        this.iam = iam;
         this.containers = containers;
         this.standard = standard;
     }
@@ -104,6 +113,7 @@ public final class AccessSettings {
                     .replaceFirst("^\uFEFF", "");
             AccessPolicy policy = BucketAccess.parse(text);
             policy.requireAbout(call.bucket().value());
+            requirePrincipals(policy, call.owner());
             if (policy.isPublic() && read(call).has(Block.BlockPublicPolicy)) {
                 throw new ObjectStoreException.PublicAccessBlocked(Block.BlockPublicPolicy);
             }
@@ -113,6 +123,26 @@ public final class AccessSettings {
             throw new S3Exception(S3ErrorCode.MALFORMED_POLICY, "The policy is not UTF-8; save it in that encoding");
         } catch (MalformedPolicyException e) {
             throw new S3Exception(S3ErrorCode.MALFORMED_POLICY, String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** A misspelt principal would disable a Deny. The users and roles of other accounts are not looked up, so that their names stay private. */
+    private void requirePrincipals(AccessPolicy policy, AccountName owner) throws S3Exception {
+        for (String principal : policy.principals()) {
+            Matcher arn = PRINCIPAL.matcher(principal);
+            if (!arn.lookingAt()) {
+                continue;
+            }
+            AccountName account = new AccountName(arn.group(1));
+            try {
+                if (!containers.hasAccount(account)
+                        || (account.equals(owner) && arn.group(2) != null && !iam.hasPrincipal(account, principal))) {
+                    throw new S3Exception(S3ErrorCode.MALFORMED_POLICY,
+                            "Invalid principal in policy: " + principal + " does not exist; create it first");
+                }
+            } catch (IamException e) {
+                throw new S3Exception(S3ErrorCode.SERVICE_UNAVAILABLE, e.text());
+            }
         }
     }
 
@@ -138,14 +168,17 @@ public final class AccessSettings {
     public S3Response putBlocks(S3Call call) throws S3Exception, ObjectStoreException, IOException {
         Set<Block> blocks = EnumSet.noneOf(Block.class);
         XmlInput xml = XmlInput.open(body(call), "PublicAccessBlockConfiguration");
-        while (xml.nextChild()) {
+        if (!xml.nextChild()) {
+            throw S3Exception.invalidRequest("Must specify at least one configuration.");
+        }
+        do {
             Block block = constant(Block.class, xml.name());
             switch (xml.text().strip().toLowerCase(Locale.ROOT)) {
                 case "true" -> blocks.add(block);
                 case "false" -> blocks.remove(block);
                 default -> throw XmlInput.malformed(block + " is true or false");
             }
-        }
+        } while (xml.nextChild());
         store(call, BucketAccess.PUBLIC_ACCESS, BucketAccess.encode(blocks));
         return S3Response.of(200);
     }

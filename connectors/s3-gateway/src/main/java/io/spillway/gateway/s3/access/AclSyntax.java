@@ -4,6 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
 import io.spillway.cluster.api.access.Acl;
@@ -11,11 +13,12 @@ import io.spillway.cluster.api.name.AccountName;
 import io.spillway.gateway.s3.error.S3ErrorCode;
 import io.spillway.gateway.s3.error.S3Exception;
 import io.spillway.gateway.s3.request.Headers;
+import io.spillway.gateway.s3.xml.XmlElement;
 import io.spillway.gateway.s3.xml.XmlInput;
 import io.spillway.gateway.s3.xml.XmlOutput;
 
 /** ACLs in headers and in XML. An account's canonical ID is its name. */
-final class AclSyntax {
+public final class AclSyntax {
     /** S3's limit. */
     private static final int MAX_GRANTS = 100;
     private static final String GRANT = "x-amz-grant-";
@@ -68,6 +71,21 @@ final class AclSyntax {
         return new Acl.Explicit(grants);
     }
 
+    /** Reads the {@code TargetGrants} of a logging configuration. The owner keeps full control. */
+    public static Acl.Request ofLogs(List<XmlElement> elements, AccountName owner) throws S3Exception {
+        List<Acl.Grant> grants = new ArrayList<>(Acl.privateTo(owner).grants());
+        for (XmlElement grant : elements) {
+            List<XmlElement> names = grant.find("Grantee").orElseThrow().children().stream()
+                    .filter(name -> !name.name().equals("DisplayName")).toList();
+            if (names.size() != 1) {
+                throw XmlInput.malformed("a Grantee needs one ID or URI");
+            }
+            grants.add(new Acl.Grant(grantee(names.getFirst().name(), names.getFirst().text()),
+                    Acl.Permission.valueOf(grant.required("Permission"))));
+        }
+        return limited(grants);
+    }
+
     private static String grantee(String type, String value) throws S3Exception {
         try {
             return switch (type.toLowerCase(Locale.ROOT)) {
@@ -86,9 +104,11 @@ final class AclSyntax {
 
     static Acl.Request read(byte[] document, AccountName owner) throws S3Exception {
         List<Acl.Grant> grants = new ArrayList<>();
+        Set<String> missing = new TreeSet<>(List.of("Owner", "AccessControlList"));
         try {
             XmlInput xml = XmlInput.open(document, "AccessControlPolicy");
             while (xml.nextChild()) {
+                missing.remove(xml.name());
                 switch (xml.name()) {
                     case "Owner" -> {
                         if (!party(xml).equals(owner.value())) {
@@ -105,6 +125,9 @@ final class AclSyntax {
             }
         } catch (S3Exception e) {
             throw e.code() == S3ErrorCode.MALFORMED_XML ? new S3Exception(S3ErrorCode.MALFORMED_ACL, e.text()) : e;
+        }
+        if (!missing.isEmpty()) {
+            throw malformed("it lacks " + String.join(" and ", missing));
         }
         return limited(grants);
     }

@@ -66,7 +66,7 @@ public final class Acls {
         return acl;
     }
 
-    static void requireGrantees(Acl.Request asked, Containers containers) throws S3Exception {
+    public static void requireGrantees(Acl.Request asked, Containers containers) throws S3Exception {
         if (asked instanceof Acl.Explicit(List<Acl.Grant> grants)) {
             for (Acl.Grant grant : grants) {
                 if (!grant.isGroup() && !containers.hasAccount(new AccountName(grant.grantee()))) {

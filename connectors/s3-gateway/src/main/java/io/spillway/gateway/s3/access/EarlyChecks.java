@@ -16,6 +16,11 @@ public final class EarlyChecks {
     /** The first is a header, which Version 2 signs. The second only chooses the form of a listing. */
     private static final Set<String> UNSIGNED_SELECTORS = Set.of("x-amz-copy-source", "list-type");
 
+    /** S3 refuses these to anonymous callers, whatever the bucket allows. */
+    private static final Set<S3Operation> SIGNED_ONLY = Set.of(S3Operation.CREATE_MULTIPART_UPLOAD,
+            S3Operation.COPY_OBJECT, S3Operation.UPLOAD_PART_COPY, S3Operation.GET_BUCKET_OWNERSHIP_CONTROLS,
+            S3Operation.PUT_BUCKET_OWNERSHIP_CONTROLS, S3Operation.DELETE_BUCKET_OWNERSHIP_CONTROLS);
+
     private EarlyChecks() {}
 
     public static void require(S3Call call, Containers containers) throws S3Exception, ObjectStoreException {
@@ -24,7 +29,7 @@ public final class EarlyChecks {
         }
         boolean exists = call.path().inBucket().isPresent() && call.operation() != S3Operation.CREATE_BUCKET;
         if (call.request().principal().isAnonymous()) {
-            if (!exists || call.configuration().access().isPlain()) {
+            if (!exists || call.configuration().access().isPlain() || SIGNED_ONLY.contains(call.operation())) {
                 throw new S3Exception(S3ErrorCode.ACCESS_DENIED, "Access Denied: the request is not signed");
             }
             if (call.query().names().stream().anyMatch(name -> name.startsWith("response-"))) {

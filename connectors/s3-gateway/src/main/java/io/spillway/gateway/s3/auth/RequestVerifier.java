@@ -31,7 +31,7 @@ public final class RequestVerifier {
     /** S3's limit on the difference between the client's clock and ours. */
     static final Duration MAX_SKEW = Duration.ofMinutes(15);
     private static final Set<String> PRESIGNED_V2 = Set.of("GET", "HEAD", "PUT");
-    private static final DateTimeFormatter TIMESTAMP = DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'");
+    static final DateTimeFormatter TIMESTAMP = DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'");
 
     private final AccessKeys keys;
     private final Clock clock;
@@ -288,7 +288,8 @@ public final class RequestVerifier {
         }
         for (String name : head.headers().names()) {
             boolean meant = name.startsWith("x-amz-") || name.startsWith("x-spillway-");
-            if (meant && !claim.signedHeaders().contains(name)) {
+            // The payload hash is signed anyway, as the last line of the canonical request.
+            if (meant && !name.equals("x-amz-content-sha256") && !claim.signedHeaders().contains(name)) {
                 throw unsigned(name);
             }
         }

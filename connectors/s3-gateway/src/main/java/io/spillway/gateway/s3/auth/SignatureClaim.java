@@ -1,13 +1,16 @@
 package io.spillway.gateway.s3.auth;
 
 import java.time.Duration;
+import java.time.ZoneOffset;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
+import io.spillway.gateway.s3.date.HttpDates;
 import io.spillway.gateway.s3.error.S3ErrorCode;
 import io.spillway.gateway.s3.error.S3Exception;
 import io.spillway.gateway.s3.request.Query;
@@ -28,6 +31,7 @@ record SignatureClaim(Scope scope, List<String> signedHeaders, String signature,
 
     /** S3's limit: seven days. */
     private static final long MAX_EXPIRES_SECONDS = 604_800;
+    private static final Pattern TIMESTAMP = Pattern.compile("[0-9]{8}T[0-9]{6}Z");
     private static final Set<String> HEADER_FIELDS = Set.of("Credential", "SignedHeaders", "Signature");
 
     /** A credential as requests carry it: {@code KEY/20260101/us-east-1/s3/aws4_request}. */
@@ -83,14 +87,20 @@ record SignatureClaim(Scope scope, List<String> signedHeaders, String signature,
     private static SignatureClaim fromHeader(RequestHead head, String authorization) throws S3Exception {
         int space = authorization.indexOf(' ');
         if (space < 0 || !authorization.substring(0, space).equals(ALGORITHM)) {
-            throw unsupported();
+            throw authorization.matches("AWS [^:]+:.+|AWS4-ECDSA-P256-SHA256 .*")
+                    ? unsupported()
+                    : S3Exception.invalidArgument("Authorization", "",
+                            "Unsupported Authorization Type; use AWS4-HMAC-SHA256");
         }
         Map<String, String> fields = fields(authorization.substring(space + 1));
         Scope scope = Scope.parse(fields.getOrDefault("Credential", ""))
                 .orElseThrow(() -> malformedHeader("The Credential is mal-formed; expecting"
                         + " \"<YOUR-AKID>/YYYYMMDD/REGION/SERVICE/aws4_request\"."));
-        String timestamp = head.headers().single("x-amz-date").orElseThrow(() -> new S3Exception(
-                S3ErrorCode.ACCESS_DENIED, "AWS authentication requires a valid x-amz-date header"));
+        String timestamp = head.headers().single("x-amz-date")
+                .or(() -> head.headers().get("date").map(date -> HttpDates.parse(date)
+                        .map(time -> RequestVerifier.TIMESTAMP.format(time.atOffset(ZoneOffset.UTC))).orElse(date)))
+                .filter(TIMESTAMP.asMatchPredicate()).orElseThrow(() -> new S3Exception(
+                        S3ErrorCode.ACCESS_DENIED, "AWS authentication requires a valid Date or x-amz-date header"));
         String payload = head.headers().single("x-amz-content-sha256").orElseThrow(() -> S3Exception
                 .invalidRequest("Missing required header for this request: x-amz-content-sha256"));
         return new SignatureClaim(scope, names(fields.getOrDefault("SignedHeaders", "")),

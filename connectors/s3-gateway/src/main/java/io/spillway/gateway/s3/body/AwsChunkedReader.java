@@ -121,7 +121,7 @@ final class AwsChunkedReader implements BodyReader {
 
     private void requireEmptyLine() throws IOException {
         if (!in.line().isEmpty()) {
-            throw new BodyException(S3ErrorCode.INVALID_REQUEST, "A chunk is not followed by CR LF");
+            throw new BodyException(S3ErrorCode.INCOMPLETE_BODY, "A chunk is not followed by CR LF");
         }
     }
 
@@ -142,7 +142,7 @@ final class AwsChunkedReader implements BodyReader {
         private static ChunkHeader parse(Pattern pattern, String line) throws BodyException {
             Matcher matcher = pattern.matcher(line);
             if (!matcher.matches()) {
-                throw new BodyException(S3ErrorCode.INVALID_REQUEST,
+                throw new BodyException(S3ErrorCode.INCOMPLETE_BODY,
                         "The body is not aws-chunked as x-amz-content-sha256 says: a chunk's header is malformed");
             }
             return new ChunkHeader(Long.parseLong(matcher.group(1), 16), matcher.group(2));

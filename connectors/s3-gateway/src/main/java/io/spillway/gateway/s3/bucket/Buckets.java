@@ -60,13 +60,13 @@ public final class Buckets {
                     || wouldChange(call)) {
                 throw e;
             }
-            return S3Response.of(200).with("location", "/" + call.bucket());
+            return withArn(call).with("location", "/" + call.bucket());
         }
         access.initialise(call, documents);
         if (!tags.equals(Tags.NONE)) {
             containers.tagContainer(call.context(), call.bucket(), tags);
         }
-        return S3Response.of(200).with("location", "/" + call.bucket());
+        return withArn(call).with("location", "/" + call.bucket());
     }
 
     /** In us-east-1, S3 accepts a repeated creation and resets the ACL. Here it succeeds only if nothing would change. */
@@ -81,7 +81,11 @@ public final class Buckets {
 
     public S3Response head(S3Call call) throws ObjectStoreException {
         containers.statContainer(call.context(), call.bucket());
-        return S3Response.of(200).with("x-amz-bucket-region", region);
+        return withArn(call).with("x-amz-bucket-region", region);
+    }
+
+    private static S3Response withArn(S3Call call) {
+        return S3Response.of(200).with("x-amz-bucket-arn", "arn:aws:s3:::" + call.bucket());
     }
 
     public S3Response delete(S3Call call) throws ObjectStoreException {

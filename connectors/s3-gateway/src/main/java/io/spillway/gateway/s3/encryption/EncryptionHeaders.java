@@ -94,7 +94,8 @@ public final class EncryptionHeaders {
                         Boolean.parseBoolean(headers.single(BUCKET_KEY).orElse(""))));
     }
 
-    static Encryption managed(String algorithm, String keyId, String context, boolean bucketKey) throws S3Exception {
+    public static Encryption managed(String algorithm, String keyId, String context, boolean bucketKey)
+            throws S3Exception {
         Encryption.Kind kind = switch (algorithm) {
             case AES256 -> Encryption.Kind.S3;
             case KMS -> Encryption.Kind.KMS;
@@ -160,7 +161,7 @@ public final class EncryptionHeaders {
         return new S3Exception(S3ErrorCode.INVALID_ARGUMENT, message).detail("ArgumentName", SSE);
     }
 
-    static String algorithm(Encryption encryption) {
+    public static String algorithm(Encryption encryption) {
         return encryption.kind() == Encryption.Kind.KMS ? KMS : AES256;
     }
 

@@ -1,6 +1,7 @@
 package io.spillway.gateway.s3.error;
 
 import java.time.Duration;
+import java.util.Optional;
 
 import io.spillway.cluster.api.object.ObjectReader.DeleteMarker;
 import io.spillway.cluster.api.object.ObjectStoreException;
@@ -21,10 +22,13 @@ public final class StoreErrors {
             case ObjectStoreException.ContainerExists exists -> error(exists.byCaller()
                     ? S3ErrorCode.BUCKET_ALREADY_OWNED_BY_YOU
                     : S3ErrorCode.BUCKET_ALREADY_EXISTS, e);
-            case ObjectStoreException.NoSuchContainer _ -> error(S3ErrorCode.NO_SUCH_BUCKET, e);
-            case ObjectStoreException.ContainerNotEmpty _ -> error(S3ErrorCode.BUCKET_NOT_EMPTY, e);
+            case ObjectStoreException.NoSuchContainer absent ->
+                error(S3ErrorCode.NO_SUCH_BUCKET, e).detail("BucketName", absent.name());
+            case ObjectStoreException.ContainerNotEmpty _ -> new S3Exception(S3ErrorCode.BUCKET_NOT_EMPTY,
+                    "The bucket you tried to delete is not empty: " + text(e));
             case ObjectStoreException.NoSuchKey absent -> absent.marker().map(marker -> marked(error(
-                    S3ErrorCode.NO_SUCH_KEY, e), marker)).orElseGet(() -> error(S3ErrorCode.NO_SUCH_KEY, e));
+                    S3ErrorCode.NO_SUCH_KEY, e), marker)).orElseGet(() -> error(S3ErrorCode.NO_SUCH_KEY, e))
+                    .detail("Key", absent.key());
             case ObjectStoreException.IsDeleteMarker there -> marked(new S3Exception(S3ErrorCode.METHOD_NOT_ALLOWED,
                     "The specified method is not allowed against this resource.").detail("ResourceType",
                             "DeleteMarker"),
@@ -43,7 +47,8 @@ public final class StoreErrors {
                 case DENIED -> S3ErrorCode.ACCESS_DENIED;
                 case NOT_FOUND -> S3ErrorCode.KMS_NOT_FOUND;
             }, e);
-            case ObjectStoreException.Locked _ -> error(S3ErrorCode.ACCESS_DENIED, e);
+            case ObjectStoreException.Locked _ -> new S3Exception(S3ErrorCode.ACCESS_DENIED,
+                    "Access Denied because object protected by object lock. " + text(e));
             case ObjectStoreException.NotLocking _,ObjectStoreException.ChecksumMissing _ ->
                 error(S3ErrorCode.INVALID_REQUEST, e);
             case ObjectStoreException.RetentionOver _,ObjectStoreException.RetentionTooLong _ ->
@@ -81,7 +86,23 @@ public final class StoreErrors {
     }
 
     private static S3Exception error(S3ErrorCode code, ObjectStoreException e) {
-        return new S3Exception(code, text(e));
+        return standardMessage(code).map(message -> new S3Exception(code, message).detail("Detail", text(e)))
+                .orElseGet(() -> new S3Exception(code, text(e)));
+    }
+
+    /** Programs recognise these errors by S3's wording. */
+    private static Optional<String> standardMessage(S3ErrorCode code) {
+        return Optional.ofNullable(switch (code) {
+            case NO_SUCH_BUCKET -> "The specified bucket does not exist";
+            case NO_SUCH_KEY -> "The specified key does not exist.";
+            case NO_SUCH_VERSION -> "The specified version does not exist.";
+            case NO_SUCH_UPLOAD ->
+                "The specified upload does not exist. The upload ID may be invalid, or the upload may have been aborted or completed.";
+            case BUCKET_ALREADY_OWNED_BY_YOU ->
+                "Your previous request to create the named bucket succeeded and you already own it.";
+            case PRECONDITION_FAILED -> "At least one of the pre-conditions you specified did not hold";
+            default -> null;
+        });
     }
 
     private static String text(ObjectStoreException e) {

@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.ArchivedObjects.Restoration;
+import io.spillway.cluster.api.object.Checksum;
 import io.spillway.cluster.api.object.ObjectReader.ListRequest;
 import io.spillway.cluster.api.object.ObjectReader.Listing;
 import io.spillway.cluster.api.object.ObjectReader.VersionListRequest;
@@ -137,6 +138,7 @@ public final class ListObjects {
         if (entry instanceof VersionListing.Version(var _, ObjectStat stat, var _)) {
             xml.element("ETag", ObjectHeaders.quoted(stat.etag())).element("Size", stat.size())
                     .element("StorageClass", stat.storageClass());
+            checksum(xml, stat);
             restoreStatus(call, xml, stat);
         }
         xml.open("Owner").element("ID", owner).element("DisplayName", owner).close().close();
@@ -180,10 +182,19 @@ public final class ListObjects {
                 String id = call.aclOf(stat).owner().value();
                 xml.open("Owner").element("ID", id).element("DisplayName", id).close();
             }
+            checksum(xml, stat);
             restoreStatus(call, xml, stat);
             xml.element("StorageClass", stat.storageClass()).close();
         }
         prefixes(xml, page.prefixes(), encoding);
+    }
+
+    private static void checksum(XmlOutput xml, ObjectStat stat) {
+        if (!stat.checksums().isEmpty()) {
+            Checksum checksum = stat.checksums().getFirst();
+            xml.element("ChecksumAlgorithm", checksum.algorithm().name()).element("ChecksumType",
+                    checksum.kind().name());
+        }
     }
 
     /** The one optional attribute that a listing can ask for. */

@@ -24,8 +24,10 @@ import io.spillway.gateway.s3.xml.XmlOutput;
 public final class CompleteUpload {
     private final MultipartUploads uploads;
     private final RequestedClass classes;
+    private final String scheme;
 
-    public CompleteUpload(MultipartUploads uploads, RequestedClass classes) {
+    public CompleteUpload(MultipartUploads uploads, RequestedClass classes, String scheme) {
+        this.scheme = scheme;
         this.classes = classes;
         this.uploads = uploads;
     }
@@ -38,7 +40,9 @@ public final class CompleteUpload {
                 ClaimedObject.of(call.headers(), parts.size()), RequestAttributes.condition(call.headers())));
         classes.honourRemembered(call, stat);
         XmlOutput xml = XmlOutput.result("CompleteMultipartUploadResult")
-                .element("Location", "/" + call.bucket() + "/" + call.key()).element("Bucket", call.bucket().value())
+                .element("Location",
+                        scheme + "://" + call.headers().get("host").orElse("") + call.request().head().canonicalPath())
+                .element("Bucket", call.bucket().value())
                 .element("Key", call.key().value()).element("ETag", ObjectHeaders.quoted(stat.etag()));
         for (Checksum checksum : stat.checksums()) {
             xml.element(ChecksumNames.element(checksum.algorithm()), ChecksumNames.encode(checksum, parts.size()));

@@ -45,9 +45,8 @@ public final class UploadListings {
         encoding.announce(xml);
         owner(xml, call).element("StorageClass", ObjectStat.STANDARD).element("PartNumberMarker", after)
                 .element("MaxParts", limit).element("IsTruncated", page.next().isPresent());
-        if (page.next().isPresent()) {
-            xml.element("NextPartNumberMarker", page.next().getAsInt());
-        }
+        xml.element("NextPartNumberMarker",
+                page.next().orElse(page.parts().isEmpty() ? 0 : page.parts().getLast().number()));
         page.checksum().ifPresent(algorithm -> xml.element("ChecksumAlgorithm", algorithm.name())
                 .element("ChecksumType", page.kind().name()));
         page.parts().forEach(part -> part(xml, part, page.checksum().isPresent() ? part.checksums() : List.of()));
@@ -73,7 +72,9 @@ public final class UploadListings {
         Optional<String> uploadMarker = query.get("upload-id-marker").filter(text -> !text.isEmpty());
         // Without a key it says nothing, and S3 passes it over.
         Optional<UploadId> afterUpload = uploadMarker.isPresent() && !keyMarker.isEmpty()
-                ? Optional.of(UploadParameters.id(uploadMarker.get()))
+                ? Optional.of(UploadParameters.id(uploadMarker.get())
+                        .orElseThrow(() -> S3Exception.invalidArgument("upload-id-marker", uploadMarker.get(),
+                                "Invalid uploadId marker; use the NextUploadIdMarker of a listing")))
                 : Optional.empty();
         UploadListRequest request = new UploadListRequest(query.get("prefix").orElse(""), delimiter, keyMarker,
                 afterUpload, PageSize.of(query, "max-uploads"));

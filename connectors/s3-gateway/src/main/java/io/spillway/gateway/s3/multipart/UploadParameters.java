@@ -1,5 +1,6 @@
 package io.spillway.gateway.s3.multipart;
 
+import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -11,7 +12,6 @@ import io.spillway.cluster.api.object.MultipartUploads.UploadId;
 import io.spillway.cluster.api.object.MultipartUploads.UploadRef;
 import io.spillway.cluster.api.object.ObjectContent.ByteRange;
 import io.spillway.gateway.s3.date.HttpDates;
-import io.spillway.gateway.s3.error.S3ErrorCode;
 import io.spillway.gateway.s3.error.S3Exception;
 import io.spillway.gateway.s3.operation.S3Call;
 import io.spillway.gateway.s3.operation.S3Response;
@@ -22,19 +22,20 @@ import io.spillway.policy.lifecycle.Deadlines.Deadline;
 final class UploadParameters {
     private static final Pattern COPIED_RANGE = Pattern.compile("bytes=([0-9]{1,18})-([0-9]{1,18})");
 
+    /** Stands for a malformed ID, so that the store first reports a missing bucket or permission, as S3 does. */
+    private static final UploadId UNKNOWN = new UploadId("0".repeat(32));
+
     private UploadParameters() {}
 
-    static UploadRef upload(S3Call call) throws S3Exception {
-        return new UploadRef(call.bucket(), call.key(), id(call.query().get("uploadId").orElse("")));
+    static UploadRef upload(S3Call call) {
+        return new UploadRef(call.bucket(), call.key(), id(call.query().get("uploadId").orElse("")).orElse(UNKNOWN));
     }
 
-    static UploadId id(String text) throws S3Exception {
+    static Optional<UploadId> id(String text) {
         try {
-            return new UploadId(text);
+            return Optional.of(new UploadId(text));
         } catch (IllegalArgumentException _) {
-            throw new S3Exception(S3ErrorCode.NO_SUCH_UPLOAD, "The specified multipart upload does not exist. The"
-                    + " upload ID might be invalid, or the multipart upload might have been aborted or completed.")
-                    .detail("UploadId", text);
+            return Optional.empty();
         }
     }
 
@@ -86,7 +87,7 @@ final class UploadParameters {
     }
 
     static Checksum.Kind kind(String type) throws S3Exception {
-        return switch (type) {
+        return switch (type.toUpperCase(Locale.ROOT)) {
             case "FULL_OBJECT" -> Checksum.Kind.FULL_OBJECT;
             case "COMPOSITE" -> Checksum.Kind.COMPOSITE;
             case String other -> throw S3Exception

@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
+import io.spillway.cluster.api.encryption.BucketEncryption;
 import io.spillway.cluster.api.name.StoragePolicyName;
 import io.spillway.cluster.api.object.Checksum;
 import io.spillway.cluster.api.object.Checksum.ChecksumAlgorithm;
@@ -39,6 +40,7 @@ public final class CopyObject {
     }
 
     public S3Response handle(S3Call call) throws S3Exception, ObjectStoreException {
+        Set<ChecksumAlgorithm> checksums = checksums(call);
         CopySource source = CopySource.of(call, store);
         if (source.stat().size() > ObjectWriter.MAX_PUT_BYTES) {
             throw S3Exception.invalidRequest("The specified copy source is larger than the maximum allowable size"
@@ -46,13 +48,14 @@ public final class CopyObject {
         }
         Optional<ObjectAttributes> replacement = replacement(call, source.stat().attributes().visible());
         Optional<StoragePolicyName> policy = RequestAttributes.storagePolicy(call.headers());
-        Set<ChecksumAlgorithm> checksums = checksums(call);
         boolean ontoItself = source.stat().ref().container().equals(call.bucket())
                 && source.stat().ref().key().equals(call.key());
         boolean unchanged = ontoItself && !source.exact() && replacement.isEmpty() && policy.isEmpty()
                 && checksums.isEmpty() && EncryptionHeaders.ofWrite(call).encryption().equals(Encryption.Request.NONE);
         Optional<String> storageClass = classes.of(call, source.stat().storageClass());
-        if (unchanged && !call.headers().has(RequestedClass.HEADER)) {
+        // A copy in place applies the bucket's default encryption to an older object.
+        if (unchanged && !call.headers().has(RequestedClass.HEADER)
+                && !call.configuration().documents().containsKey(BucketEncryption.KIND)) {
             throw S3Exception.invalidRequest("This copy request is illegal because it is trying to copy an object to"
                     + " itself without changing the object's metadata, storage class, website redirect location or"
                     + " encryption attributes.");

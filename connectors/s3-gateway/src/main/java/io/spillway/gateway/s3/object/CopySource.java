@@ -4,6 +4,7 @@ import io.spillway.cluster.api.object.ObjectReader;
 import io.spillway.cluster.api.object.ObjectRef;
 import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.gateway.s3.error.S3ErrorCode;
 import io.spillway.gateway.s3.error.S3Exception;
 import io.spillway.gateway.s3.operation.S3Call;
 import io.spillway.gateway.s3.operation.S3Response;
@@ -46,6 +47,16 @@ public record CopySource(ObjectRef ref, ObjectStat stat, boolean exact) {
     }
 
     public static ObjectRef parse(String header) throws S3Exception {
+        try {
+            return reference(header);
+        } catch (S3Exception e) {
+            throw e.code() == S3ErrorCode.INVALID_ARGUMENT
+                    ? e
+                    : S3Exception.invalidArgument("x-amz-copy-source", header, "Invalid copy source: " + e.text());
+        }
+    }
+
+    private static ObjectRef reference(String header) throws S3Exception {
         int query = header.indexOf('?');
         if (query >= 0 && !header.startsWith(VERSION, query)) {
             throw S3Exception.invalidArgument("x-amz-copy-source", header,

@@ -31,7 +31,7 @@ public final class DescribeObject {
     }
 
     public S3Response handle(S3Call call) throws S3Exception, ObjectStoreException {
-        Set<String> wanted = wanted(call.header(WANTED).orElse(""));
+        Set<String> wanted = wanted(call.headers().get(WANTED).orElse(""));
         int after = number(call, "x-amz-part-number-marker", 0);
         int limit = Math.min(MAX_PARTS, number(call, "x-amz-max-parts", MAX_PARTS));
         ObjectStat stat = EncryptionHeaders.stat(call, objects);

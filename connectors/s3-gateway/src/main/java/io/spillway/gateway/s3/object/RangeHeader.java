@@ -13,17 +13,13 @@ final class RangeHeader {
     private static final Pattern SINGLE = Pattern.compile("bytes=\\s*([0-9]*)\\s*-\\s*([0-9]*)\\s*");
     /** Nineteen digits could pass a long's end; eighteen are more than any object has. */
     private static final int LONG_DIGITS = 18;
-    private static final Pattern MULTIPLE = Pattern.compile("bytes=[0-9,\\s-]*,[0-9,\\s-]*");
 
     private RangeHeader() {}
 
-    /** The bytes asked for; empty where the header is malformed, since HTTP says that it is passed over then. */
+    /** The bytes asked for; empty if the header is malformed or has several ranges, where S3 sends the whole object. */
     static Optional<ByteRange> resolve(String header, long size) throws S3Exception {
         Matcher range = SINGLE.matcher(header);
         if (!range.matches()) {
-            if (MULTIPLE.matcher(header).matches()) {
-                throw S3Exception.notImplemented("A Range of more than one range");
-            }
             return Optional.empty();
         }
         String first = range.group(1);

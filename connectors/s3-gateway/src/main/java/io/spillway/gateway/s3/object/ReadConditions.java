@@ -3,6 +3,7 @@ package io.spillway.gateway.s3.object;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 
 import io.spillway.cluster.api.object.ObjectStat;
@@ -47,11 +48,26 @@ record ReadConditions(Headers headers, String prefix, S3ErrorCode notModified) {
         if (noneMatch.isPresent()
                 ? new ETagList(noneMatch.get()).matches(stat.etag())
                 : date("if-modified-since").map(date -> !modified.isAfter(date)).orElse(false)) {
-            throw new S3Exception(notModified, "At least one of the pre-conditions you specified did not hold")
+            S3Exception unchanged = new S3Exception(notModified,
+                    "At least one of the pre-conditions you specified did not hold")
                     .detail("Condition", noneMatch.isPresent() ? "If-None-Match" : "If-Modified-Since")
                     .header("etag", ObjectHeaders.quoted(stat.etag()))
                     .header("last-modified", HttpDates.header(stat.modified()));
+            // RFC 9110 section 15.4.5: a cache renews its copy from these.
+            for (String name : List.of("cache-control", "expires")) {
+                String value = stat.attributes().headers().get(name);
+                if (value != null && notModified == S3ErrorCode.NOT_MODIFIED) {
+                    unchanged = unchanged.header(name, value);
+                }
+            }
+            throw unchanged;
         }
+    }
+
+    /** Evaluates If-Range, with which browsers resume downloads. A client that has another version gets the whole object. */
+    boolean allowsRange(ObjectStat stat) {
+        return header("if-range").map(validator -> ETagList.unquoted(validator).equals(stat.etag())
+                || validator.equals(HttpDates.header(stat.modified()))).orElse(true);
     }
 
     private Optional<String> header(String name) {

@@ -29,6 +29,7 @@ public final class ReadObject {
     }
 
     public S3Response get(S3Call call) throws S3Exception, ObjectStoreException {
+        Selection.validate(call);
         ObjectContent content = objects.get(EncryptionHeaders.ofRead(call), call.object());
         boolean handedOn = false;
         try {
@@ -49,6 +50,7 @@ public final class ReadObject {
     }
 
     public S3Response head(S3Call call) throws S3Exception, ObjectStoreException {
+        Selection.validate(call);
         ObjectStat stat = EncryptionHeaders.stat(call, objects);
         ReadConditions.ofRead(call.headers()).require(stat);
         Selection selection = Selection.of(call, stat);

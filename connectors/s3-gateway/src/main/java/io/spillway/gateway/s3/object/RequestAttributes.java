@@ -93,9 +93,9 @@ public final class RequestAttributes {
 
     /** {@code aws-chunked} is how the body came and no encoding of the object. */
     private static String withoutAwsChunked(String encodings) {
-        return Arrays.stream(encodings.split(",", -1)).map(String::strip)
-                .filter(encoding -> !encoding.isEmpty() && !encoding.equals("aws-chunked"))
-                .collect(Collectors.joining(","));
+        return Arrays.stream(encodings.split(",", -1))
+                .filter(encoding -> !encoding.isBlank() && !encoding.strip().equals("aws-chunked"))
+                .collect(Collectors.joining(",")).strip();
     }
 
     private static String requireAscii(String name, String value) throws S3Exception {

@@ -18,16 +18,28 @@ sealed interface Selection {
     /** A part of the object as it was uploaded. */
     record Part(ByteRange range, int number, int parts) implements Selection {}
 
+    /** Checks what does not depend on the object, which S3 does before it looks for one. Call it before {@link #of}. */
+    static void validate(S3Call call) throws S3Exception {
+        Optional<String> number = call.query().get("partNumber");
+        if (number.isEmpty()) {
+            return;
+        }
+        if (call.headers().has("range")) {
+            throw S3Exception.invalidRequest("Cannot specify both Range header and partNumber query parameter");
+        }
+        if (!number.get().matches("[0-9]{1,5}") || Integer.parseInt(number.get()) < 1) {
+            throw S3Exception.invalidArgument("partNumber", number.get(),
+                    "Part number must be an integer between 1 and 10000, inclusive");
+        }
+    }
+
     static Selection of(S3Call call, ObjectStat stat) throws S3Exception {
         Optional<String> header = call.header("range");
         Optional<String> number = call.query().get("partNumber");
         if (number.isPresent()) {
-            if (header.isPresent()) {
-                throw S3Exception.invalidRequest("Cannot specify both Range header and partNumber query parameter");
-            }
             return part(number.get(), stat);
         }
-        Optional<ByteRange> range = header.isPresent()
+        Optional<ByteRange> range = header.isPresent() && ReadConditions.ofRead(call.headers()).allowsRange(stat)
                 ? RangeHeader.resolve(header.get(), stat.size())
                 : Optional.empty();
         return range.isPresent() ? new Range(range.get()) : new Whole();
@@ -36,10 +48,6 @@ sealed interface Selection {
     private static Selection part(String text, ObjectStat stat) throws S3Exception {
         // An object that was put whole is its own first part, and is not counted as one of a multipart object.
         List<Long> sizes = stat.partSizes().isEmpty() ? List.of(stat.size()) : stat.partSizes();
-        if (!text.matches("[0-9]{1,5}") || Integer.parseInt(text) < 1) {
-            throw S3Exception.invalidArgument("partNumber", text,
-                    "Part number must be an integer between 1 and 10000, inclusive");
-        }
         int number = Integer.parseInt(text);
         if (number > sizes.size()) {
             throw new S3Exception(S3ErrorCode.INVALID_PART_NUMBER, "The requested partnumber is not satisfiable")

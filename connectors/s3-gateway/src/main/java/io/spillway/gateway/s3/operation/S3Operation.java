@@ -169,7 +169,7 @@ public enum S3Operation {
         /** What a client says of the object that its parts make. */
         static final String CLAIM = "x-amz-checksum-type x-amz-mp-object-size ";
         static final String WRITE_CONDITIONS = "if-match if-none-match ";
-        static final String READ = SSE + "if-match if-none-match if-modified-since if-unmodified-since range ";
+        static final String READ = SSE + "if-match if-none-match if-modified-since if-unmodified-since if-range range ";
         static final String DESCRIBE = SSE + "x-amz-object-attributes x-amz-max-parts x-amz-part-number-marker ";
         static final String COPY_SOURCE = "x-amz-copy-source";
         static final String SOURCE_CONDITIONS = "x-amz-copy-source-if-match x-amz-copy-source-if-none-match"
@@ -184,8 +184,6 @@ public enum S3Operation {
                     .collect(Collectors.toUnmodifiableSet());
         }
     }
-
-    private static final Set<String> METHODS = Set.of("GET", "HEAD", "PUT", "POST", "DELETE", "OPTIONS");
 
     private final String method;
     private final Level level;
@@ -225,22 +223,25 @@ public enum S3Operation {
                 return operation;
             }
         }
-        throw METHODS.contains(head.method())
-                ? S3Exception.notImplemented(head.method() + " of this resource")
+        throw head.query().has("select")
+                ? S3Exception.notImplemented("SelectObjectContent")
                 : new S3Exception(S3ErrorCode.METHOD_NOT_ALLOWED,
                         "The specified method is not allowed against this resource.").detail("Method", head.method());
     }
 
-    /** Refuses a request that asks for anything the operation does not read: it is never ignored. */
-    public void requireUnderstood(RequestHead head) throws S3Exception {
+    /** Refuses a request that asks for anything the operation does not read. */
+    public void requireUnderstood(RequestHead head, boolean anonymous) throws S3Exception {
+        // Links to public objects carry cache busters and tracking parameters, and a form's redirect adds its own.
+        boolean link = anonymous && (this == GET_OBJECT || this == HEAD_OBJECT || this == LIST_OBJECTS);
         for (String name : head.query().names()) {
             if (!required.contains(name) && !query.contains(name) && !Parts.ALWAYS.contains(name)
                     && !isForTheLog(name)) {
                 if (Parts.MISSING.containsKey(name) && level != Level.SERVICE) {
                     throw S3Exception.notImplemented(missing(name)).detail("ArgumentName", name);
                 }
-                throw S3Exception.notImplemented("The query parameter " + name + " of " + this)
-                        .detail("ArgumentName", name);
+                if (!link || asks(name.toLowerCase(Locale.ROOT))) {
+                    throw unexpected(name).detail("ArgumentName", name);
+                }
             }
         }
         for (String name : head.headers().names()) {
@@ -248,6 +249,18 @@ public enum S3Operation {
                 throw S3Exception.notImplemented("The header " + name + " of " + this).detail("Header", name);
             }
         }
+    }
+
+    private S3Exception unexpected(String parameter) {
+        if (this == PUT_OBJECT && parameter.equals("partNumber")) {
+            return new S3Exception(S3ErrorCode.INVALID_ARGUMENT, "A part needs an uploadId beside its partNumber");
+        }
+        if (this == PUT_OBJECT && parameter.equals("uploadId")) {
+            return new S3Exception(S3ErrorCode.METHOD_NOT_ALLOWED, "A part needs a partNumber beside its uploadId");
+        }
+        return this == GET_OBJECT && (parameter.equals("uploads") || parameter.equals("versions"))
+                ? S3Exception.invalidRequest("?" + parameter + " lists a bucket; give the key as the prefix")
+                : S3Exception.notImplemented("The query parameter " + parameter + " of " + this);
     }
 
     /** S3 passes over query parameters that begin with {@code x-}, so that clients can mark requests for the access log. */

@@ -17,6 +17,7 @@ import java.util.UUID;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import io.spillway.cluster.api.access.Acl;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.object.ObjectStoreException;
@@ -29,7 +30,6 @@ import org.slf4j.LoggerFactory;
 /** Buffers this node's access log records and delivers them in batches. Delivery is best effort, as in S3. */
 public final class AccessLogs implements RequestObserver {
     private static final Logger LOG = LoggerFactory.getLogger(AccessLogs.class);
-    private static final String SERVICE = "logging.s3.amazonaws.com";
     private static final Duration MAX_AGE = Duration.ofMinutes(1);
     /** From this size on, a batch is delivered without waiting. */
     private static final int BATCH_BYTES = 1 << 20;
@@ -129,12 +129,15 @@ public final class AccessLogs implements RequestObserver {
             if (buckets.find(target).filter(found -> found.owner().equals(source.owner)).isEmpty()) {
                 throw new ObjectStoreException.NoSuchContainer(target);
             }
-            delivery.put(new ReportDelivery.Route(SERVICE, source.owner, source.bucket, target), key(batch.partition),
+            delivery.put(
+                    new ReportDelivery.Route(Acl.LOG_SERVICE, source.owner, source.bucket, target,
+                            BucketLogging.grants(source.logging, source.owner), Optional.empty()),
+                    key(batch.partition),
                     "text/plain", lines.getBytes(StandardCharsets.UTF_8));
         } catch (S3Exception | ObjectStoreException | IOException e) {
             lines.lines().forEach(_ -> dropped.run());
             LOG.warn("Dropped access logs of bucket {}: {}. Check that bucket {} is writable and that its policy"
-                    + " allows s3:PutObject to the service {}", source.bucket, e.getMessage(), target, SERVICE);
+                    + " allows s3:PutObject to the service {}", source.bucket, e.getMessage(), target, Acl.LOG_SERVICE);
         }
     }
 

@@ -10,7 +10,9 @@ import java.util.UUID;
 
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.object.Containers;
+import io.spillway.cluster.api.object.Encryption;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.gateway.s3.encryption.EncryptionHeaders;
 import io.spillway.gateway.s3.error.S3ErrorCode;
 import io.spillway.gateway.s3.error.S3Exception;
 import io.spillway.gateway.s3.operation.BucketDocument;
@@ -18,6 +20,7 @@ import io.spillway.gateway.s3.operation.S3Call;
 import io.spillway.gateway.s3.operation.S3Response;
 import io.spillway.gateway.s3.request.ResourcePath;
 import io.spillway.gateway.s3.xml.XmlElement;
+import io.spillway.gateway.s3.xml.XmlInput;
 import io.spillway.gateway.s3.xml.XmlOutput;
 /** A bucket's inventory configurations. Each is a document of its own, so concurrent changes to different ones are safe. */
 public final class BucketInventory {
@@ -72,10 +75,7 @@ public final class BucketInventory {
         if (!destination(inventory).required("Format").equals("CSV")) {
             throw new S3Exception(S3ErrorCode.NOT_IMPLEMENTED, "ORC and Parquet reports are not implemented; use CSV");
         }
-        if (destination(inventory).find("Encryption").isPresent()) {
-            throw new S3Exception(S3ErrorCode.NOT_IMPLEMENTED,
-                    "Encryption is not implemented here; set default encryption on the destination bucket");
-        }
+        encryption(inventory);
         Map<String, String> documents = containers.configuration(call.bucket()).documents();
         if (!documents.containsKey(kind(call)) && all(documents).size() >= MAX_CONFIGURATIONS) {
             throw new S3Exception(S3ErrorCode.TOO_MANY_CONFIGURATIONS,
@@ -99,6 +99,20 @@ public final class BucketInventory {
 
     static XmlElement destination(XmlElement inventory) {
         return inventory.find("Destination", "S3BucketDestination").orElseThrow();
+    }
+
+    /** The encryption of the report's files; empty for the destination's default. */
+    static Optional<Encryption> encryption(XmlElement inventory) throws S3Exception {
+        List<XmlElement> kinds = destination(inventory).find("Encryption").map(XmlElement::children).orElse(List.of());
+        if (kinds.size() > 1) {
+            throw XmlInput.malformed("Encryption holds either SSE-S3 or SSE-KMS");
+        }
+        if (kinds.isEmpty()) {
+            return Optional.empty();
+        }
+        Optional<String> keyId = kinds.getFirst().optional("KeyId");
+        return Optional
+                .of(keyId.isEmpty() ? Encryption.S3 : EncryptionHeaders.managed("aws:kms", keyId.get(), "", false));
     }
 
     static ContainerName destinationBucket(XmlElement inventory) throws S3Exception {

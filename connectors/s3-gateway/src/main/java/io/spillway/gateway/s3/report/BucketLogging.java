@@ -1,11 +1,16 @@
 package io.spillway.gateway.s3.report;
 
 import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
 
+import io.spillway.cluster.api.access.Acl;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.object.Containers;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.gateway.s3.access.AclSyntax;
+import io.spillway.gateway.s3.access.Acls;
 import io.spillway.gateway.s3.error.S3ErrorCode;
 import io.spillway.gateway.s3.error.S3Exception;
 import io.spillway.gateway.s3.operation.BucketDocument;
@@ -29,6 +34,7 @@ public final class BucketLogging {
             PartitionedPrefix: PartitionDateSource?
             PartitionDateSource = EventTime|DeliveryTime
             TargetPrefix = .{0,512}
+            Permission = FULL_CONTROL|READ|WRITE
             """);
 
     private final Containers containers;
@@ -50,10 +56,6 @@ public final class BucketLogging {
         if (status.find(ENABLED, "TargetObjectKeyFormat").filter(format -> format.children().size() > 1).isPresent()) {
             throw XmlInput.malformed("TargetObjectKeyFormat holds either SimplePrefix or PartitionedPrefix");
         }
-        if (status.find(ENABLED, "TargetGrants", "Grant").isPresent()) {
-            throw new S3Exception(S3ErrorCode.NOT_IMPLEMENTED,
-                    "TargetGrants is not implemented; grant access to the logs in the target's bucket policy");
-        }
         ContainerName target = ResourcePath.container(status.required(ENABLED, "TargetBucket"));
         AccountName owner = containers.configuration(call.bucket()).owner();
         try {
@@ -64,7 +66,21 @@ public final class BucketLogging {
         } catch (ObjectStoreException.NoSuchContainer _) {
             throw invalidTarget(target, "The target bucket for logging does not exist");
         }
+        Optional<Acl.Request> grants = grants(status.children().getFirst(), owner);
+        if (grants.isPresent()) {
+            if (!containers.configuration(target).access().hasAcls()) {
+                throw S3Exception.invalidArgument("TargetGrants", "",
+                        "The target bucket does not allow ACLs; grant access to the logs in its bucket policy");
+            }
+            Acls.requireGrantees(grants.get(), containers);
+        }
         return DOCUMENT.put(containers, call, status);
+    }
+
+    /** The ACL of log objects, if the {@code LoggingEnabled} element has grants. */
+    static Optional<Acl.Request> grants(XmlElement logging, AccountName owner) throws S3Exception {
+        List<XmlElement> grants = logging.find("TargetGrants").map(XmlElement::children).orElse(List.of());
+        return grants.isEmpty() ? Optional.empty() : Optional.of(AclSyntax.ofLogs(grants, owner));
     }
 
     private static S3Exception invalidTarget(ContainerName target, String message) {

@@ -5,6 +5,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
+import io.spillway.cluster.api.access.Acl;
+import io.spillway.cluster.api.encryption.Envelope;
+import io.spillway.cluster.api.object.Containers;
+import io.spillway.cluster.api.object.Encryption;
 import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.gateway.s3.date.HttpDates;
 import io.spillway.gateway.s3.error.S3Exception;
@@ -18,11 +22,14 @@ enum InventoryField {
     STORAGE_CLASS("StorageClass"), //
     MULTIPART("IsMultipartUploaded"), //
     REPLICATION("ReplicationStatus"), //
+    ENCRYPTION("EncryptionStatus"), //
     RETAIN_UNTIL("ObjectLockRetainUntilDate"), //
     LOCK_MODE("ObjectLockMode"), //
     LEGAL_HOLD("ObjectLockLegalHoldStatus"), //
     ACCESS_TIER("IntelligentTieringAccessTier"), //
-    CHECKSUM("ChecksumAlgorithm");
+    BUCKET_KEY("BucketKeyStatus"), //
+    CHECKSUM("ChecksumAlgorithm"), //
+    OWNER("ObjectOwner");
 
     private final String title;
 
@@ -44,7 +51,7 @@ enum InventoryField {
         return compareTo(REPLICATION) <= 0;
     }
 
-    String value(ObjectStat stat) {
+    String value(ObjectStat stat, Containers.BucketConfiguration bucket) {
         return switch (this) {
             case SIZE -> Long.toString(stat.size());
             case LAST_MODIFIED -> HttpDates.xml(stat.modified());
@@ -52,6 +59,16 @@ enum InventoryField {
             case STORAGE_CLASS -> stat.storageClass();
             case MULTIPART -> Boolean.toString(stat.etag().contains("-"));
             case REPLICATION, ACCESS_TIER -> "";
+            case ENCRYPTION -> Envelope.of(stat.attributes()).map(envelope -> switch (envelope.encryption().kind()) {
+                case S3 -> "SSE-S3";
+                case KMS -> "SSE-KMS";
+                case CUSTOMER -> "SSE-C";
+            }).orElse("NOT-SSE");
+            case BUCKET_KEY -> Envelope.of(stat.attributes()).map(Envelope::encryption)
+                    .filter(used -> used.kind() == Encryption.Kind.KMS && used.bucketKey()).isPresent()
+                            ? "ENABLED"
+                            : "DISABLED";
+            case OWNER -> bucket.access().effective(stat.attributes().system(Acl.NAME), bucket.owner()).owner().value();
             case RETAIN_UNTIL -> stat.lock().retention().map(retention -> HttpDates.xml(retention.until())).orElse("");
             case LOCK_MODE -> stat.lock().retention().map(retention -> retention.mode().name()).orElse("");
             case LEGAL_HOLD -> stat.lock().hold().map(Enum::name).orElse("");

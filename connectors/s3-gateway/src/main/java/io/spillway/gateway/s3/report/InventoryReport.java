@@ -9,6 +9,7 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -21,6 +22,9 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.VersionId;
+import io.spillway.cluster.api.object.Checksum.ChecksumAlgorithm;
+import io.spillway.cluster.api.object.ChecksumDigest;
+import io.spillway.cluster.api.object.Containers;
 import io.spillway.cluster.api.object.ObjectReader.ListRequest;
 import io.spillway.cluster.api.object.ObjectReader.VersionListRequest;
 import io.spillway.cluster.api.object.ObjectReader.VersionListing;
@@ -49,11 +53,14 @@ final class InventoryReport {
     private final ReportDelivery delivery;
     private final ReportDelivery.Route route;
     private final XmlElement inventory;
+    private final Containers.BucketConfiguration source;
     private final Set<InventoryField> fields;
     private final boolean allVersions;
     private final String folder;
     private final StringBuilder rows = new StringBuilder();
-    private final List<ObjectStat> files = new ArrayList<>();
+    private final List<DataFile> files = new ArrayList<>();
+
+    private record DataFile(String key, int size, String md5) {}
 
     InventoryReport(ObjectStore store, Clock clock, ContainerName bucket, XmlElement inventory)
             throws S3Exception, ObjectStoreException {
@@ -61,8 +68,9 @@ final class InventoryReport {
         this.clock = clock;
         this.inventory = inventory;
         delivery = new ReportDelivery(store, clock);
-        route = new ReportDelivery.Route(SERVICE, store.configuration(bucket).owner(), bucket,
-                BucketInventory.destinationBucket(inventory));
+        source = store.configuration(bucket);
+        route = new ReportDelivery.Route(SERVICE, source.owner(), bucket,
+                BucketInventory.destinationBucket(inventory), Optional.empty(), BucketInventory.encryption(inventory));
         fields = InventoryField.of(inventory);
         allVersions = inventory.required("IncludedObjectVersions").equals("All");
         folder = BucketInventory.destination(inventory).optional("Prefix").filter(prefix -> !prefix.isEmpty())
@@ -90,8 +98,9 @@ final class InventoryReport {
             }
         }
         String manifest = folder + TIME.format(begun) + "/manifest";
-        String md5 = delivery.put(route, manifest + ".json", "application/json", manifest(begun)).etag();
-        delivery.put(route, manifest + ".checksum", "text/plain", (md5 + "\n").getBytes(StandardCharsets.UTF_8));
+        byte[] json = manifest(begun);
+        delivery.put(route, manifest + ".json", "application/json", json);
+        delivery.put(route, manifest + ".checksum", "text/plain", (md5(json) + "\n").getBytes(StandardCharsets.UTF_8));
     }
 
     /** Keys are URL-encoded, so no value needs CSV escaping. */
@@ -111,7 +120,7 @@ final class InventoryReport {
                     ObjectStat stat = fields.stream().allMatch(InventoryField::isListed)
                             ? version.stat()
                             : store.stat(context(), version.stat().ref());
-                    fields.forEach(field -> row.add(field.value(stat)));
+                    fields.forEach(field -> row.add(field.value(stat, source)));
                 } catch (ObjectStoreException.NoSuchVersion _) {
                     return; // Deleted since it was listed.
                 }
@@ -126,8 +135,15 @@ final class InventoryReport {
             gzip.write(rows.toString().getBytes(StandardCharsets.UTF_8));
         }
         rows.setLength(0);
-        files.add(delivery.put(route, folder + "data/" + UUID.randomUUID() + ".csv.gz", "application/gzip",
-                compressed.toByteArray()));
+        String key = folder + "data/" + UUID.randomUUID() + ".csv.gz";
+        byte[] content = compressed.toByteArray();
+        delivery.put(route, key, "application/gzip", content);
+        files.add(new DataFile(key, content.length, md5(content)));
+    }
+
+    /** The ETag of an encrypted object need not be its MD5. */
+    private static String md5(byte[] content) {
+        return HexFormat.of().formatHex(ChecksumDigest.of(ChecksumAlgorithm.MD5, content));
     }
 
     private byte[] manifest(Instant begun) throws IOException {
@@ -143,11 +159,11 @@ final class InventoryReport {
                     "Bucket, Key" + (allVersions ? ", VersionId, IsLatest, IsDeleteMarker" : "")
                             + fields.stream().map(field -> ", " + field).collect(Collectors.joining()));
             json.writeArrayFieldStart("files");
-            for (ObjectStat file : files) {
+            for (DataFile file : files) {
                 json.writeStartObject();
-                json.writeStringField("key", file.ref().key().value());
+                json.writeStringField("key", file.key());
                 json.writeNumberField("size", file.size());
-                json.writeStringField("MD5checksum", file.etag());
+                json.writeStringField("MD5checksum", file.md5());
                 json.writeEndObject();
             }
             json.writeEndArray();

@@ -4,6 +4,7 @@ import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
+import java.util.regex.Pattern;
 
 import io.spillway.gateway.s3.error.S3ErrorCode;
 import io.spillway.gateway.s3.error.S3Exception;
@@ -11,6 +12,7 @@ import io.spillway.gateway.s3.error.S3Exception;
 /** Percent-encoding as Signature Version 4 defines it: everything but unreserved characters, upper-case hex. */
 public final class PercentCoding {
     private static final String HEX = "0123456789ABCDEF";
+    private static final Pattern UNENCODED = Pattern.compile("[ \\x80-\\xff]+");
 
     private PercentCoding() {}
 
@@ -62,7 +64,9 @@ public final class PercentCoding {
 
     /** Decodes a header that holds a percent-encoded path, such as {@code x-amz-copy-source}. */
     public static String decodePath(String raw) throws S3Exception {
-        return utf8(decode(raw, false));
+        // Several SDKs leave the encoding to their caller, and S3 takes spaces and UTF-8 as they are.
+        return utf8(decode(UNENCODED.matcher(raw)
+                .replaceAll(match -> encode(match.group().getBytes(StandardCharsets.ISO_8859_1), false)), false));
     }
 
     static String utf8(byte[] bytes) throws S3Exception {

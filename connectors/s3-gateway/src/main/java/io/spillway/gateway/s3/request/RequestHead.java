@@ -1,7 +1,9 @@
 package io.spillway.gateway.s3.request;
 
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 
 import io.spillway.gateway.s3.error.S3Exception;
@@ -17,6 +19,9 @@ public record RequestHead(String method, byte[] path, Query query, Headers heade
     private static final String CRC32 = "x-amz-checksum-crc32";
     /** The AWS SDK for JavaScript signs it into an address to PUT to, for a body that it has not seen. */
     private static final String CRC32_OF_NOTHING = "AAAAAA==";
+    /** These stay in the query. The AWS SDK for Go capitalises the headers that it puts there in the same way. */
+    private static final Set<String> SIGNATURE = Set.of("X-Amz-Algorithm", "X-Amz-Credential", "X-Amz-Date",
+            "X-Amz-Expires", "X-Amz-SignedHeaders", "X-Amz-Signature", "X-Amz-Content-Sha256", "X-Amz-Security-Token");
 
     /**
      * Decodes what the network library read.
@@ -44,11 +49,13 @@ public record RequestHead(String method, byte[] path, Query query, Headers heade
         Map<String, String> moved = new TreeMap<>();
         boolean beforeItsBody = query.get(CRC32).equals(Optional.of(CRC32_OF_NOTHING));
         for (String name : query.names()) {
-            if (name.startsWith("x-amz-") || name.equals("content-type") || name.equals("content-md5")) {
+            String header = name.toLowerCase(Locale.ROOT);
+            if ((header.startsWith("x-amz-") && !SIGNATURE.contains(name)) || name.equals("content-type")
+                    || name.equals("content-md5")) {
                 String value = query.get(name).orElse("");
-                if (!headers.get(name).orElse(value).equals(value)) {
+                if (!headers.get(header).orElse(value).equals(value)) {
                     throw S3Exception.invalidArgument(name, value, "The address was signed for " + name + ": " + value
-                            + ", but the request has the header " + name + ": " + headers.get(name).orElse(""));
+                            + ", but the request has the header " + name + ": " + headers.get(header).orElse(""));
                 }
                 moved.put(name, value);
             }

@@ -1,7 +1,9 @@
 package io.spillway.gateway.s3.tagging;
 
 import java.io.IOException;
+import java.util.Optional;
 
+import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStore;
 import io.spillway.cluster.api.object.ObjectStoreException;
@@ -31,12 +33,26 @@ public final class Tagging {
     public S3Response putOfObject(S3Call call) throws S3Exception, ObjectStoreException, IOException {
         Tags tags = TagRules.OBJECT.read(call.body().readSmall(MAX_BODY, call.heap()));
         store.tag(call.context(), call.object(), tags);
-        return S3Response.of(200).of(call.object().version());
+        return S3Response.of(200).of(tagged(call, tags));
     }
 
     public S3Response deleteOfObject(S3Call call) throws S3Exception, ObjectStoreException {
         store.tag(call.context(), call.object(), Tags.NONE);
-        return S3Response.of(204).of(call.object().version());
+        return S3Response.of(204).of(tagged(call, Tags.NONE));
+    }
+
+    /** The version that has the new tags; empty if a concurrent write has made that unknown. */
+    private Optional<VersionId> tagged(S3Call call, Tags tags) throws S3Exception {
+        if (call.object().version().isPresent()) {
+            return call.object().version();
+        }
+        try {
+            ObjectStat current = store.stat(call.internal(), call.object());
+            return current.publicId().filter(_ -> current.tags().equals(tags));
+        } catch (ObjectStoreException _) {
+            // The tags are stored, so the request has succeeded.
+            return Optional.empty();
+        }
     }
 
     public S3Response ofBucket(S3Call call) throws S3Exception, ObjectStoreException {

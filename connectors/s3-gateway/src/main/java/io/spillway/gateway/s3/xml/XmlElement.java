@@ -39,7 +39,10 @@ public record XmlElement(String name, String text, List<XmlElement> children) {
     }
 
     public void writeTo(XmlOutput xml) {
-        writeContent(xml.open(name)).close();
+        // Grantee is the one element of S3 that has an attribute.
+        writeContent(name.equals("Grantee")
+                ? xml.openTyped(name, find("URI").isPresent() ? "Group" : "CanonicalUser")
+                : xml.open(name)).close();
     }
 
     private XmlOutput writeContent(XmlOutput xml) {

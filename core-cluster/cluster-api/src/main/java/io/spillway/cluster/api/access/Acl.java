@@ -15,6 +15,8 @@ public record Acl(AccountName owner, List<Grant> grants) {
     public static final String EVERYONE = "AllUsers";
     public static final String AUTHENTICATED = "AuthenticatedUsers";
     public static final String LOG_DELIVERY = "LogDelivery";
+    /** The one member of the log delivery group. */
+    public static final String LOG_SERVICE = "logging.s3.amazonaws.com";
 
     public enum Permission {
         READ, WRITE, READ_ACP, WRITE_ACP, FULL_CONTROL

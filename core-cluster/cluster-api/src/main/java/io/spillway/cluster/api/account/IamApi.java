@@ -2,6 +2,8 @@ package io.spillway.cluster.api.account;
 
 import java.util.Map;
 import java.util.Optional;
+
+import io.spillway.cluster.api.name.AccountName;
 /** The actions of IAM and STS, without their wire format. */
 @FunctionalInterface
 public interface IamApi {
@@ -16,6 +18,11 @@ public interface IamApi {
      * @return the elements of the result: each a map of elements, a collection of members, or a scalar
      */
     Map<String, ?> perform(Request request) throws IamException;
+
+    /** Whether the account has a user or role with exactly this ARN. */
+    default boolean hasPrincipal(AccountName account, String arn) throws IamException {
+        return false;
+    }
 
     /**
      * A request whose signature, if it has one, was verified.

@@ -64,13 +64,13 @@ public record Envelope(Encryption encryption, KeyHolder holder, String wrappedKe
         boolean needed = envelope.isPresent() && envelope.get().holder == KeyHolder.CUSTOMER;
         if (needed != given.isPresent()) {
             throw new KeyRefused(KeyRefused.Reason.INVALID, needed
-                    ? "The object is encrypted with a customer-provided key (SSE-C). Send that key with the request."
+                    ? "The object was stored using a form of Server Side Encryption. The correct parameters must be provided to retrieve the object."
                     : "The encryption parameters are not applicable to this object.");
         }
         return needed
                 ? Optional.of(DataKey.unwrap(given.get(), envelope.get().wrappedKey).orElseThrow(() -> new KeyRefused(
                         KeyRefused.Reason.DENIED,
-                        "The customer-provided key is not the one that the object was written with.")))
+                        "Requests specifying Server Side Encryption with Customer provided keys must provide the correct secret key.")))
                 : Optional.empty();
     }
 }

@@ -41,7 +41,7 @@ public interface Containers {
      * Removes an empty container and frees its name. Its file stays until its garbage has been collected; a container
      * made again under the name is another one.
      *
-     * @throws ObjectStoreException.ContainerNotEmpty if it holds a version, a delete marker or a multipart upload
+     * @throws ObjectStoreException.ContainerNotEmpty if it holds a version or a delete marker; otherwise its multipart uploads are aborted
      */
     void deleteContainer(RequestContext context, ContainerName name) throws ObjectStoreException;
 

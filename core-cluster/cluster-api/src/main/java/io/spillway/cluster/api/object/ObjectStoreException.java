@@ -27,8 +27,15 @@ public abstract sealed class ObjectStoreException extends Exception {
     }
 
     public static final class NoSuchContainer extends ObjectStoreException {
+        private final String name;
+
         public NoSuchContainer(ContainerName container) {
             super("bucket " + container + " does not exist");
+            name = container.value();
+        }
+
+        public String name() {
+            return name;
         }
     }
 
@@ -47,16 +54,16 @@ public abstract sealed class ObjectStoreException extends Exception {
         }
     }
 
-    /** A container goes only when it has no versions and no uploads. */
+    /** A container goes only when it has no versions. */
     public static final class ContainerNotEmpty extends ObjectStoreException {
         public ContainerNotEmpty(ContainerName container) {
-            super("bucket " + container + " still holds objects, versions of deleted ones or multipart uploads;"
-                    + " delete or abort them first");
+            super("bucket " + container + " still holds objects, versions or delete markers; delete them first");
         }
     }
 
     public static final class NoSuchKey extends ObjectStoreException {
         private final transient Optional<DeleteMarker> marker;
+        private final String key;
 
         public NoSuchKey(ContainerName container, ObjectKey key) {
             this(container, key, Optional.empty());
@@ -70,6 +77,7 @@ public abstract sealed class ObjectStoreException extends Exception {
 
         private NoSuchKey(ContainerName container, ObjectKey key, Optional<DeleteMarker> marker, String more) {
             super("bucket " + container + " has no object \"" + key + "\"" + more);
+            this.key = key.value();
             this.marker = marker;
         }
 
@@ -77,6 +85,10 @@ public abstract sealed class ObjectStoreException extends Exception {
         public static NoSuchKey withoutVersions(ContainerName container, ObjectKey key) {
             return new NoSuchKey(container, key, Optional.empty(), "; if there was one, nothing is kept about it, since"
                     + " the bucket keeps no versions");
+        }
+
+        public String key() {
+            return key;
         }
 
         public Optional<DeleteMarker> marker() {

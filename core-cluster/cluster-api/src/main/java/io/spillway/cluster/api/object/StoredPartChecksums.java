@@ -27,6 +27,15 @@ public final class StoredPartChecksums {
                         Optional.of(Base64.getEncoder().encodeToString(values.toByteArray())));
     }
 
+    /** Gives a copy's attributes the part checksums of its source, whose part layout it keeps. */
+    public static ObjectAttributes inherit(ObjectAttributes copy, ObjectAttributes source) {
+        ObjectAttributes result = copy;
+        for (ChecksumAlgorithm algorithm : ChecksumAlgorithm.values()) {
+            result = result.withSystem(name(algorithm), source.system(name(algorithm)));
+        }
+        return result;
+    }
+
     /** Returns one checksum per part, or an empty list if they were not kept. */
     public static List<Checksum> of(ObjectStat stat) {
         if (stat.checksums().isEmpty()) {

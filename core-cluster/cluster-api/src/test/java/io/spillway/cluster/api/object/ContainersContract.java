@@ -133,14 +133,16 @@ public interface ContainersContract extends StoreFixture {
     }
 
     @Test
-    default void aContainerWithAnOpenUploadStays() throws Exception {
+    default void uploadsEndWithTheirContainerButSurviveARefusedDeletion() throws Exception {
         Tenant tenant = tenant();
         MultipartUploads.UploadRef upload = tenant.createUpload("key");
+        tenant.put("other", "body");
 
         assertThatExceptionOfType(ObjectStoreException.ContainerNotEmpty.class)
                 .isThrownBy(() -> store().deleteContainer(tenant.context(), tenant.container()));
+        assertThat(store().listParts(tenant.context(), upload, 0, 1).parts()).isEmpty();
 
-        store().abortUpload(tenant.context(), upload);
+        tenant.delete("other");
         store().deleteContainer(tenant.context(), tenant.container());
     }
 

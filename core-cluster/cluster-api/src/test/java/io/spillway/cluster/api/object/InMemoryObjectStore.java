@@ -99,7 +99,7 @@ public final class InMemoryObjectStore implements ObjectStore {
     public synchronized void deleteContainer(RequestContext context, ContainerName name)
             throws ObjectStoreException {
         InMemoryContainer container = enter(context, Action.DELETE_CONTAINER, name);
-        if (!container.objects.isEmpty() || !container.former.isEmpty() || !container.uploads.isEmpty()) {
+        if (!container.objects.isEmpty() || !container.former.isEmpty()) {
             throw new ObjectStoreException.ContainerNotEmpty(name);
         }
         containers.remove(name);

@@ -51,7 +51,7 @@ final class Listings {
                 .anyMatch(latest -> latest.value().stamp() >= marked.getAsLong());
         byte[] passed = shown ? after : new byte[0];
         for (VersionRow row : scan.rows()) {
-            entries.add(entry(container, row, !Arrays.equals(row.utf8(), passed)));
+            entries.add(entry(file, container, row, !Arrays.equals(row.utf8(), passed)));
             passed = row.utf8();
         }
         if (!scan.more()) {
@@ -63,11 +63,11 @@ final class Listings {
                 last.map(row -> VersionCursor.position(file, row)).orElseGet(OptionalLong::empty));
     }
 
-    private static VersionListing.Entry entry(ContainerName container, VersionRow row, boolean latest) {
+    private static VersionListing.Entry entry(Database file, ContainerName container, VersionRow row, boolean latest) {
         return row.isMarker()
                 ? new VersionListing.Marker(row.marker(), latest)
                 : new VersionListing.Version(row.publicId(),
-                        VersionTable.of(row, VersionTable.Extras.NONE).stat(container), latest);
+                        VersionTable.summary(file, row).stat(container), latest);
     }
 
     /** Versions and delete markers from a key on; of each key the latest first. */

@@ -10,6 +10,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 
+import io.spillway.cluster.api.access.Acl;
 import io.spillway.cluster.api.change.ChangeLog.Change;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.StoragePolicyName;
@@ -254,6 +255,13 @@ final class VersionTable {
                 : file.one("SELECT value FROM attributes WHERE version=?", value -> whole(row, value, 1), row.raw())
                         .orElseThrow(() -> new DamagedRowException(
                                 file.file() + " is damaged: the attributes of a version are missing"));
+    }
+
+    /** Keeps only the ACL and the checksums, so that a page of versions stays small. */
+    static ObjectVersion summary(Database file, VersionRow row) {
+        ObjectHead head = whole(file, row).head();
+        return of(row, new Extras(ObjectAttributes.NONE.withSystem(Acl.NAME, head.attributes().system(Acl.NAME)),
+                head.checksums(), List.of()));
     }
 
     static Map<String, String> metadata(Database file, VersionRow row) {
