@@ -150,6 +150,7 @@ def checksums(bucket: str) -> None:
     s3.copy_object(**where, CopySource=where, MetadataDirective="REPLACE")
     listed = s3.get_object_attributes(**where, ObjectAttributes=["ObjectParts"])["ObjectParts"]["Parts"]
     assert [part["ChecksumSHA512"] for part in listed] == [part["ChecksumSHA512"] for part in parts]
+    assert "-" not in s3.get_object_attributes(**where, ObjectAttributes=["Checksum"])["Checksum"]["ChecksumSHA512"]
     last = s3.get_object(**where, PartNumber=2)
     assert (last["ChecksumSHA512"], last["ChecksumType"]) == (parts[1]["ChecksumSHA512"], "COMPOSITE")
     md5, wrong = (base64.b64encode(hashlib.md5(body).digest()).decode() for body in (b"x", b"y"))

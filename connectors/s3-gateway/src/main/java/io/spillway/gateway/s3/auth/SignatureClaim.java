@@ -87,7 +87,7 @@ record SignatureClaim(Scope scope, List<String> signedHeaders, String signature,
     private static SignatureClaim fromHeader(RequestHead head, String authorization) throws S3Exception {
         int space = authorization.indexOf(' ');
         if (space < 0 || !authorization.substring(0, space).equals(ALGORITHM)) {
-            throw authorization.matches("AWS [^:]+:.+|AWS4-ECDSA-P256-SHA256 .*")
+            throw authorization.matches("(AWS|AWS4-ECDSA-P256-SHA256) .*")
                     ? unsupported()
                     : S3Exception.invalidArgument("Authorization", "",
                             "Unsupported Authorization Type; use AWS4-HMAC-SHA256");

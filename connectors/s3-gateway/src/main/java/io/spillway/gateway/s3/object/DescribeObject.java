@@ -1,6 +1,7 @@
 package io.spillway.gateway.s3.object;
 
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -42,9 +43,10 @@ public final class DescribeObject {
         List<Checksum> checksums = stat.checksums();
         if (wanted.contains("Checksum") && !checksums.isEmpty()) {
             xml.open("Checksum");
+            // Here alone, S3 writes a composite checksum without the number of parts.
             for (Checksum checksum : checksums) {
                 xml.element(ChecksumNames.element(checksum.algorithm()),
-                        ChecksumNames.encode(checksum, stat.partSizes().size()));
+                        Base64.getEncoder().encodeToString(checksum.bytes()));
             }
             xml.element("ChecksumType", checksums.getFirst().kind().name()).close();
         }
