@@ -1,6 +1,7 @@
 package io.spillway.gateway.s3.object;
 
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -31,7 +32,7 @@ public final class DescribeObject {
     }
 
     public S3Response handle(S3Call call) throws S3Exception, ObjectStoreException {
-        Set<String> wanted = wanted(call.header(WANTED).orElse(""));
+        Set<String> wanted = wanted(call.headers().get(WANTED).orElse(""));
         int after = number(call, "x-amz-part-number-marker", 0);
         int limit = Math.min(MAX_PARTS, number(call, "x-amz-max-parts", MAX_PARTS));
         ObjectStat stat = EncryptionHeaders.stat(call, objects);
@@ -42,9 +43,10 @@ public final class DescribeObject {
         List<Checksum> checksums = stat.checksums();
         if (wanted.contains("Checksum") && !checksums.isEmpty()) {
             xml.open("Checksum");
+            // Here alone, S3 writes a composite checksum without the number of parts.
             for (Checksum checksum : checksums) {
                 xml.element(ChecksumNames.element(checksum.algorithm()),
-                        ChecksumNames.encode(checksum, stat.partSizes().size()));
+                        Base64.getEncoder().encodeToString(checksum.bytes()));
             }
             xml.element("ChecksumType", checksums.getFirst().kind().name()).close();
         }
