@@ -3,84 +3,119 @@
 @import io.spillway.dashboard.OverviewPage.Overview
 @import io.spillway.dashboard.Visit
 @import io.spillway.dashboard.Words
+@import java.time.Duration
+@import java.util.List
 @param Visit visit
 @param Overview overview
 @param Forecast forecast
-@template.layout(visit = visit, title = "Overview", command = "spillway status", content = @`
-<div id="now" hx-get="/?refresh" hx-trigger="news, every 60s" hx-select="#now" hx-select-oob="#rest" hx-swap="outerHTML">
-<h1>${overview.headline()}</h1>
-@if(overview.isEmpty() && overview.troubles().isEmpty())
-<p>Put the first object, with any S3 client:</p>
-<pre class="command" tabindex="0">export AWS_SHARED_CREDENTIALS_FILE=${Shell.quote(overview.status().dataDirectory() + "/credentials")} AWS_REGION=us-east-1
-aws --endpoint-url ${Shell.quote(overview.status().s3())} s3 mb s3://photos
-aws --endpoint-url ${Shell.quote(overview.status().s3())} s3 cp holiday.jpg s3://photos/</pre>
-@else
-<p class="muted">${overview.checked()}</p>
-@endif
+!{var history = overview.history(); var cost = history.cost(); var held = overview.held(); long used = overview.capacity() - overview.free();}
+@template.layout(visit = visit, title = "Overview", command = "spillway status; spillway stats --range " + history.range(), content = @`
+<div id="now" hx-get="/?refresh&range=${history.range()}" hx-trigger="news throttle:5s, every 10s" hx-select="#now" hx-select-oob="#rest" hx-swap="outerHTML">
+<h1>Overview</h1>
+<p id="health" class="notice ${!overview.troubles().isEmpty() ? "bad" : overview.isEmpty() ? "" : "good"}"><strong>${overview.headline()}</strong> <span class="muted">${overview.checked()}</span></p>
 @if(!overview.troubles().isEmpty())
 <ul class="alarms">
 @for(var trouble : overview.troubles())
-<li><strong>${Words.sentence(trouble.subject())}</strong> ${trouble.message()}. <span class="muted">Since @template.part.time(at = trouble.since())${trouble.times() > 1 ? ", " + Words.count(trouble.times()) + " times" : ""}</span></li>
+<li><strong>${Words.sentence(trouble.subject())}:</strong> ${Words.timed(trouble.message())}. <span class="muted">Since @template.part.time(at = trouble.since())${trouble.times() > 1 ? " (" + Words.count(trouble.times()) + " times)" : ""}</span></li>
 @endfor
 </ul>
 @endif
 @for(var paused : overview.status().paused())
-<p>Paused since @template.part.time(at = paused.since()): <strong>${paused.what()}</strong>. Nothing moves or expires by it.</p>
+<p class="notice warn"><strong>Paused:</strong> ${paused.what()} has moved and expired nothing since @template.part.time(at = paused.since())</p>
 @endfor
-@if(!overview.isEmpty())
+@if(!overview.steps().isEmpty())
 <section>
-<div class="title"><h2>Where the data is</h2><p>${Words.size(overview.bytes())} in ${Words.count(overview.objects(), "object")}</p></div>
-@template.part.band(band = overview.band())
-@if(overview.status().counted() == null)
-<p class="muted">The objects in targets are still being counted.</p>
+<h2>Set up tiering</h2>
+<ol class="setup">
+@for(var step : overview.steps())
+<li class="${step.done() ? "good" : ""}"><a href="${step.link()}">${step.label()}</a> @if(step.done())<span class="badge good">Done</span>@endif<small>${step.hint()}</small></li>
+@endfor
+</ol>
+@if(overview.isEmpty())
+<details><summary>Connect an S3 client</summary>
+<pre class="command" tabindex="0">export AWS_SHARED_CREDENTIALS_FILE=${Shell.quote(overview.status().dataDirectory() + "/credentials")} AWS_REGION=us-east-1
+aws --endpoint-url ${Shell.quote(overview.status().s3())} s3 mb s3://photos
+aws --endpoint-url ${Shell.quote(overview.status().s3())} s3 cp holiday.jpg s3://photos/</pre>
+</details>
 @endif
 </section>
 @endif
+<dl class="stats">
+<div><dt>Stored</dt><dd>${Words.size(held.bytes())}</dd><dd class="muted" id="objects">${held.objects()}</dd></div>
+<div><dt>Free on local disks</dt><dd>${Words.size(overview.free())}</dd><dd class="muted">${Words.percent(used, overview.capacity())} of ${Words.size(overview.capacity())} used <progress class="${used > overview.capacity() * 0.9 ? "bad" : ""}" value="${used}" max="${overview.capacity()}" aria-label="Used disk space"></progress></dd></div>
+<div><dt>Cloud storage this month</dt>
+@if(cost == null)
+<dd class="muted">${overview.status().targets().isEmpty() ? "None" : "Unknown"}</dd><dd class="muted">@if(overview.status().targets().isEmpty())There is no target.@else Set <code>prices.contract</code> for these targets.@endif</dd>
+@else
+<dd>${Words.money(cost.thisMonth(), cost.currency(), cost.complete())}</dd><dd class="muted">Projected; ${Words.money(cost.soFar(), cost.currency(), cost.complete())} since @template.part.time(at = cost.since())</dd>
+@endif
+</div>
+@if(cost != null && cost.monthlySaving() != null)
+<div><dt>${cost.monthlySaving() < 0 ? "Extra cost" : "Saving"} per month</dt><dd>${Words.money(Math.abs(cost.monthlySaving()), cost.currency(), true)}</dd><dd class="muted">Against keeping tiered data on local disks</dd></div>
+@elseif(cost != null)
+<div><dt>Saving per month</dt><dd class="muted">Unknown</dd><dd class="muted">Set <code>${cost.complete() ? "prices.disks" : "prices.contract"}</code> to compare with local disks.</dd></div>
+@endif
+<div><dt>Replication lag</dt>
+@if(history.lagSeconds() != null)
+!{boolean late = history.lagSeconds() > history.rpoSeconds();}
+<dd>${Words.duration(Duration.ofMillis(Math.round(history.lagSeconds() * 1000)))}</dd><dd><span class="badge ${late ? "bad" : "good"}">${late ? "Over" : "Within"} the RPO of ${Words.duration(Duration.ofSeconds(history.rpoSeconds()))}</span></dd>
+@else
+<dd class="muted">${history.paired() ? "Unknown" : "Off"}</dd><dd><a href="/sites">${history.paired() ? "The secondary is incomplete" : "Add a second site"}</a></dd>
+@endif
+</div>
+</dl>
+@if(!overview.isEmpty())
+<section>
+<div class="title"><h2>Where the data is</h2><p><a href="/insights">By age, size and type</a></p></div>
+@if(held.parts().isEmpty())
+<p class="muted">The objects in targets are still being counted.</p>
+@else
+@template.part.band(band = overview.places().band(held.parts()))
+@endif
+</section>
+@endif
+<div class="title history"><h2>History</h2>
+<nav class="segments" aria-label="Time range">
+@for(String range : List.of("hour", "day", "month", "year"))
+<a id="range-${range}" href="/?range=${range}" hx-get="/?range=${range}" hx-target="#now" hx-replace-url="true" hx-sync="#now:replace" aria-current="${range.equals(history.range()) ? "true" : null}">${Words.sentence(range)}</a>
+@endfor
+</nav></div>
+<div class="charts">
+@for(var chart : overview.charts())
+@template.part.chart(chart = chart)
+@endfor
+</div>
 </div>
 @if(!overview.isEmpty())
 @template.part.forecast(forecast = forecast)
 @endif
-<div id="rest">
-<div class="columns">
+<div id="rest" class="columns">
+@if(!overview.buckets().isEmpty())
 <section>
-<h2>Disks</h2>
-<p>${Words.percent(overview.capacity() - overview.free(), overview.capacity())} full, ${Words.size(overview.free())} free.</p>
-<table>
-<thead><tr><th scope="col">Disk</th><th scope="col" class="n">Free</th><th scope="col" class="n">Of</th><th scope="col">State</th></tr></thead>
+<div class="title"><h2>Largest buckets</h2><p><a href="/objects">All buckets</a></p></div>
+<table data-plain>
+<thead><tr><th scope="col">Bucket</th><th scope="col" class="n">Objects</th><th scope="col" class="n">Size</th></tr></thead>
 <tbody>
-@for(var volume : overview.status().volumes())
-<tr><td title="${volume.volume()}">${volume.volume().substring(0, Math.min(8, volume.volume().length()))}</td><td class="n">${Words.size(volume.freeBytes())}</td><td class="n">${Words.size(volume.capacityBytes())}</td><td>${volume.state()}</td></tr>
+@for(var bucket : overview.largest())
+<tr><td class="key"><a href="/objects/${bucket.usage().bucket()}">${bucket.usage().bucket()}</a></td><td class="n">${Words.count(bucket.usage().objects())}</td><td class="n">${Words.size(bucket.bytes())}</td></tr>
 @endfor
 </tbody>
 </table>
 </section>
 <section>
-<h2>Next runs</h2>
+<div class="title"><h2>Next policy runs</h2><p><a href="/work">All activity</a></p></div>
 @if(overview.policies().isEmpty())
 <p>No policy yet: nothing moves by itself. <a href="/editor">Write the first one</a></p>
 @else
-<table>
+<table data-plain>
 <thead><tr><th scope="col">Policy</th><th scope="col">Runs next</th><th scope="col">State</th></tr></thead>
 <tbody>
 @for(var policy : overview.next())
-<tr><td><a href="/policies/${policy.policy()}">${policy.policy()}</a></td><td>@template.part.time(at = policy.next())</td><td>${policy.state()}</td></tr>
+<tr><td class="key"><a href="/policies/${policy.policy()}">${policy.policy()}</a></td><td>@template.part.time(at = policy.next())</td><td><span class="badge ${policy.state().equals("in force") ? "good" : "warn"}">${Words.sentence(policy.state())}</span></td></tr>
 @endfor
 </tbody>
 </table>
 @endif
-</section>
-</div>
-@if(!overview.largest().isEmpty())
-<section>
-<div class="title"><h2>Buckets</h2><p><a href="/objects">All ${Words.count(overview.buckets().buckets().size(), "bucket")}</a></p></div>
-<table>
-<thead><tr><th scope="col">Bucket</th><th scope="col" class="wide">Account</th><th scope="col" class="n">Objects</th><th scope="col" class="n">Size</th></tr></thead>
-<tbody>
-@for(var bucket : overview.largest())
-<tr><td><a href="/objects/${bucket.bucket()}">${bucket.bucket()}</a></td><td class="wide">${bucket.account()}</td><td class="n">${Words.count(bucket.objects())}</td><td class="n">${Words.size(bucket.bytes())}</td></tr>
-@endfor
-</tbody>
-</table>
 </section>
 @endif
 </div>

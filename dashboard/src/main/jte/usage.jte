@@ -7,12 +7,15 @@
 @param Usage usage
 !{var all = usage.all();}
 @template.layout(visit = visit, title = "Usage", command = "spillway usage", content = @`
-<div class="title"><h1>Usage</h1><p>${Words.size(all.bytes())} in ${Words.count(all.usage().objects(), "object")}${all.usage().oldVersions() == 0 ? "" : " and " + Words.count(all.usage().oldVersions(), "old version")}</p></div>
+<h1>Usage</h1>
+<section>
+<div class="title"><h2>Where the data is</h2><p>${Words.size(all.bytes())} in ${all.objects()}</p></div>
 @if(all.parts().isEmpty())
 <p class="muted">The objects in targets are still being counted.</p>
 @else
 @template.part.band(band = usage.places().band(all.parts()))
 @endif
+</section>
 <section>
 <h2>Accounts</h2>
 <table class="stack">
@@ -29,10 +32,10 @@
 <summary>Change the quotas of an account</summary>
 <form class="fields" hx-post="/usage/account" hx-target="next .answer" hx-disabled-elt="find button">
 <label>Account <select name="account">@for(var account : usage.limits())<option>${account.account()}</option>@endfor</select></label>
-<label>Size <input name="bytes" autocomplete="off" placeholder="as it is, or 5 TiB"></label>
-<label>Objects <input name="objects" autocomplete="off" placeholder="as it is"></label>
-<label>Buckets <input name="buckets" autocomplete="off" placeholder="as it is"></label>
-<label>Open uploads <input name="uploads" autocomplete="off" placeholder="as it is"></label>
+<label>Size <input name="bytes" autocomplete="off" placeholder="unchanged, or 5 TiB"></label>
+<label>Objects <input name="objects" autocomplete="off" placeholder="unchanged"></label>
+<label>Buckets <input name="buckets" autocomplete="off" placeholder="unchanged"></label>
+<label>Open uploads <input name="uploads" autocomplete="off" placeholder="unchanged"></label>
 <div><button class="main">Set quotas</button> <small>Write <code>none</code> for no limit, <code>default</code> for the configured value.</small></div>
 </form>
 <div class="answer" aria-live="polite"></div>
@@ -61,8 +64,8 @@
 <summary>Change the quotas of a bucket</summary>
 <form class="fields" hx-post="/usage/bucket" hx-target="next .answer" hx-disabled-elt="find button">
 <label>Bucket <select name="bucket">@for(var bucket : usage.page().buckets())<option>${bucket.bucket()}</option>@endfor</select></label>
-<label>Size <input name="bytes" autocomplete="off" placeholder="as it is, or 500 GiB"></label>
-<label>Objects <input name="objects" autocomplete="off" placeholder="as it is"></label>
+<label>Size <input name="bytes" autocomplete="off" placeholder="unchanged, or 500 GiB"></label>
+<label>Objects <input name="objects" autocomplete="off" placeholder="unchanged"></label>
 <div><button class="main">Set quotas</button> <small>Write <code>none</code> for no limit.</small></div>
 </form>
 <div class="answer" aria-live="polite"></div>
@@ -71,8 +74,8 @@
 @endif
 </section>
 <section>
-<h2>Are these figures right?</h2>
-<p>They are updated with each write, and are about a second old. Quotas count old versions and the parts of open uploads too.</p>
+<h2>Recount</h2>
+<p>These figures are updated with each write, and are about a second old. Quotas count noncurrent versions and the parts of open uploads too.</p>
 <form class="deeds" hx-post="/usage/recount" hx-target="next .answer" hx-disabled-elt="find button">
 @template.part.deed(visit = visit, needs = "operator", label = "Recount all objects")
 </form>

@@ -4,17 +4,18 @@
 @import io.spillway.dashboard.Words
 @param Visit visit
 @param Work work
-@template.layout(visit = visit, title = "Work", command = "spillway status", content = @`
+@template.layout(visit = visit, title = "Activity", command = "spillway status", content = @`
 <div id="now" hx-get="/work?refresh" hx-trigger="news, every 30s" hx-select="#now" hx-swap="outerHTML">
-<h1>${work.headline()}</h1>
+<h1>Activity</h1>
+<p>${work.headline()}</p>
 @for(var obstacle : work.obstacles())
-<p class="alarm"><strong>${Words.sentence(obstacle.subject())}</strong> ${obstacle.message()}. Moves wait for it and resume automatically.</p>
+<p class="notice bad"><strong>${Words.sentence(obstacle.subject())}</strong> ${obstacle.message()}. Moves wait for it and resume automatically.</p>
 @endfor
 @if(!work.moves().isEmpty())
 <section>
 <h2>Moves</h2>
 <table>
-<thead><tr><th scope="col">Rule</th><th scope="col" class="wide">Does</th><th scope="col">Done</th><th scope="col" class="n">Objects</th></tr></thead>
+<thead><tr><th scope="col">Rule</th><th scope="col" class="wide">Action</th><th scope="col">Progress</th><th scope="col" class="n">Objects</th></tr></thead>
 <tbody>
 @for(var moves : work.moves())
 <tr><td>${moves.rule().rule()}<br><small><a href="/policies/${moves.policy()}">${moves.policy()}</a></small></td><td class="wide">${moves.rule().action()}</td><td><progress value="${moves.done()}" max="${moves.all()}" aria-label="${"Moves of rule " + moves.rule().rule()}"></progress></td><td class="n">${Words.count(moves.done())} of ${Words.count(moves.all())}</td></tr>
@@ -41,10 +42,10 @@
 <section>
 <h2>Metadata backups</h2>
 @if(work.status().targets().isEmpty())
-<p>There is no target to back up to. <a href="/targets">Add one</a></p>
+<p>There is no target to back up to. <a href="/targets/new">Add one</a></p>
 @else
 <table>
-<thead><tr><th scope="col">Target</th><th scope="col">Last</th><th scope="col">Next</th><th scope="col">Since the start</th></tr></thead>
+<thead><tr><th scope="col">Target</th><th scope="col">Last</th><th scope="col">Next</th><th scope="col">Last result</th></tr></thead>
 <tbody>
 @for(var target : work.status().targets())
 <tr><td>${target.target()}</td><td>@template.part.time(at = target.lastBackup())</td><td>@template.part.time(at = target.nextBackup())</td><td>@for(var backup : work.backups().stream().filter(one -> one.target().equals(target.target())).limit(1).toList())${backup.state()}: ${Words.count(backup.sent(), "bucket")} sent, ${Words.count(backup.unchanged())} unchanged, ${Words.size(backup.bytes())}@if(backup.problem() != null). <span class="alarm">${backup.problem()}</span>@endif@endfor</td></tr>

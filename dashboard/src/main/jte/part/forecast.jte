@@ -15,17 +15,15 @@
 @if(!forecast.movesNothing())
 @template.part.weeks(forecast = forecast)
 @endif
-</section>
 @if(!forecast.bill().targets().isEmpty() || !forecast.movesNothing())
-<section>
-<h2>What it costs</h2>
+<h3>What it costs</h3>
 @if(forecast.hasPrices())
 <p>${forecast.costs()}</p>
-<p class="muted">Prices: ${Words.list(forecast.bill().prices())}, without tax. Objects count in full; compressed, they cost less.</p>
+<p><small>Prices: ${Words.list(forecast.bill().prices())}, without tax and before compression.</small></p>
 @else
 <p>No prices are known for these targets, so there is no estimate. Targets at AWS and Backblaze have them; for others give them in a file that <code>prices.contract</code> names.</p>
 @endif
-</section>
 @endif
+</section>
 @endif
 </div>

@@ -1,30 +1,34 @@
 @import io.spillway.dashboard.Forecast
 @import io.spillway.dashboard.Words
 @param Forecast forecast
+<div class="plot">
+<ol class="axis" aria-hidden="true"><li>${Words.size(forecast.scale())}</li><li>${Words.size(forecast.scale() / 2)}</li><li>0</li></ol>
 <svg class="weeks" role="img" aria-label="${forecast.sentence()}">
+<line x2="100%" y1="0.5" y2="0.5"></line><line x2="100%" y1="50%" y2="50%"></line>
 @for(var bar : forecast.bars())
 @for(var box : bar.boxes())
-<rect x="${bar.x()}" width="${bar.width()}" y="${box.y()}" height="${box.height()}" class="${(box.deleted() ? "deleted" : forecast.places().look(box.target())) + (box.expected() ? " expected" : "")}" fill="${box.expected() || box.deleted() ? null : forecast.places().pattern(box.target())}"><title>${box.words()}</title></rect>
+<rect x="${bar.x()}" width="${bar.width()}" y="${box.y()}" height="${box.height()}" class="${(box.deleted() ? "deleted" : forecast.places().look(box.target())) + (box.expected() ? " expected" : "")}" fill="${box.deleted() ? null : forecast.places().pattern(box.target())}"><title>${box.words()}</title></rect>
 @endfor
 @if(bar.torn())
 <rect x="${bar.x()}" width="${bar.width()}" y="24" height="5" class="tear"></rect>
 @endif
 @endfor
 </svg>
-<ol class="months"><li>due now</li>
+<ol class="months"><li>now</li>
 @for(var month : forecast.months())
 <li>to ${month.until()}@if(forecast.hasPrices())<br><b>${month.cost()}</b> a month@endif</li>
 @endfor
 </ol>
+</div>
 <ul class="legend">
 @for(String name : forecast.names())
-<li>@template.part.swatch(places = forecast.places(), target = name.isEmpty() ? null : name) ${name.isEmpty() ? "back here" : "to " + name}</li>
+<li>@template.part.swatch(places = forecast.places(), target = name.isEmpty() ? null : name) ${name.isEmpty() ? "recalled" : "to " + name}</li>
 @endfor
 @if(forecast.deletes())
 <li><svg class="swatch" width="10" height="10" aria-hidden="true" focusable="false"><rect width="10" height="10" class="deleted"></rect></svg> deleted</li>
 @endif
 @if(forecast.expectsMore())
-<li><svg class="swatch" width="10" height="10" aria-hidden="true" focusable="false"><rect x="1" y="1" width="8" height="8" class="place-0 expected"></rect></svg> expected</li>
+<li><svg class="swatch" width="10" height="10" aria-hidden="true" focusable="false"><rect width="10" height="10" class="place-0 expected"></rect></svg> expected from new data</li>
 @endif
 </ul>
 <details>

@@ -92,7 +92,11 @@ final class Appliance implements AutoCloseable {
         return data;
     }
 
-    URI endpoint() {
+    URI admin() {
+return admin;
+}
+
+URI endpoint() {
         return endpoint;
     }
 

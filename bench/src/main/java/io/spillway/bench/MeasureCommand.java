@@ -23,6 +23,8 @@ final class MeasureCommand implements Callable<Integer> {
         SIZES,
         /** The same beside an earlier build; only if asked for. */
         EARLIER,
+        /** The dashboard over a million objects; only if asked for. */
+        PAGES,
         /** Many objects in one container. */
         MANY,
         /** One large object through a small heap. */
@@ -71,10 +73,10 @@ final class MeasureCommand implements Callable<Integer> {
     private String command = "";
     @Option(names = "--label", defaultValue = "unknown", description = "what is measured, such as a commit")
     private String label = "";
-    @Option(names = "--only", split = ",", description = "some of: ${COMPLETION-CANDIDATES}; default: all but POLICY, SITES, NODES, MINIO, REPAIR, REVERSE, WAITING, IMPORT, IMPORT_MEMORY and EARLIER")
+    @Option(names = "--only", split = ",", description = "some of: ${COMPLETION-CANDIDATES}; default: all but POLICY, SITES, NODES, MINIO, REPAIR, REVERSE, WAITING, IMPORT, IMPORT_MEMORY, PAGES and EARLIER")
     private Set<Part> parts = EnumSet
             .complementOf(EnumSet.of(Part.POLICY, Part.SITES, Part.NODES, Part.MINIO, Part.REPAIR, Part.REVERSE,
-                    Part.WAITING, Part.IMPORT, Part.IMPORT_MEMORY, Part.EARLIER));
+                    Part.WAITING, Part.IMPORT, Part.IMPORT_MEMORY, Part.PAGES, Part.EARLIER));
     @Option(names = "--earlier", description = "for the part EARLIER: ./spillway of a checkout that was built")
     private Optional<Path> earlier = Optional.empty();
     @Option(names = "--rclone", defaultValue = "rclone", description = "for the part IMPORT: the program; default: ${DEFAULT-VALUE}")
@@ -144,7 +146,8 @@ final class MeasureCommand implements Callable<Integer> {
         return switch (part) {
             case SIZES -> new Sizes(bed, Duration.ofSeconds(seconds));
             case EARLIER -> new EarlierBuild(bed, Launcher.normal(earlier.orElseThrow(), javaOptions));
-            case MANY -> new OneContainer(bed, objects.orElse(100_000L));
+            case PAGES -> new DashboardPages(bed, objects.orElse(1_000_000L));
+case MANY -> new OneContainer(bed, objects.orElse(100_000L));
             case LARGE -> new LargeObject(bed, large);
             case IDLE -> new Idle(bed);
             case CODEC -> new Codec();

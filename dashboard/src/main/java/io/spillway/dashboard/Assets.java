@@ -40,6 +40,7 @@ public class Assets {
             editor.css
             pages.js
             tables.js
+            charts.js
             editor.js
             """.lines().toList();
 

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What moves next and what it costs: a bar for what is due now, and one for each of the coming 13 weeks. Its colours say where
- * bytes will be; what is only expected has an outline.
+ * bytes will be; what is only expected is pale.
  */
 public record Forecast(BillAnswer bill, Places places) {
     /** Of the picture, in pixels. */
@@ -59,14 +59,23 @@ public record Forecast(BillAnswer bill, Places places) {
         return bill.weeks().isEmpty();
     }
 
-    public List<Bar> bars() {
+    /** The bytes at the top of the axis: twice a round size, so that the middle has a round label too. */
+    public long scale() {
         long most = IntStream.rangeClosed(1, WEEKS).mapToLong(week -> bytes(week, Forecast::all)).max().orElse(0);
         long now = bytes(0, Forecast::all);
-        boolean torn = most > 0 && now > most * TORN;
-        double scale = torn ? most : Math.max(most, now);
+        long half = Math.max(1, Math.ceilDiv(most > 0 && now > most * TORN ? most : Math.max(most, now), 2));
+        long unit = 1L << (Long.SIZE - 1 - Long.numberOfLeadingZeros(half)) / 10 * 10;
+        long step = half / unit >= 100 ? 50 * unit : half / unit >= 10 ? 5 * unit : Math.max(1, unit / 2);
+        return 2 * step * Math.ceilDiv(half, step);
+    }
+
+    public List<Bar> bars() {
+        long now = bytes(0, Forecast::all);
+        long scale = scale();
+        boolean torn = now > scale;
         List<Bar> bars = new ArrayList<>();
         for (int week = 0; week <= WEEKS; week++) {
-            bars.add(new Bar(percent(week * COLUMN), percent(COLUMN * 0.8), week == 0 && torn,
+            bars.add(new Bar(percent((week + 0.15) * COLUMN), percent(COLUMN * 0.7), week == 0 && torn,
                     boxes(week, week == 0 && torn ? now : scale)));
         }
         return bars;

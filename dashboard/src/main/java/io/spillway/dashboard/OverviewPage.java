@@ -1,7 +1,10 @@
 package io.spillway.dashboard;
 
+import io.spillway.admin.call.AccountCalls;
+import io.micronaut.http.annotation.QueryValue;
+import io.spillway.admin.StatisticsAnswer;
+import io.spillway.admin.UsageAnswer;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -18,14 +21,10 @@ import io.micronaut.scheduling.TaskExecutors;
 import io.micronaut.scheduling.annotation.ExecuteOn;
 import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.admin.AdminClient.UnreachableException;
-import io.spillway.admin.BucketsAnswer;
 import io.spillway.admin.PolicyAnswer;
 import io.spillway.admin.StatusAnswer;
 import io.spillway.admin.call.ClusterCalls;
-import io.spillway.admin.call.ObjectCalls;
 import io.spillway.admin.call.PolicyCalls;
-import io.spillway.dashboard.Places.Band;
-import io.spillway.dashboard.Places.Part;
 
 /** Is all well, and what comes next? */
 @Controller
@@ -33,11 +32,11 @@ import io.spillway.dashboard.Places.Part;
 @Produces(Visit.HTML)
 public class OverviewPage {
     @Get
-    HttpResponse<String> overview(HttpRequest<?> request) throws UnreachableException, RefusedException {
+    HttpResponse<String> overview(HttpRequest<?> request, @QueryValue(defaultValue = "hour") String range) throws UnreachableException, RefusedException {
         Visit visit = PageAccess.visit(request);
         Overview overview = new Overview(visit.call(ClusterCalls.status()),
                 List.of(visit.call(PolicyCalls.list())),
-                visit.call(ObjectCalls.buckets()));
+                List.of(visit.call(AccountCalls.usage())), visit.call(ClusterCalls.statistics(range)));
         Forecast forecast = forecast(visit, overview.places());
         return Visit.show(out -> JteoverviewGenerated.render(out, null, visit, overview, forecast));
     }
@@ -60,8 +59,31 @@ public class OverviewPage {
     }
 
     /** What the page says. */
-    public record Overview(StatusAnswer status, List<PolicyAnswer> policies, BucketsAnswer buckets) {
-        private static final int LARGEST = 8;
+    public record Overview(StatusAnswer status, List<PolicyAnswer> policies, List<UsageAnswer> buckets, StatisticsAnswer history) {
+        private static final int LARGEST = 5;
+
+        /** One step from an empty appliance to its first move. */
+        public record Step(String label, String hint, String link, boolean done) {}
+
+        /** Empty once data has moved, or a policy will move it. */
+        public List<Step> steps() {
+            boolean moved = status.targets().stream().anyMatch(target -> target.objects() > 0);
+            List<Step> steps = List.of(
+                    new Step("Create a bucket", "S3 clients can create them too.", "/objects", !buckets.isEmpty()),
+                    new Step("Import data", "From a file share or another S3 service.", "/transfers", !isEmpty()),
+                    new Step("Add a target", "AWS S3, Backblaze B2 or a folder.", "/targets/new", !status.targets().isEmpty()),
+                    new Step("Choose a policy", "You see the bill before anything moves.", "/policies", !policies.isEmpty()));
+            return moved || steps.stream().allMatch(Step::done) ? List.of() : steps;
+        }
+
+        public List<TimeChart> charts() {
+            return TimeChart.all(history, places());
+        }
+
+        /** The totals of the Usage page. */
+        public UsagePage.Held held() {
+            return UsagePage.Held.total(buckets);
+        }
 
         /** The worst part speaks, not an average. */
         public List<StatusAnswer.Warning> troubles() {
@@ -77,17 +99,13 @@ public class OverviewPage {
         }
 
         public boolean isEmpty() {
-            return objects() == 0;
+            return held().usage().objects() + held().usage().oldVersions() == 0;
         }
 
         /** What the headline stands on. */
         public String checked() {
             String disks = Words.count(status.volumes().size(), "disk");
-            String looked = status.targets().isEmpty()
-                    ? disks + (status.volumes().size() == 1 ? " was" : " were") + " checked just now."
-                    : disks + " just now, and " + Words.count(status.targets().size(), "target")
-                            + " in the last 5 minutes, were checked.";
-            return status.targets().isEmpty() ? looked : looked + " " + backups();
+            return "Checked " + disks + " just now" + (status.targets().isEmpty() ? "." : ", and " + Words.count(status.targets().size(), "target") + " in the last 5 minutes. " + backups());
         }
 
         private String backups() {
@@ -95,26 +113,13 @@ public class OverviewPage {
                     .filter(Objects::nonNull).min(Comparator.naturalOrder());
             boolean all = status.targets().stream().allMatch(target -> target.lastBackup() != null);
             return all && oldest.isPresent()
-                    ? "Every target has a backup of " + Words.when(oldest.get()) + " or later."
-                    : "Not every target has a backup yet. The next one: " + status.targets().stream()
+                    ? "Last metadata backup to all targets: " + Words.when(oldest.get()) + "."
+                    : "A target has no metadata backup yet. Next backup: " + status.targets().stream()
                             .map(StatusAnswer.Target::nextBackup).min(Comparator.naturalOrder()).map(Words::when)
                             .orElse("an unknown time") + ".";
         }
 
-        public long objects() {
-            return status.accounts().stream().mapToLong(StatusAnswer.Account::objects).sum();
-        }
-
-        public long bytes() {
-            return status.accounts().stream().mapToLong(StatusAnswer.Account::bytes).sum();
-        }
-
-        /** Each byte once: what is here and in a target too counts as here. */
-        public Band band() {
-            List<Part> parts = new ArrayList<>(List.of(new Part(null, status.bytesHere())));
-            status.targets().forEach(target -> parts.add(new Part(target.target(), target.bytesOnlyThere())));
-            return places().band(parts);
-        }
+        
 
         public Places places() {
             return new Places(status.targets().stream().map(StatusAnswer.Target::target).toList());
@@ -128,13 +133,8 @@ public class OverviewPage {
             return status.volumes().stream().mapToLong(StatusAnswer.Volume::freeBytes).sum();
         }
 
-        /** Empty if there are so many buckets that the first page does not tell which are the largest. */
-        public List<BucketsAnswer.Bucket> largest() {
-            return buckets.next() != null
-                    ? List.of()
-                    : buckets.buckets().stream()
-                            .sorted(Comparator.comparingLong(BucketsAnswer.Bucket::bytes).reversed())
-                            .limit(LARGEST).toList();
+        public List<UsagePage.Held> largest() {
+            return buckets.stream().map(UsagePage.Held::new).sorted(Comparator.comparingLong(UsagePage.Held::bytes).reversed()).limit(LARGEST).toList();
         }
 
         /** Soonest first; paused ones last. */

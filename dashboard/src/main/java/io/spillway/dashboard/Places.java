@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The colours of places: this node first, then the targets by name. From the fifth target on the colours come again, striped.
- * Colour means place on every page, and nothing else.
+ * A place has the same colour on every page.
  */
 public final class Places {
     private static final int COLOURS = 4;
@@ -36,6 +36,11 @@ public final class Places {
     public String look(@Nullable String target) {
         int number = number(target);
         return number <= COLOURS ? "place-" + number : "striped";
+    }
+
+    /** The CSS variable of a line, which has no stripes. */
+    String colour(String target) {
+        return "place-" + (Math.floorMod(number(target) - 1, COLOURS) + 1);
     }
 
     /** The targets that a place is made of: itself, or both of a pair. */
@@ -80,7 +85,7 @@ public final class Places {
      */
     public record Part(@Nullable String target, long bytes) {
         public String name() {
-            return target == null ? "here" : Words.list(members(target));
+            return target == null ? "Local" : Words.list(members(target));
         }
     }
 

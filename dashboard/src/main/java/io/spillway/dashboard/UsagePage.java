@@ -121,7 +121,7 @@ public class UsagePage {
         }
 
         public Held all() {
-            return new Held(accounts.values().stream().map(Held::usage).reduce(nothing(""), UsageAnswer::plus));
+            return Held.total(accounts.values().stream().map(Held::usage).toList());
         }
 
         public Held of(AccountAnswer account) {
@@ -140,6 +140,14 @@ public class UsagePage {
 
     /** What a bucket, an account or all of them hold. */
     public record Held(UsageAnswer usage) {
+        static Held total(List<UsageAnswer> all) {
+            return new Held(all.stream().reduce(Usage.nothing(""), UsageAnswer::plus));
+        }
+
+        public String objects() {
+            return Words.count(usage.objects(), "object") + (usage.oldVersions() == 0 ? "" : " and " + Words.count(usage.oldVersions(), "noncurrent version"));
+        }
+
         /** Of all versions. */
         public long bytes() {
             return usage.bytes() + usage.oldBytes();

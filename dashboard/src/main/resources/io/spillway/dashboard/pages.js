@@ -6,7 +6,8 @@ document.addEventListener('click', event => {
 // A page refreshes itself only while somebody can see it, and not under the hands of one who types.
 const refreshes = event => event.detail.requestConfig.path.includes('?refresh');
 document.body.addEventListener('htmx:beforeRequest', event => {
-  if (refreshes(event) && (document.hidden || document.activeElement?.closest('.tools, details, dialog, input, select, textarea'))) {
+  if (refreshes(event) && (document.hidden || document.querySelector('.canvas:hover')
+    || document.activeElement?.matches('#now :focus-visible, :is(.tools, details, dialog) *'))) {
     event.preventDefault();
   }
 });

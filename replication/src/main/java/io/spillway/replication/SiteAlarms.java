@@ -22,8 +22,7 @@ import org.slf4j.LoggerFactory;
 /** The alarms about the other site, since nobody looks at a status all day. */
 final class SiteAlarms {
     private static final Logger LOG = LoggerFactory.getLogger(SiteAlarms.class);
-    /** What lasts for longer is worth an alarm. */
-    private static final Duration LONG = Duration.ofMinutes(5);
+    
     /** Nobody waits for it, and where something is left behind it asks the other site. */
     private static final Duration TIDYING = Duration.ofMinutes(1);
 
@@ -72,7 +71,7 @@ final class SiteAlarms {
     }
 
     private void look(Site site) {
-        Instant late = members.clock().instant().minus(LONG);
+        Instant late = members.clock().instant().minus(members.rpo());
         if (site.role() == Role.RESTORED) {
             alarms.raise(subject(site), SiteRoles.restored(site));
             return;
@@ -86,7 +85,7 @@ final class SiteAlarms {
     }
 
     private void lookAtOther(Site site, Instant late) {
-        Optional<String> silent = silence.longerThan(LONG, site);
+        Optional<String> silent = silence.longerThan(members.rpo(), site);
         if (silent.isPresent()) {
             alarms.raise(subject(site), silent.get());
         } else if (roles.complete().isBefore(late)) {

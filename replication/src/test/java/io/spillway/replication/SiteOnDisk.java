@@ -217,7 +217,7 @@ final class SiteOnDisk implements AutoCloseable {
         pair = new SitePair(new SiteContext(opened, opened.reader(RemoteChunks.NONE), sites, opening,
                 new SealedIdentities(opened.directory(), master),
                 LocalTargets.NONE, owner.cluster(), new PresentChoice(), new AlarmMap(), others::ask,
-                new PairClock(), random), timeouts);
+                new PairClock(), random, Duration.ofMinutes(5)), timeouts);
     }
 
     /** What a test has chosen last. */

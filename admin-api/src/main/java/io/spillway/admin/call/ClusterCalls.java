@@ -1,5 +1,6 @@
 package io.spillway.admin.call;
 
+import io.spillway.admin.StatisticsAnswer;
 import java.util.Map;
 
 import io.spillway.admin.AuditAnswer;
@@ -73,5 +74,10 @@ public final class ClusterCalls {
 
     public static Call<UpgradeAnswer> finishUpgrade() {
         return Call.post(UpgradeAnswer.class, "/v1/upgrade/finish");
+    }
+
+    /** @param range hour, day, month or year */
+    public static Call<StatisticsAnswer> statistics(String range) {
+        return Call.get(StatisticsAnswer.class, "/v1/statistics").with(Map.of("range", range));
     }
 }

@@ -89,7 +89,7 @@ public class StatusController {
                                 volume.capacityBytes(), volume.freeBytes(), volume.state()))
                         .toList(),
                 status.accounts().stream().map(usage -> new Account(usage.account().toString(), usage.containers(),
-                        usage.objects(), usage.bytes())).toList(),
+                        usage.objects(), usage.bytes(), usage.usage().former())).toList(),
                 count.map(TierStatistics.Count::at).orElse(null),
                 targets.list().stream().map(target -> target(target, count, today, alarms)).toList(),
                 count.map(counted -> counted.of(MeteredTransitions.HERE).moving()).orElse(0L),

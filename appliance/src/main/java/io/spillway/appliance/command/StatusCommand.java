@@ -102,11 +102,11 @@ final class StatusCommand implements Callable<Integer> {
             volumes.add(volume.volume(), volume.score(), new DataSize(volume.freeBytes()),
                     new DataSize(volume.capacityBytes()), volume.state());
         }
-        TextTable accounts = new TextTable("ACCOUNT", "BUCKETS", "OBJECTS", "BYTES");
+        TextTable accounts = new TextTable("ACCOUNT", "BUCKETS", "OBJECTS", "BYTES", "OLD VERSIONS");
         List<Account> largest = status.accounts().stream().sorted(Comparator.comparingLong(Account::bytes).reversed())
                 .limit(MOST_ACCOUNTS).toList();
         for (Account account : largest) {
-            accounts.add(account.account(), account.containers(), account.objects(), new DataSize(account.bytes()));
+            accounts.add(account.account(), account.containers(), account.objects() - account.noncurrent(), new DataSize(account.bytes()), account.noncurrent());
         }
         int more = status.accounts().size() - largest.size();
         return text.append(volumes).append('\n').append(accounts)

@@ -1,5 +1,6 @@
 package io.spillway.appliance.configuration;
 
+import java.time.Duration;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,9 +22,12 @@ public record Configuration(NodeConfiguration node, StoreConfiguration store, En
         TierConfiguration tier,
         S3Configuration s3, AdminConfiguration admin, SsoSettings sso, LogConfiguration log,
         TransferConfiguration transfer,
-        BootstrapConfiguration bootstrap, List<Setting> settings) {
+        BootstrapConfiguration bootstrap, Duration rpo, List<Setting> settings) {
     public Configuration {
         settings = List.copyOf(settings);
+        if (rpo.toSeconds() < 10 || rpo.toDays() > 365) {
+            throw new IllegalArgumentException(Keys.SITE_RPO.name() + " is out of range; choose from 10s to 365d");
+        }
         int volumes = node.volumes().size();
         store.storagePolicies().policies().forEach((name, policy) -> {
             // Other nodes may bring more volumes.
@@ -107,7 +111,7 @@ public record Configuration(NodeConfiguration node, StoreConfiguration store, En
                         EncryptionConfiguration.from(all),
                         TierConfiguration.from(all), S3Configuration.from(all), AdminConfiguration.from(all),
                         SsoKeys.read(all),
-                        LogConfiguration.from(all), TransferConfiguration.from(all), BootstrapConfiguration.from(all),
+                        LogConfiguration.from(all), TransferConfiguration.from(all), BootstrapConfiguration.from(all), all.get(Keys.SITE_RPO),
                         all.all());
             } catch (IllegalArgumentException e) {
                 throw new ConfigurationException("invalid configuration: " + e.getMessage(), e);

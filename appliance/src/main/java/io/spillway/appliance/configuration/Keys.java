@@ -106,6 +106,8 @@ final class Keys {
             "The download budget per target and audit interval.");
     static final Key<Optional<Path>> PRICES_CONTRACT = new Key<>("prices.contract", SINGLE, ValueType.FILE, "",
             "A price book with your contract prices; validate it with \"spillway prices check\".");
+    static final Key<Duration> SITE_RPO = new Key<>("site.rpo", SINGLE, ValueType.DURATION, "5m",
+            "The replication lag above which an alarm is raised; at least 10s.");
     static final Key<Optional<String>> PRICES_DISKS = new Key<>("prices.disks", SINGLE,
             ValueType.optional(ValueType.text("amount", "[0-9]{1,6}([.][0-9]{1,6})?",
                     "write an amount of money, such as 20 or 12.50")),
@@ -238,7 +240,7 @@ final class Keys {
             ACCOUNT_BYTES, READERS_GRACE, RELEASE_GRACE,
             GARBAGE_GRACE, LONGEST_UPLOAD, ERASE_WITHIN, PARALLEL_MOVES, BESIDE_CLIENTS, TIER_INTERVAL,
             BACKUP_INTERVAL, AUDIT_EVERY, AUDIT_REQUESTS, AUDIT_BYTES, PRICES_CONTRACT,
-            PRICES_DISKS, IMPORT_FOLDERS, EXPORT_FOLDERS, CLUSTER_ADDRESS, CLUSTER_PEERS, CLUSTER_SECRET_FILE,
+            PRICES_DISKS, SITE_RPO, IMPORT_FOLDERS, EXPORT_FOLDERS, CLUSTER_ADDRESS, CLUSTER_PEERS, CLUSTER_SECRET_FILE,
             CLUSTER_LOCATION, CLUSTER_TAGS,
             SCORES.get(Score.VOLUME_WRITE),
             SCORES.get(Score.VOLUME_READ), SCORES.get(Score.NODE_WRITE), SCORES.get(Score.NODE_READ), S3_ADDRESS,

@@ -1,5 +1,6 @@
 package io.spillway.appliance.wiring;
 
+import io.spillway.appliance.statistics.Statistics;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -53,7 +54,7 @@ public final class Appliance implements AutoCloseable {
             ServiceAlarms.class, MountMonitor.class,
             PolicyScheduler.class, PolicyPlans.class, CostEstimates.class, BackupScheduler.class, Webhooks.class,
             TransferRequests.class,
-            SiteHistory.class);
+            SiteHistory.class, Statistics.class);
     private static final List<Class<?>> PORTS = List.of(S3Gateway.class, AdminServer.ConnectionRules.class,
             AdminServer.class);
 

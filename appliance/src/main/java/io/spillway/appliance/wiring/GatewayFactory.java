@@ -1,5 +1,6 @@
 package io.spillway.appliance.wiring;
 
+import io.spillway.appliance.statistics.Traffic;
 import java.io.IOException;
 import java.security.cert.CertificateException;
 import java.time.Clock;
@@ -47,13 +48,14 @@ final class GatewayFactory {
     @Singleton
     S3Gateway gateway(ClusterNode cluster, Authenticator keys, IamApi iam, PolicyRegistry policies,
             TieringEngine engine,
-            Recalls recalls, SitePair pair, Metrics metrics, AccessLogs accessLogs) throws StartException {
+            Recalls recalls, SitePair pair, Metrics metrics, Traffic traffic, AccessLogs accessLogs) throws StartException {
         RequestLog requestLog = new RequestLog();
         ClientLatency latency = new ClientLatency(engine.clients());
         var classes = new TargetClasses(policies, engine, recalls, cluster.directory().levels());
         S3Gateway gateway = shutdown.add("S3 port",
                 startGateway(cluster.store(), keys, classes, door(pair), iam, request -> {
                     metrics.ended(request);
+traffic.ended(request);
                     requestLog.ended(request);
                     latency.ended(request);
                     accessLogs.ended(request);

@@ -1,5 +1,9 @@
 package io.spillway.appliance.wiring;
 
+import io.spillway.appliance.statistics.Statistics;
+import io.spillway.tiering.cost.price.PriceCatalog;
+import io.spillway.appliance.statistics.Traffic;
+import io.spillway.membership.ClusterMembership;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.Map;
@@ -25,7 +29,7 @@ import io.spillway.tiering.status.TierStatistics;
 import io.spillway.tiering.target.admin.TargetAdministration;
 import jakarta.inject.Singleton;
 
-/** Assembles the Prometheus metrics. */
+/** Assembles the Prometheus metrics and the history. */
 @Factory
 final class MetricsFactory {
     private final Configuration configuration;
@@ -52,6 +56,18 @@ final class MetricsFactory {
                         cluster::jobs,
                         certificates(), configuration.node().data().resolve(NodeFolders.DIRECTORY), logs::dropped,
                         pair::lag, directory.levels(), clock)));
+    }
+
+    @Singleton
+    Traffic traffic(ClusterMembership membership) {
+        var traffic = new Traffic();
+        membership.trafficCountedBy(traffic::collect);
+        return traffic;
+    }
+
+    @Singleton
+    Statistics statistics(ClusterMembership membership, ClusterView view, TierStatistics census, PriceCatalog prices, SitePair pair) {
+        return shutdown.add("statistics", new Statistics(directory.texts(), directory::leads, membership::collectTraffic, view, census, prices, pair::lag, configuration.rpo(), clock));
     }
 
     private Map<String, Path> certificates() {

@@ -1,5 +1,6 @@
 package io.spillway.appliance.wiring;
 
+import io.spillway.appliance.configuration.Configuration;
 import java.security.SecureRandom;
 import java.time.Clock;
 
@@ -56,12 +57,12 @@ final class ReplicationFactory {
     @Singleton
     SitePair sitePair(SealedSites sites, SealedAccessKeys keys, SealedIdentities identities, LocalTargets targets,
             PolicyRegistry policies,
-            AlarmBook alarms, ClusterMembership membership, BackReferences above) {
-        var pair = shutdown.add("site replication",
+            AlarmBook alarms, ClusterMembership membership, BackReferences above, Configuration configuration) {
+var pair = shutdown.add("site replication",
                 new SitePair(
                         new SiteContext(cluster, cluster.reader(above.clientReads()), sites, keys, identities, targets,
                                 identity.cluster(), chosenBy(policies), alarms(alarms), membership::askForSite, clock,
-                                random)));
+                                random, configuration.rpo())));
         membership.sitesAnsweredBy(pair::answerForOther);
         return pair;
     }

@@ -1,5 +1,7 @@
 package io.spillway.appliance.admin;
 
+import java.util.Optional;
+import io.spillway.appliance.statistics.Statistics;
 import java.security.cert.CertificateException;
 import java.time.Clock;
 import java.time.Duration;
@@ -36,6 +38,9 @@ public final class AdminFixture {
         context.getEnvironment()
                 .addPropertySource(PropertySource.of("test", AdminServer.properties(configuration.address())));
         TierOnDisk.Tier tier = ports.tier();
+        try (var idle = new Statistics(new KeptTexts.InMemoryTexts(), () -> false, List::of, ports.view(), tier.census(), tier.bills().prices(), Optional::empty, Duration.ofMinutes(5), ports.clock())) {
+            context.registerSingleton(idle);
+        }
         List.of(new SiteHistory(new KeptTexts.InMemoryTexts(), facts.dataDirectory(), ports.clock()), ports.view(),
                 ports.keys(), ports.generator(),
                 ports.quotas(), ports.clock(), facts, configuration, keys,

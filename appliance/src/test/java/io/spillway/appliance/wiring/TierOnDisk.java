@@ -251,7 +251,7 @@ public final class TierOnDisk implements AutoCloseable {
                 self, (_, _, _) -> false,
                 ReplicationFactory.alarms(routes().engine().alarmBook()), _ -> {
                     throw new IOException("there is no other node");
-                }, clock, new SecureRandom())));
+                }, clock, new SecureRandom(), Duration.ofMinutes(5))));
     }
 
     /** Notes another site, which nobody calls. */

@@ -1,5 +1,6 @@
 package io.spillway.membership;
 
+import java.util.function.Supplier;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -50,6 +51,7 @@ public final class ClusterMembership implements AutoCloseable {
     private static final String CHANGED = "/files/changed";
     private static final String ADMIN = "/administration";
     private static final String SITE = "/site";
+private static final String TRAFFIC = "/traffic";
     private static final Logger LOG = LoggerFactory.getLogger(ClusterMembership.class);
     private static final Duration LOOK_EVERY = Duration.ofSeconds(2);
     /** It is asked for once an hour. */
@@ -82,7 +84,8 @@ public final class ClusterMembership implements AutoCloseable {
     private volatile AdminRequestHandler administration = _ -> {
         throw new RefusedCall(RefusedCall.BUSY, "this node starts");
     };
-    private volatile OfSite site = _ -> {
+    private volatile Supplier<String> traffic = () -> "";
+private volatile OfSite site = _ -> {
         throw new RefusedCall(RefusedCall.BUSY, "this node starts");
     };
     private volatile NodeCall.Service admission = _ -> {
@@ -222,7 +225,8 @@ public final class ClusterMembership implements AutoCloseable {
                 case FILES -> call.answer(200, files.read());
                 case Upgrade.SUPPORTED -> call.answer(200, Upgrade.supportedHere());
                 case CHANGED -> merge(body(call));
-                case SITE -> call.answer(200, answerSite(body(call)));
+                case TRAFFIC -> call.answer(200, traffic.get().getBytes(StandardCharsets.UTF_8));
+case SITE -> call.answer(200, answerSite(body(call)));
                 case ADMIN -> call.answer(200,
                         administration.answer(AdminRequestHandler.Request.decode(body(call))).encode());
                 default -> ofNode.serve(call);
@@ -428,6 +432,24 @@ public final class ClusterMembership implements AutoCloseable {
     public byte[] askForSite(byte[] call) throws IOException {
         return leader().orElseThrow(() -> new IOException("the cluster has no leader now; try again in a moment"))
                 .call("POST", SITE, call, OTHER_SITE);
+    }
+
+    public void trafficCountedBy(Supplier<String> own) {
+        traffic = own;
+    }
+
+    /** Collects the request counts of this node and of all others that answer. */
+    public List<String> collectTraffic() {
+        List<String> counts = new ArrayList<>(List.of(traffic.get()));
+        for (NodeClient other : isTogether() ? others() : List.<NodeClient>of()) {
+            try {
+                counts.add(new String(other.call("POST", TRAFFIC, new byte[0], LOOK_EVERY), StandardCharsets.UTF_8));
+            } catch (IOException e) {
+                LOG.debug("the request counts of {} are not available now", other.address(), e);
+            }
+        }
+        counts.removeIf(String::isEmpty);
+        return counts;
     }
 
     private List<NodeClient> others() {

@@ -16,7 +16,7 @@ import io.spillway.cluster.link.RefusedCall;
  * reply is bound to the bytes of its request and cannot be replayed. An invitation in a reply pins the cluster's certificate authority
  * for the join that follows.
  */
-final class PeerProtocol {
+public final class PeerProtocol {
     static final String PATH = "/discover";
     /** The status with which a member rejects another secret. A node outside a cluster cannot tell whose secret is wrong. */
     static final int REJECTED_BY_MEMBER = 401;
@@ -27,7 +27,7 @@ final class PeerProtocol {
     private final ClusterSecret secret;
 
     /** @param to prevents one node from answering for another */
-    record Request(NodeAddress from, NodeAddress to, List<NodeAddress> peers) {}
+    public record Request(NodeAddress from, NodeAddress to, List<NodeAddress> peers) {}
 
     /** @param detail the invitation, or a sentence for the caller's log */
     record Reply(State state, String detail) {}

@@ -116,9 +116,7 @@ final class Console implements AutoCloseable {
                     problems.add(name + ": " + rule.getId() + ", " + rule.getNodes().getFirst().getHtml());
                 }
                 screenshot(name);
-                if (theme == ColorScheme.LIGHT && List.of("overview", "object").contains(one.getKey())) {
-                    picture(one.getKey());
-                }
+                
                 page.setViewportSize(390, 844);
                 if ((int) page.evaluate("document.documentElement.scrollWidth") > 390) {
                     problems.add(name + " is wider than a telephone");

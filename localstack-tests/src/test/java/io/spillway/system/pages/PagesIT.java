@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-import com.deque.html.axecore.results.Rule;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.microsoft.playwright.Download;
@@ -112,7 +111,7 @@ class PagesIT {
     @Order(1)
     void aPolicyIsWrittenSeenAndPutInForceAndAnObjectComesBack() throws Exception {
         console.logIn(appliance);
-        assertThat(page.locator("h1")).hasText("All is well.");
+        assertThat(page.locator("#health")).containsText("All is well.");
 
         page.getByText("Write the first one").click();
         Locator text = page.locator("textarea");
@@ -168,7 +167,7 @@ class PagesIT {
         page.waitForURL("**/login");
         page.locator("input[name=token]").fill(Files.readString(folder.resolve("data/admin-token")).strip());
         page.locator("main button, form button").first().click();
-        assertThat(page.locator("h1")).hasText("All is well.");
+        assertThat(page.locator("#health")).containsText("All is well.");
         assertThat(console.errors()).isEmpty();
     }
 
@@ -277,6 +276,10 @@ class PagesIT {
         console.readable(PAGES);
         page.navigate(appliance.admin().resolve("/usage").toString());
         assertThat(page.locator("td[data-name='Quota']").first()).isVisible();
+        String objects = page.locator(".title p").first().textContent().split(" in ")[1];
+        assertThat(objects).contains("4 noncurrent versions");
+        console.go("/");
+        assertThat(page.locator("#objects")).hasText(objects);
     }
 
     /** When something is wrong, pages have more to say. */

@@ -1,5 +1,6 @@
 package io.spillway.replication.site;
 
+import java.time.Duration;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.util.List;
@@ -22,12 +23,13 @@ import io.spillway.cluster.registry.SealedSites.Site;
  *
  * @param reader the store's reads for the appliance's own work
  * @param choice of buckets by policies
+ * @param rpo the lag above which an alarm is raised
  * @param leader forwards calls while this node is a follower
  */
 public record SiteContext(ClusterNode node, ObjectReader reader, SealedSites sites, SealedAccessKeys keys,
         SealedIdentities identities,
         LocalTargets targets, ClusterId self, BucketSelector choice, AlarmSink alarms, LeaderRelay leader, Clock clock,
-        SecureRandom random) {
+        SecureRandom random, Duration rpo) {
     /** Whether the other site gets a bucket: since an operator has named it, or its policy does. */
     public boolean isChosen(Site site, List<String> patterns, ContainerEntry container) {
         return patterns.stream().anyMatch(pattern -> matches(pattern, container.name().value()))

@@ -94,7 +94,11 @@ public final class CostEstimates implements AutoCloseable {
         };
     }
 
-    /** Ends a bill that nobody waits for any more. */
+    public PriceCatalog prices() {
+return prices;
+}
+
+/** Ends a bill that nobody waits for any more. */
     public void forget(String id) {
         reads.forget(id);
     }

@@ -57,7 +57,9 @@ public final class TierStatistics {
     /** A count is made again when it is this many times older than it took, and never sooner than this. */
     private static final int REST = 100;
     private static final Duration FRESH = Duration.ofSeconds(2);
-    private static final Duration UNHURRIED = Duration.ofSeconds(1);
+    /** Sampling runs unasked, so it may take only a thousandth of the time. */
+private static final int SAMPLING_REST = 1000;
+private static final Duration UNHURRIED = Duration.ofSeconds(1);
 
     private final Candidates candidates;
     private final Transitions transitions;
@@ -141,6 +143,20 @@ public final class TierStatistics {
         synchronized (this) {
             return Optional.ofNullable(latest);
         }
+    }
+
+    /**
+     * A count for sampling, which may be minutes old. It is not shared, so {@link #latest} stays as fresh as without sampling.
+     *
+     * @param previous what the caller got last
+     */
+    public Count recent(Optional<Count> previous) throws ObjectStoreException, InterruptedException {
+        Optional<Count> known;
+        synchronized (this) {
+            known = Stream.concat(previous.stream(), Stream.ofNullable(latest)).max(Comparator.comparing(Count::at));
+        }
+        return known.filter(count -> Duration.between(count.at(), clock.instant()).abs()
+                .compareTo(count.took().multipliedBy(SAMPLING_REST).plusMinutes(1)) < 0).isPresent() ? known.get() : count();
     }
 
     private synchronized CompletableFuture<Void> begin() {

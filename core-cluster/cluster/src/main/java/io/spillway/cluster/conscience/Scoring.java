@@ -47,7 +47,7 @@ public final class Scoring {
      * @param faults that were met on a volume in the last ten minutes
      * @param behind entries of the directory's log that a node lacks
      */
-    record Statistics(long free, long faults, long behind, NodeFacts node, Set<String> slots) {
+    public record Statistics(long free, long faults, long behind, NodeFacts node, Set<String> slots) {
         private static final Statistics EXAMPLE = new Statistics(0, 0, 0, NodeFacts.NOTHING, Set.of());
 
         Map<String, Object> values() {

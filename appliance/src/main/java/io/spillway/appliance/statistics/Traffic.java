@@ -1,0 +1,69 @@
+package io.spillway.appliance.statistics;
+
+import java.util.HashMap;
+import io.spillway.gateway.s3.operation.S3Operation;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.IntStream;
+import java.util.Optional;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.Map;
+import java.time.Duration;
+import java.util.List;
+import io.spillway.gateway.s3.http.RequestObserver;
+/** Counts this node's S3 requests until the leader collects them. */
+public final class Traffic implements RequestObserver {
+    static final String READS = "+reads";
+    static final String WRITES = "+writes";
+    static final String CLIENT_ERRORS = "+4xx";
+    static final String SERVER_ERRORS = "+5xx";
+    static final String RECEIVED = "+received";
+    static final String SENT = "+sent";
+    /** Bin n counts the requests that took less than 2^n microseconds, and at least half of that. */
+    private static final List<String> BINS = IntStream.range(0, 33).mapToObj(bin -> "+t" + bin).toList();
+    /** What nobody collected for this long would show as a spike. */
+    private static final Duration STALE = Duration.ofMinutes(1);
+
+    private final Map<String, LongAdder> counts = new ConcurrentHashMap<>();
+    private long collected = System.nanoTime();
+
+    @Override
+    public void ended(Request request) {
+        String method = request.operation().map(S3Operation::method).orElse("GET");
+        count(method.equals("GET") || method.equals("HEAD") ? READS : WRITES, 1);
+        count(RECEIVED, request.received());
+        count(SENT, request.sent());
+        if (request.status() >= 400) {
+            count(request.status() >= 500 ? SERVER_ERRORS : CLIENT_ERRORS, 1);
+        }
+        int bin = Long.SIZE - Long.numberOfLeadingZeros(request.duration().toNanos() / 1000);
+        count(BINS.get(Math.min(bin, BINS.size() - 1)), 1);
+    }
+
+    private void count(String name, long more) {
+        LongAdder known = counts.get(name);
+        (known != null ? known : counts.computeIfAbsent(name, _ -> new LongAdder())).add(more);
+    }
+
+    /** Returns what was counted since the last call, as a line of {@link Sample}. */
+    public synchronized String collect() {
+        boolean stale = System.nanoTime() - collected > STALE.toNanos();
+        collected = System.nanoTime();
+        Map<String, Double> values = new HashMap<>();
+        counts.forEach((name, count) -> values.put(name, (double) count.sumThenReset()));
+        values.values().removeIf(value -> stale || value == 0);
+        return new Sample(0, values).line();
+    }
+
+    /** Interpolates a latency in seconds within its bin. */
+    static Optional<Double> quantile(Sample sample, double quantile) {
+        double rank = quantile * BINS.stream().mapToDouble(sample::get).sum();
+        for (int bin = 0; bin < BINS.size() && rank > 0; bin++) {
+            double inBin = sample.get(BINS.get(bin));
+            if (rank <= inBin) {
+                return Optional.of(Math.pow(2, bin - 1 + rank / inBin) / 1e6);
+            }
+            rank -= inBin;
+        }
+        return Optional.empty();
+    }
+}

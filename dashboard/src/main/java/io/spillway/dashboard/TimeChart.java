@@ -1,0 +1,68 @@
+package io.spillway.dashboard;
+
+import java.util.ArrayList;
+import org.jspecify.annotations.Nullable;
+import java.util.function.Function;
+import java.util.List;
+import io.spillway.admin.StatisticsAnswer;
+import java.util.StringJoiner;
+import io.spillway.admin.StatisticsAnswer.Point;
+
+/**
+ * A chart of the cluster's history, which charts.js draws.
+ *
+ * @param unit {@code /s}, {@code B}, {@code B/s}, {@code s}, or a currency
+ */
+public record TimeChart(StatisticsAnswer history, String title, String unit, List<Line> lines) {
+    /** @param colour the name of a CSS variable */
+    public record Line(String label, String colour, Function<Point, @Nullable Number> value) {}
+
+    static List<TimeChart> all(StatisticsAnswer history, Places places) {
+        List<TimeChart> charts = new ArrayList<>(List.of(
+                new TimeChart(history, "Requests", "/s", List.of(new Line("Reads", "series-1", Point::reads),
+                        new Line("Writes", "series-2", Point::writes))),
+                new TimeChart(history, "Throughput", "B/s", List.of(new Line("Out", "series-1", Point::sentBytes),
+                        new Line("In", "series-2", Point::receivedBytes))),
+                new TimeChart(history, "Latency", "s", List.of(new Line("Median", "series-1", Point::p50Seconds),
+                        new Line("p99", "series-2", Point::p99Seconds))),
+                new TimeChart(history, "Errors", "/s", List.of(new Line("Client (4xx)", "place-0", Point::clientErrors),
+                        new Line("Server (5xx)", "alarm", Point::serverErrors))),
+                stored(history, places)));
+        if (history.cost() != null) {
+            charts.add(new TimeChart(history, "Storage cost per month", history.cost().currency(),
+                    List.of(new Line("All targets", "series-1", Point::monthlyCost))));
+        }
+        if (history.paired()) {
+            charts.add(lag(history));
+        }
+        return charts;
+    }
+
+    private static TimeChart stored(StatisticsAnswer history, Places places) {
+        List<Line> lines = new ArrayList<>(List.of(new Line("Local", "place-0", Point::localBytes)));
+        history.points().stream().flatMap(point -> point.targetBytes().keySet().stream()).distinct().sorted()
+                .forEach(target -> lines.add(new Line(target, places.colour(target),
+                        point -> point.localBytes() == null ? null : point.targetBytes().getOrDefault(target, 0L))));
+        return new TimeChart(history, "Stored data", "B", lines);
+    }
+
+    public static TimeChart lag(StatisticsAnswer history) {
+        return new TimeChart(history, "Replication lag", "s", List.of(new Line("Lag", "series-1", Point::lagSeconds),
+                new Line("RPO", "limit", _ -> history.rpoSeconds())));
+    }
+
+    /** A JSON array of seconds since 1970. */
+    public String times() {
+        return history.points().stream().map(point -> point.at().getEpochSecond()).toList().toString();
+    }
+
+    /** A JSON array. */
+    public String values(Line line) {
+        StringJoiner values = new StringJoiner(",", "[", "]");
+        for (Point point : history.points()) {
+            Number value = line.value().apply(point);
+            values.add(value == null ? "null" : Float.toString(value.floatValue()));
+        }
+        return values.toString();
+    }
+}
