@@ -68,6 +68,7 @@
     <netty.version>4.2.17.Final</netty.version>
     <nimbus.version>10.10</nimbus.version>
     <nullaway.version>0.14.3</nullaway.version>
+    <gson.version>2.14.0</gson.version>
     <playwright.version>1.64.0</playwright.version>
     <protobuf.version>4.36.2</protobuf.version>
     <ratis.version>3.3.0</ratis.version>
@@ -209,6 +210,7 @@
       <dependency><groupId>gg.jte</groupId><artifactId>jte-runtime</artifactId><version>${jte.version}</version></dependency>
       <dependency><groupId>org.webjars.npm</groupId><artifactId>htmx.org</artifactId><version>${htmx.version}</version></dependency>
       <dependency><groupId>org.webjars.npm</groupId><artifactId>uplot</artifactId><version>${uplot.version}</version></dependency>
+      <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId><version>${gson.version}</version></dependency>
       <dependency><groupId>com.microsoft.playwright</groupId><artifactId>playwright</artifactId><version>${playwright.version}</version></dependency>
       <dependency><groupId>com.deque.html.axe-core</groupId><artifactId>playwright</artifactId><version>${axe.version}</version></dependency>
       <dependency><groupId>com.deque.html.axe-core</groupId><artifactId>dequeutilites</artifactId><version>${axe.version}</version></dependency>

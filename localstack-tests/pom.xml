@@ -56,6 +56,7 @@
     <dependency><groupId>com.backblaze.b2</groupId><artifactId>b2-sdk-httpclient</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>tiering-engine</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>tiering-engine</artifactId><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.microsoft.playwright</groupId><artifactId>playwright</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.deque.html.axe-core</groupId><artifactId>playwright</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.deque.html.axe-core</groupId><artifactId>dequeutilites</artifactId><scope>test</scope></dependency>

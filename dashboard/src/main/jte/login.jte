@@ -32,6 +32,16 @@
 <button class="main">Log in</button>
 </form>
 <p class="muted">It is the text of the file <code>admin-token</code> in the data directory, or the token of a key that an operator made for you: <code>spillway admin-key create NAME --role viewer</code></p>
+<details open="${problem.contains("access key")}">
+<summary>Use an S3 access key</summary>
+<form method="post" action="/login/key">
+<label for="accessKey">Access key ID</label>
+<input id="accessKey" name="accessKey" autocomplete="username" required>
+<label for="secretKey">Secret key</label>
+<input id="secretKey" name="secretKey" type="password" autocomplete="current-password" required>
+<button class="main">Open my buckets</button>
+</form>
+</details>
 </main>
 </body>
 </html>

@@ -1,5 +1,10 @@
 @import io.spillway.dashboard.Visit
 @param Visit visit
+@if(visit.isTenant())
+<ul>
+@template.part.menuItem(visit = visit, path = "/objects", icon = "bucket", label = "Buckets")
+</ul>
+@else
 <ul>
 @template.part.menuItem(visit = visit, path = "/", icon = "overview", label = "Overview")
 @template.part.menuItem(visit = visit, path = "/alerts", icon = "alert", label = "Alerts")
@@ -23,3 +28,4 @@
 @template.part.menuItem(visit = visit, path = "/sites", icon = "site", label = "Sites")
 @template.part.menuItem(visit = visit, path = "/settings", icon = "settings", label = "Settings")
 </ul>
+@endif

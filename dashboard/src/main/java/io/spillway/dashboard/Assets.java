@@ -36,10 +36,13 @@ public class Assets {
     private static final List<String> SOURCES = """
             style.css
             components.css
+            objects.css
             charts.css
             editor.css
             pages.js
             tables.js
+            objects.js
+            upload.js
             editor.js
             """.lines().toList();
 

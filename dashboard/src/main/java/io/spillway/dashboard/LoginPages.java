@@ -26,13 +26,15 @@ import io.micronaut.scheduling.annotation.ExecuteOn;
 import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.admin.AdminClient.UnreachableException;
 import io.spillway.admin.AdminKeyAnswer;
+import io.spillway.admin.S3Answer;
 import io.spillway.admin.call.AccessCalls;
+import io.spillway.admin.call.S3Calls;
 import io.spillway.dashboard.PageAccess.BeforeLogin;
 import io.spillway.dashboard.Sessions.Session;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Logging in with an administration token, or with the link that the start of the appliance prints, and out. */
+/** Logging in with an administration token, an access key or the link that the start of the appliance prints, and out. */
 @Controller
 @ExecuteOn(TaskExecutors.BLOCKING)
 @Produces(Visit.HTML)
@@ -42,6 +44,7 @@ class LoginPages {
 
     /** Anything else would reach logs and headers with a secret in it that was only mistyped. */
     private static final Pattern TOKEN = Pattern.compile("[A-Za-z0-9_-]{1,200}");
+    private static final Pattern KEY_PART = Pattern.compile("[!-~]{1,200}");
 
     private final Sessions sessions;
     private final PageAccess access;
@@ -80,15 +83,50 @@ class LoginPages {
         InetAddress client = request.getRemoteAddress().getAddress();
         Duration wait = brake.wait(client);
         if (!wait.isZero()) {
-            long seconds = wait.toSeconds() + 1;
-            return page(HttpStatus.TOO_MANY_REQUESTS,
-                    "Too many wrong tokens came from your address. Try again in " + seconds + " s.")
-                    .header(HttpHeaders.RETRY_AFTER, Long.toString(seconds));
+            return tooMany(wait, "tokens");
         }
         return open(request, token);
     }
 
+    @Post(PageAccess.LOGIN + "/key")
+    @BeforeLogin
+    HttpResponse<?> enterAsTenant(HttpRequest<?> request, @Body Map<String, String> form)
+            throws UnreachableException, RefusedException {
+        String id = form.getOrDefault("accessKey", "").strip();
+        String secret = form.getOrDefault("secretKey", "").strip();
+        if (!KEY_PART.matcher(id).matches() || id.contains(":") || !KEY_PART.matcher(secret).matches()) {
+            return page(HttpStatus.BAD_REQUEST, "Enter the access key ID and its secret key.");
+        }
+        InetAddress client = request.getRemoteAddress().getAddress();
+        Duration wait = brake.wait(client);
+        if (!wait.isZero()) {
+            return tooMany(wait, "keys");
+        }
+        String token = S3Answer.TENANT_TOKEN + id + ":" + secret;
+        try {
+            api.client(token, client).execute(S3Calls.endpoint(""));
+        } catch (RefusedException e) {
+            if (e.status() != HttpStatus.UNAUTHORIZED.getCode()) {
+                throw e;
+            }
+            brake.failed(client);
+            LOG.warn("a login to the dashboard from {} was refused", client.getHostAddress());
+            return page(HttpStatus.UNAUTHORIZED, "This access key is wrong, disabled or expired.");
+        }
+        // Success does not reset the brake, or any tenant could guess an administrator's password at full speed.
+        LOG.info("{} logged in to the dashboard from {}", id, client.getHostAddress());
+        return toPages().cookie(access.cookie(sessions.open(token, id, Session.TENANT).id()));
+    }
+
+    private HttpResponse<?> tooMany(Duration wait, String what) {
+        long seconds = wait.toSeconds() + 1;
+        return page(HttpStatus.TOO_MANY_REQUESTS,
+                "Too many wrong " + what + " came from your address. Try again in " + seconds + " s.")
+                .header(HttpHeaders.RETRY_AFTER, Long.toString(seconds));
+    }
+
     @Post("/logout")
+    @PageAccess.ForTenants
     HttpResponse<?> leave(HttpRequest<?> request) {
         sessions.close(PageAccess.visit(request).session().id());
         return HttpResponse.noContent().header("HX-Redirect", PageAccess.LOGIN).cookie(access.cookie(""));

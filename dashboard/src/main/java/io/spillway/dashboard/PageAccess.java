@@ -5,6 +5,7 @@ import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
+import java.net.URI;
 import java.util.Optional;
 
 import gg.jte.generated.precompiled.JteproblemGenerated;
@@ -40,6 +41,7 @@ public final class PageAccess implements Ordered {
     static final String REFRESH = "refresh";
     static final String LOGIN = "/login";
     private static final long LONGEST_LOGIN = 4096;
+    private static final String CONTENT = "spillway.content";
     private static final String VISIT = "spillway.visit";
 
     private final Sessions sessions;
@@ -55,6 +57,19 @@ public final class PageAccess implements Ordered {
     @Retention(RetentionPolicy.RUNTIME)
     @Target(ElementType.METHOD)
     @interface BeforeLogin {
+    }
+
+    /** Opens a route to tenants. All other routes refuse them. */
+    @Documented
+    @Retention(RetentionPolicy.RUNTIME)
+    @Target(ElementType.METHOD)
+    public @interface ForTenants {
+    }
+
+    /** Lets the page exchange data with the S3 endpoint and show its images and media. Scripts and frames stay forbidden. */
+    public static void allowContentFrom(HttpRequest<?> request, URI s3) {
+        // A content security policy cannot name an IPv6 address.
+        request.setAttribute(CONTENT, " " + s3.getScheme() + "://" + s3.getAuthority().replaceFirst("^\\[.*]", "*"));
     }
 
     /** Whether the request is for a page, so that this filter and no other decides about it. */
@@ -101,6 +116,13 @@ public final class PageAccess implements Ordered {
         }
         Visit visit = new Visit(session.get(), request.getPath(), request.getRemoteAddress().getAddress(), api);
         request.setAttribute(VISIT, visit);
+        if (visit.isTenant() && RouteAttributes.getRouteInfo(request)
+                .filter(route -> route.getAnnotationMetadata().hasAnnotation(ForTenants.class)).isEmpty()) {
+            return request.getPath().equals("/")
+                    ? HttpResponse.seeOther(URI.create("/objects"))
+                    : Visit.show(HttpStatus.FORBIDDEN, out -> JteproblemGenerated.render(out, null, visit,
+                            "an access key opens only its buckets; log in as an administrator for this page"));
+        }
         return isLost(request)
                 ? Visit.show(HttpStatus.NOT_FOUND, out -> JteproblemGenerated.render(out, null, visit,
                         "there is no page at " + request.getPath() + "; use the menu"))
@@ -178,8 +200,10 @@ public final class PageAccess implements Ordered {
             if (!decides(request)) {
                 return;
             }
+            String s3 = request.getAttribute(CONTENT, String.class).orElse("");
             response.header("Content-Security-Policy",
-                    "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self';"
+                    "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'" + s3
+                            + "; media-src 'self'" + s3 + "; connect-src 'self'" + s3 + ";"
                             + " form-action 'self'; base-uri 'none'; frame-ancestors 'none'");
             response.header("X-Frame-Options", "DENY");
             response.header("X-Content-Type-Options", "nosniff");

@@ -39,7 +39,7 @@ public final class Places {
     }
 
     /** The targets that a place is made of: itself, or both of a pair. */
-    static List<String> members(String target) {
+    public static List<String> members(String target) {
         return List.of(target.split("\\+", -1));
     }
 

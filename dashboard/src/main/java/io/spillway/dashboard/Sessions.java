@@ -45,6 +45,12 @@ public final class Sessions {
      * @param proof what each change has to show, which other sites cannot read
      */
     record Session(String id, String proof, String token, String user, String role) {
+        static final String TENANT = "tenant";
+
+        boolean isTenant() {
+            return role.equals(TENANT);
+        }
+
         @Override
         public String toString() {
             return "session of " + user;
@@ -62,8 +68,11 @@ public final class Sessions {
         if (own.size() >= MOST_OF_ONE) {
             open.remove(own.getFirst());
         }
-        if (open.size() >= MOST) {
-            open.remove(open.keySet().iterator().next());
+        // Tenants and administrators are counted apart, so that tenants cannot log an administrator out.
+        List<String> peers = open.values().stream().map(Open::session)
+                .filter(one -> one.isTenant() == session.isTenant()).map(Session::id).toList();
+        if (peers.size() >= MOST) {
+            open.remove(peers.getFirst());
         }
         open.put(session.id(), new Open(session, clock.instant()));
         return session;

@@ -52,6 +52,16 @@ public final class Visit {
         return ROLES.indexOf(session.role()) >= ROLES.indexOf(role);
     }
 
+    /** Whether this person logged in with an S3 access key, and so has no administrative role. */
+    public boolean isTenant() {
+        return session.isTenant();
+    }
+
+    /** Whether to offer S3 operations. The gateway decides on each. */
+    public boolean mayUseS3() {
+        return isTenant() || may("operator");
+    }
+
     /** Whether the page is in this part of the menu. */
     public boolean isIn(String part) {
         return part.equals("/") ? path.equals("/") : path.equals(part) || path.startsWith(part + "/");

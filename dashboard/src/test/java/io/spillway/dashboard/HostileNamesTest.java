@@ -6,32 +6,34 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 
-import gg.jte.generated.precompiled.JtebucketGenerated;
-import gg.jte.generated.precompiled.JteexpiredGenerated;
-import gg.jte.generated.precompiled.JtegoneGenerated;
-import gg.jte.generated.precompiled.JteobjectGenerated;
 import gg.jte.generated.precompiled.JteproblemGenerated;
 import gg.jte.generated.precompiled.JtesitesGenerated;
+import gg.jte.generated.precompiled.objects.JtebucketGenerated;
+import gg.jte.generated.precompiled.objects.JteexpiredGenerated;
+import gg.jte.generated.precompiled.objects.JtegoneGenerated;
+import gg.jte.generated.precompiled.objects.JteobjectGenerated;
 import gg.jte.generated.precompiled.part.JtecheckGenerated;
 import gg.jte.generated.precompiled.part.JtepromotionGenerated;
 import gg.jte.generated.precompiled.settings.JtewebhooksGenerated;
 import io.spillway.admin.AdminClient;
 import io.spillway.admin.CheckAnswer;
 import io.spillway.admin.ExpiredAnswer;
+import io.spillway.admin.FolderAnswer;
 import io.spillway.admin.HistoryAnswer;
 import io.spillway.admin.ListingAnswer;
 import io.spillway.admin.PlacementAnswer;
 import io.spillway.admin.SiteAnswer;
 import io.spillway.admin.SiteHistoryAnswer;
 import io.spillway.admin.WebhookAnswer;
-import io.spillway.dashboard.ExpiredPages.Expired;
-import io.spillway.dashboard.ObjectPages.Explained;
-import io.spillway.dashboard.ObjectPages.Gone;
-import io.spillway.dashboard.ObjectPages.Listing;
 import io.spillway.dashboard.Sessions.Session;
 import io.spillway.dashboard.Visit.Template;
 import io.spillway.dashboard.WebhookPages.Row;
 import io.spillway.dashboard.WebhookPages.Webhooks;
+import io.spillway.dashboard.objects.ExpiredPages.Expired;
+import io.spillway.dashboard.objects.Folder;
+import io.spillway.dashboard.objects.FolderPages.Listing;
+import io.spillway.dashboard.objects.ObjectPages.Explained;
+import io.spillway.dashboard.objects.ObjectPages.Gone;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -59,11 +61,13 @@ class HostileNamesTest {
             "</textarea><svg/onload=alert(1)>"})
     void namesAreText(String name) {
         Instant now = Instant.now();
-        String listing = page(out -> JtebucketGenerated.render(out, null, VISIT, new Listing("photos", name,
-                new ListingAnswer(List.of(
-                        new ListingAnswer.Entry(name, 5, now, null, "cold", true, false, "tier to cold", now, name)),
+        String listing = page(out -> JtebucketGenerated.render(out, null, VISIT, new Listing(
+                new Folder("photos", "", "name", name, name),
+                new FolderAnswer("default", name, List.of(name + "/"), List.of(new FolderAnswer.FolderEntry(name, "",
+                        true, 5L, now, name,
+                        new ListingAnswer.Entry(name, 5, now, null, "cold", true, false, "tier to cold", now, name))),
                         name),
-                PLACES)));
+                PLACES, "")));
         String object = page(out -> JteobjectGenerated.render(out, null, VISIT, new Explained(
                 new PlacementAnswer("photos", name, "v", "default", 5, name, now, Map.of(name, name), "single", name,
                         name, name, List.of(new PlacementAnswer.Version(name, now, null, name),
@@ -77,8 +81,7 @@ class HostileNamesTest {
                 true, PLACES, Map.of())));
         String gone = page(out -> JtegoneGenerated.render(out, null, VISIT, new Gone("photos", name,
                 new HistoryAnswer(null, null, null, null, null, null, new HistoryAnswer.Deleted(name, now, name, name),
-                        List.of(), name),
-                name)));
+                        List.of(), name))));
         String webhooks = page(out -> JtewebhooksGenerated.render(out, null, VISIT, new Webhooks(List.of(new Row(
                 new WebhookAnswer("indexer", "*", name, name, true, true, 1, 9, name),
                 List.of(new WebhookAnswer.FailureAnswer(now, name, name, name)))))));
@@ -104,7 +107,7 @@ class HostileNamesTest {
         for (String page : List.of(listing, object, gone, webhooks, expired, problem, check, sites, promotion)) {
             assertThat(page).doesNotContain("<script>alert", "<img src=x", "<svg/onload", "href=\"javascript:");
         }
-        for (String page : List.of(listing, object, gone)) {
+        for (String page : List.of(object, gone)) {
             assertThat(page).containsPattern("command line: <code>(aws s3 ls|spillway explain) ('|&#39;)");
         }
         assertThat(listing).contains("object?key=" + AdminClient.encode(name));

@@ -5,10 +5,10 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 
-import gg.jte.generated.precompiled.JteobjectGenerated;
+import gg.jte.generated.precompiled.objects.JteobjectGenerated;
 import io.spillway.admin.HistoryAnswer;
 import io.spillway.admin.PlacementAnswer;
-import io.spillway.dashboard.ObjectPages.Explained;
+import io.spillway.dashboard.objects.ObjectPages.Explained;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;

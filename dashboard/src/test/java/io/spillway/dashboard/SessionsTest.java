@@ -87,4 +87,13 @@ class SessionsTest {
         brake.failed(here);
         assertThat(brake.wait(here)).isZero();
     }
+
+    @Test
+    void tenantsCannotLogAnAdministratorOut() {
+        Session anna = sessions.open("token", "anna", "operator");
+        for (int i = 0; i <= Sessions.MOST; i++) {
+            sessions.open("token", "key" + i, Session.TENANT);
+        }
+        assertThat(sessions.find(anna.id(), true)).isPresent();
+    }
 }

@@ -50,6 +50,7 @@ public final class AccessFilter implements Ordered {
     private static final String KEY = "spillway.key";
     /** What names a thing in bodies and answers. Whatever else they hold, secrets among it, is not written. */
     private static final Set<String> NAMES = Set.of("name", "account", "accessKeyId", "role", "bucket", "prefix", "key",
+            "method", "query", "seconds", "versions", "deleted",
             "target", "type", "policy", "rule", "version", "next", "remove", "run", "backup", "recall", "dryRun",
             "arn", "transfer", "source", "destination", "folder", "rate");
     private static final int LONGEST = 200;
@@ -84,7 +85,7 @@ public final class AccessFilter implements Ordered {
             return null;
         }
         Role needed = needed(request);
-        if (needed == Role.ANYONE) {
+        if (needed == Role.ANYONE || TenantFilter.decides(request)) {
             return null;
         }
         Optional<AdminKeys.Entry> caller = request.getHeaders().getAuthorization()

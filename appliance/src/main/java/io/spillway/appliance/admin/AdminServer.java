@@ -6,6 +6,7 @@ import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import javax.net.ssl.SSLException;
 
 import io.micronaut.context.ApplicationContext;
@@ -28,6 +29,7 @@ import io.swagger.v3.oas.annotations.enums.SecuritySchemeType;
 import io.swagger.v3.oas.annotations.info.Info;
 import io.swagger.v3.oas.annotations.security.SecurityRequirement;
 import io.swagger.v3.oas.annotations.security.SecurityScheme;
+import org.jspecify.annotations.Nullable;
 
 /** The administration API while it listens. */
 @OpenAPIDefinition(info = @Info(title = "Spillway administration", version = "v1"), security = @SecurityRequirement(name = "token"))
@@ -123,5 +125,13 @@ public final class AdminServer implements AutoCloseable {
     }
 
     /** What the appliance knows of itself and the cluster does not. */
-    public record Facts(String version, NodeId node, URI s3, Path dataDirectory, Configuration configuration) {}
+    public record Facts(String version, NodeId node, URI s3, Path dataDirectory, Configuration configuration) {
+        /** The S3 endpoint for a client that reaches this node as {@code host}, which replaces a wildcard address. */
+        public URI s3At(@Nullable String host) {
+            boolean all = Set.of("0.0.0.0", "[::]", "::").contains(String.valueOf(s3.getHost()));
+            return all && host != null && host.matches("[A-Za-z0-9.-]{1,253}|\\[[0-9a-fA-F:.]{2,45}]")
+                    ? URI.create(s3.getScheme() + "://" + host + ":" + s3.getPort())
+                    : s3;
+        }
+    }
 }

@@ -75,7 +75,7 @@ public class BucketController {
         }
     }
 
-    private static ListingAnswer.Entry answer(ObjectHistory.Listed listed) {
+    public static ListingAnswer.Entry answer(ObjectHistory.Listed listed) {
         var object = listed.object();
         Optional<Due> next = listed.next();
         return new ListingAnswer.Entry(object.generation().key().value(), object.generation().length(),

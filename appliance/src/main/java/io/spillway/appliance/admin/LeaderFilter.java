@@ -47,7 +47,8 @@ final class LeaderFilter implements Ordered {
     HttpResponse<?> forward(HttpRequest<?> request, @Body byte @Nullable [] body) {
         URI uri = request.getUri();
         String path = uri.getRawPath();
-        if (!nodes.isTogether() || !path.startsWith(OwnApi.ROUTES) || path.startsWith(UpgradeController.ROUTE)) {
+        if (!nodes.isTogether() || !path.startsWith(OwnApi.ROUTES) || path.startsWith(UpgradeController.ROUTE)
+                || path.startsWith(TenantFilter.ROUTES + "/endpoint")) {
             return null;
         }
         AccessFilter.leaveToOthers(request);

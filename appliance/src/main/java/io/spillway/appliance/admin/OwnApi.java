@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 /** How the pages of this node, and other nodes, ask its API: as everybody does, with the token of the person who asks. */
 @Singleton
 @Bean(preDestroy = "close")
-final class OwnApi implements AdministrationApi, AdminRequestHandler, AutoCloseable {
+public final class OwnApi implements AdministrationApi, AdminRequestHandler, AutoCloseable {
     /** What all routes of the API begin with. */
     static final String ROUTES = "/v1/";
     private static final String PERSON = "X-Spillway-Person";
@@ -101,7 +101,7 @@ final class OwnApi implements AdministrationApi, AdminRequestHandler, AutoClosea
     }
 
     /** The address of whoever sent this request, or asked for the page that did. */
-    String person(HttpRequest<?> request) {
+    public String person(HttpRequest<?> request) {
         String said = request.getHeaders().get(PERSON);
         return said != null && said.startsWith(pages)
                 ? said.substring(pages.length())

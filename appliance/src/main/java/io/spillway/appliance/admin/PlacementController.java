@@ -1,13 +1,11 @@
 package io.spillway.appliance.admin;
 
-import java.net.URI;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
 
 import io.micronaut.core.annotation.Nullable;
@@ -104,7 +102,7 @@ public class PlacementController {
                         + " has no access key that may read this object; make one with: spillway key create --account "
                         + account));
         return new PlacementAnswer.Download(
-                new PresignedAddress(reachable(wanted.host()), facts.configuration().s3().region())
+                new PresignedAddress(facts.s3At(wanted.host()), facts.configuration().s3().region())
                         .download(key, object, now, DOWNLOAD).toString(),
                 now.plus(DOWNLOAD));
     }
@@ -112,14 +110,6 @@ public class PlacementController {
     /** The object that is asked for, and the {@code host} by which whoever asks reaches this machine. */
     @Serdeable
     record Wanted(@Nullable String bucket, @Nullable String key, @Nullable String host) {}
-
-    /** A port that listens on all addresses has none that a browser could use. */
-    private URI reachable(@Nullable String host) {
-        boolean all = Set.of("0.0.0.0", "[::]", "::").contains(String.valueOf(facts.s3().getHost()));
-        return all && host != null && host.matches("[A-Za-z0-9.-]{1,253}|\\[[0-9a-fA-F:.]{2,45}]")
-                ? URI.create(facts.s3().getScheme() + "://" + host + ":" + facts.s3().getPort())
-                : facts.s3();
-    }
 
     private RequestContext context() {
         return new RequestContext(ADMINISTRATOR, UUID.randomUUID().toString(), clock.instant().plus(PATIENCE));

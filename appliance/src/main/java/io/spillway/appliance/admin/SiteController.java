@@ -15,6 +15,7 @@ import io.micronaut.http.annotation.Controller;
 import io.micronaut.http.annotation.Delete;
 import io.micronaut.http.annotation.Get;
 import io.micronaut.http.annotation.Post;
+import io.micronaut.http.exceptions.HttpStatusException;
 import io.micronaut.scheduling.TaskExecutors;
 import io.micronaut.scheduling.annotation.ExecuteOn;
 import io.micronaut.serde.annotation.Serdeable;
@@ -112,10 +113,16 @@ public class SiteController {
     SiteAnswer replicate(@Body Replicated buckets) throws TierException {
         List<String> strict = patterns("--strict", buckets.strict());
         List<String> again = Optional.ofNullable(buckets.again()).orElse(List.of());
+        List<String> added = patterns("add", buckets.add());
+        if (buckets.patterns() != null && !added.isEmpty()) {
+            throw new HttpStatusException(HttpStatus.BAD_REQUEST,
+                    "give either patterns, which replaces the selection, or add, which extends it");
+        }
         if (buckets.patterns() == null) {
             done(pair -> {
                 Site now = pair.site().orElseThrow(() -> new IllegalStateException("there is no other site"));
-                return pair.replicate(now.buckets(), buckets.strict() == null ? now.strict() : strict, again);
+                return pair.replicate(Stream.concat(now.buckets().stream(), added.stream()).distinct().toList(),
+                        buckets.strict() == null ? now.strict() : strict, again);
             });
         } else {
             List<String> patterns = patterns("--buckets", buckets.patterns());
@@ -310,7 +317,7 @@ public class SiteController {
      */
     @Serdeable
     record Replicated(@Nullable List<String> patterns, @Nullable List<String> strict,
-            @Nullable List<String> again) {}
+            @Nullable List<String> again, @Nullable List<String> add) {}
 
     /** @param buckets names of those that the other site is to get no longer */
     @Serdeable

@@ -31,7 +31,10 @@ import io.spillway.appliance.credentials.AccessKeyGenerator;
 import io.spillway.appliance.credentials.AdminKeys;
 import io.spillway.appliance.credentials.AdminKeys.Role;
 import io.spillway.appliance.wiring.TierOnDisk;
+import io.spillway.cluster.api.account.AccessKeys;
 import io.spillway.cluster.api.account.Secret;
+import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.object.KeyRights;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -85,6 +88,9 @@ class AccessTest {
                 // Pages want a session instead: PagesTest looks at each of them.
                 .filter(route -> !route.getDeclaringType().getPackageName().startsWith("io.spillway.dashboard"))
                 .toList();
+        var key = new AccessKeys.AccessKey("SWEEPTENANT000000000", new Secret("the-secret-of-a-tenant"),
+                new AccountName("sweep"), KeyRights.ALL);
+        tier.keys().add(key, Optional.empty());
         Secret viewer = keys.create("sweep-viewer", Role.VIEWER);
         Secret author = keys.create("sweep-author", Role.AUTHOR);
 
@@ -95,6 +101,12 @@ class AccessTest {
             assertThat(needed).as(name + " names no role: annotate it with @Needs").isPresent();
             assertThat(status(route, Optional.empty())).as(name + " without a token")
                     .matches(status -> (status == 401) == (needed.get() != Role.ANYONE));
+            assertThat(status(route, Optional.of("s3:" + key.id() + ":wrong"))).as(name + " with a wrong secret key")
+                    .matches(status -> (status == 401) == (needed.get() != Role.ANYONE));
+            if (needed.get() != Role.ANYONE && !name.contains(" /v1/s3/")) {
+                assertThat(status(route, Optional.of("s3:" + key.id() + ":" + key.secret().reveal())))
+                        .as(name + " as a tenant").isEqualTo(401);
+            }
             assertThat(status(route, Optional.of("wrong"))).as(name + " with a wrong token")
                     .matches(status -> (status == 401) == (needed.get() != Role.ANYONE));
             assertThat(status(route, Optional.of(viewer.reveal()))).as(name + " as a viewer")

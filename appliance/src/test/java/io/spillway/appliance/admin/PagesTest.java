@@ -24,7 +24,10 @@ import io.spillway.appliance.credentials.AccessKeyGenerator;
 import io.spillway.appliance.credentials.AdminKeys;
 import io.spillway.appliance.credentials.AdminKeys.Role;
 import io.spillway.appliance.wiring.TierOnDisk;
+import io.spillway.cluster.api.account.AccessKeys;
 import io.spillway.cluster.api.account.Secret;
+import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.object.KeyRights;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -117,6 +120,30 @@ class PagesTest {
         assertThat(send(request("/objects/raw-1").header("Cookie", cookie)).body()).contains("onerror")
                 .doesNotContain("<img");
         assertThat(send(request("/v1/status").header("Cookie", cookie)).statusCode()).isEqualTo(401);
+    }
+
+    @Test
+    void aTenantOpensNoPageButTheObjectBrowser() throws Exception {
+        var key = new AccessKeys.AccessKey("SWEEPTENANT000000000", new Secret("the-secret-of-a-tenant"),
+                new AccountName("sweep"), KeyRights.ALL);
+        tier.keys().add(key, Optional.empty());
+        String cookie = cookie(
+                send(form("/login/key", "accessKey=" + key.id() + "&secretKey=" + key.secret().reveal())));
+        String refusal = send(request("/usage").header("Cookie", cookie)).body();
+        assertThat(refusal).doesNotContain("href=\"/policies\"");
+        String proof = refusal.replaceAll("(?s).*\"X-Spillway-Proof\":\"([^\"]+)\".*", "$1");
+        String open = "/|/log(in.*|out)|/assets/.*|/objects(/none(/(rows|export|folders|remove|object|download|preview|share"
+                +
+                "|upload/none|delete|undelete|revert|selection/delete|settings(/none)?))?)?";
+        for (UriRouteInfo<?, ?> page : server.router().uriRoutes().toList()) {
+            String path = page.getUriMatchTemplate().toString().replaceAll("\\{[^}]*}", "none");
+            if (page.getDeclaringType().getPackageName().startsWith("io.spillway.dashboard") && !path.matches(open)
+                    && !page.getHttpMethodName().equals("HEAD")) {
+                assertThat(send(request(path).method(page.getHttpMethodName(), BodyPublishers.ofString(""))
+                        .header("Cookie", cookie).header("X-Spillway-Proof", proof)).body()).as(path)
+                        .contains("access key opens only its buckets");
+            }
+        }
     }
 
     @Test

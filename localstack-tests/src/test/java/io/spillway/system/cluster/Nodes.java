@@ -61,7 +61,7 @@ public final class Nodes implements AutoCloseable {
     }
 
     /** Starts the first, and has the others join one by one. In a setting, {data} stands for the node's data directory. */
-    static Nodes start(Path folder, int count, String... settings) throws IOException, InterruptedException {
+    public static Nodes start(Path folder, int count, String... settings) throws IOException, InterruptedException {
         return start(folder, count, _ -> new String[0], settings);
     }
 
@@ -116,7 +116,7 @@ public final class Nodes implements AutoCloseable {
         }
     }
 
-    ApplianceProcess node(int index) {
+    public ApplianceProcess node(int index) {
         return running.get(index);
     }
 
@@ -130,7 +130,7 @@ public final class Nodes implements AutoCloseable {
         return "127.0.0.1:" + ports.get(index);
     }
 
-    Path data(int index) {
+    public Path data(int index) {
         return launches.get(index).data();
     }
 
@@ -148,7 +148,7 @@ public final class Nodes implements AutoCloseable {
     }
 
     /** Which one leads, as another one knows. */
-    int leader(int asked) {
+    public int leader(int asked) {
         Matcher leader = LEADER.matcher(spillway(asked, "cluster", "status"));
         return leader.find() ? ports.indexOf(Integer.parseInt(leader.group(1))) : -1;
     }

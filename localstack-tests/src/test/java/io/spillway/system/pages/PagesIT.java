@@ -143,13 +143,13 @@ class PagesIT {
         page.waitForURL("**/work");
         page.navigate(appliance.admin().resolve("/objects/raw-films?prefix=2026/").toString());
         assertThat(page.locator("tbody tr")).hasCount(3);
-        page.getByText("2026/harbour.mov").click();
+        page.getByText("harbour.mov").click();
         awaitStory("Its data is in cold only.");
 
-        assertThat(page.locator("button", new Page.LocatorOptions().setHasText("Save as a file")))
+        assertThat(page.locator("button", new Page.LocatorOptions().setHasText("Download")))
                 .containsText("up to $");
         Download saved = page.waitForDownload(
-                () -> page.locator("button", new Page.LocatorOptions().setHasText("Save as a file")).click());
+                () -> page.locator("button", new Page.LocatorOptions().setHasText("Download")).click());
         assertThat(Files.readString(saved.path())).isEqualTo("2026/harbour.mov".repeat(20_000));
 
         page.getByText("Recall this object").click();
@@ -200,11 +200,11 @@ class PagesIT {
         Download saved = page.waitForDownload(() -> page.getByText("Save as CSV").click());
         assertThat(Files.readString(saved.path())).contains("tier.interval").doesNotContain("s3.region");
 
-        page.navigate(appliance.admin().resolve("/objects/raw-films").toString());
+        page.reload();
         page.locator("th button").first().click();
         page.locator("th button").first().click();
         assertThat(page.locator("th").first()).hasAttribute("aria-sort", "descending");
-        assertThat(page.locator("tbody tr").last()).containsText(HOSTILE);
+        assertThat(page.locator("tbody tr").last()).containsText("admin.address");
     }
 
     @Test

@@ -161,11 +161,28 @@ public final class ObjectHistory {
         }
         List<Candidate> shown = found.subList(0, Math.min(limit, found.size()));
         return new Listing(
-                shown.stream().map(object -> new Listed(object,
-                        policy.flatMap(version -> PolicyPlan.next(version.policy(), ObjectFacts.of(container, object),
-                                object, now)).filter(due -> !isThere(object, due.then()))))
-                        .toList(),
+                shown.stream().map(object -> listed(container, policy, object, now)).toList(),
                 found.size() > limit ? Optional.of(shown.getLast().generation().key()) : Optional.empty());
+    }
+
+    private static Listed listed(ContainerEntry container, Optional<PolicyVersion> policy, Candidate object,
+            Instant now) {
+        return new Listed(object,
+                policy.flatMap(
+                        version -> PolicyPlan.next(version.policy(), ObjectFacts.of(container, object), object, now))
+                        .filter(due -> !isThere(object, due.then())));
+    }
+
+    public BucketIndex index(ContainerName bucket) throws ObjectStoreException {
+        return new BucketIndex(directory, bucket, clock);
+    }
+
+    /** The location and next step of a current object; empty if it has been deleted. */
+    public Optional<Listed> locate(BucketIndex index, ObjectKey key) throws ObjectStoreException {
+        var container = new ContainerEntry(index.bucket().ref(), index.bucket().account(), index.bucket().name());
+        Optional<PolicyVersion> policy = policies.governing(container.account().value(), container.name().value());
+        return candidates.current(container.ref(), key)
+                .map(object -> listed(container, policy, object, clock.instant()));
     }
 
     /** @param version the current one if it is empty */

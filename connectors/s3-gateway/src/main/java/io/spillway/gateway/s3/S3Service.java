@@ -15,6 +15,7 @@ import io.spillway.cluster.api.object.RequestContext;
 import io.spillway.gateway.s3.access.AccessSettings;
 import io.spillway.gateway.s3.access.Acls;
 import io.spillway.gateway.s3.access.EarlyChecks;
+import io.spillway.gateway.s3.access.RelayedClient;
 import io.spillway.gateway.s3.access.S3Access;
 import io.spillway.gateway.s3.auth.RequestVerifier;
 import io.spillway.gateway.s3.auth.VerifiedRequest;
@@ -199,11 +200,14 @@ final class S3Service implements GatewayServer.Operations {
                 ? VerifiedRequest
                         .anonymous(new RequestHead(head.method(), head.path(), Query.parse(""), head.headers()))
                 : request;
+        Optional<RelayedClient> relayed = RelayedClient.of(head.headers());
+        InetAddress source = relayed.map(RelayedClient::address).orElse(client);
         RequestContext context = new RequestContext(request.principal(), requestId,
-                Optional.of(client.getHostAddress()),
+                Optional.of(source.getHostAddress()),
                 clock.instant().plus(patience(operation.actsAs())),
-                S3Access.of(operation.actsAs(), effective, new S3Access.Arrival(client,
-                        configuration.tls().isPresent(), configuration.region(), clock.instant())));
+                S3Access.of(operation.actsAs(), effective, new S3Access.Arrival(source,
+                        relayed.map(RelayedClient::secure).orElse(configuration.tls().isPresent()),
+                        configuration.region(), clock.instant())));
         return new S3Call(operation, request, context, path, body, heap, new S3Call.BucketLookup(store));
     }
 

@@ -29,6 +29,10 @@ public final class Cors {
             MaxAgeSeconds = -?[0-9]{1,10}
             """);
 
+    private static final Map<String, String> FOR_DASHBOARD = Map.of("access-control-allow-origin", "*",
+            "access-control-allow-methods", "GET, PUT", "access-control-allow-headers", "content-type, range",
+            "access-control-expose-headers", "ETag");
+
     private final Containers containers;
 
     public Cors(Containers containers) {
@@ -64,6 +68,9 @@ public final class Cors {
         if (!CorsRule.METHODS.contains(method)) {
             throw new S3Exception(S3ErrorCode.BAD_REQUEST, "Invalid Access-Control-Request-Method: " + method);
         }
+        if (isFromDashboard(call.request().head())) {
+            return S3Response.of(200, FOR_DASHBOARD);
+        }
         XmlElement rules = DOCUMENT.in(containers.configuration(call.bucket()).documents())
                 .orElseThrow(() -> forbidden(call, method, "CORS is not enabled for this bucket."));
         return S3Response.of(200, match(rules, call.request().head()).orElseThrow(() -> forbidden(call, method,
@@ -72,8 +79,20 @@ public final class Cors {
 
     /** Returns the CORS headers for the response to a request with an Origin, whether it succeeds or not. */
     public Map<String, String> responseHeaders(ContainerName bucket, RequestHead head) throws ObjectStoreException {
+        if (isFromDashboard(head)) {
+            return FOR_DASHBOARD;
+        }
         return DOCUMENT.in(containers.configuration(bucket).documents()).flatMap(rules -> match(rules, head))
                 .orElse(Map.of());
+    }
+
+    /**
+     * The dashboard's presigned URLs need no CORS rule. The signature covers the marker, so it cannot be added to another URL, and
+     * a request that claims a signature is never served anonymously.
+     */
+    private static boolean isFromDashboard(RequestHead head) {
+        return head.query().get("x-id").equals(Optional.of("SpillwayDashboard")) && head.query().has("X-Amz-Algorithm")
+                && head.query().has("X-Amz-Signature");
     }
 
     private static Optional<Map<String, String>> match(XmlElement rules, RequestHead head) {

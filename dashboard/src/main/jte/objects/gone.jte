@@ -1,13 +1,14 @@
 @import io.spillway.cluster.api.name.Shell
-@import io.spillway.dashboard.ObjectPages.Gone
+@import io.spillway.dashboard.objects.ObjectPages.Gone
 @import io.spillway.dashboard.Visit
-@import io.spillway.dashboard.Words
+@import io.spillway.dashboard.objects.ObjectLink
 @param Visit visit
 @param Gone gone
+!{var link = new ObjectLink(gone.bucket(), gone.key(), "");}
 !{var deleted = gone.history().deleted();}
 @template.layout(visit = visit, title = gone.key(), command = "spillway explain " + Shell.quote(gone.bucket() + "/" + gone.key()), content = @`
-<p class="path"><a href="/objects">Objects</a> / <a href="/objects/${gone.bucket()}">${gone.bucket()}</a> /</p>
-<h1 class="key">${gone.key()}</h1>
+@template.objects.heading(visit = visit, link = link, exists = false)
+<section>
 @if(gone.byRule())
 <p>A rule has deleted this object. It can be restored until the time shown below. Then rules leave it alone for 30 days.</p>
 @template.part.deleted(visit = visit, bucket = gone.bucket(), objects = gone.history().expired(), keys = false)
@@ -17,11 +18,11 @@
 @if(deleted.behind() == null)
 <div><dt>Can it be restored?</dt><dd>No: only the delete marker is left of it.</dd></div>
 @else
-<div><dt>Can it be restored?</dt><dd>Yes, as long as <a href="${gone.link(deleted.behind())}">its last version</a> is kept. Remove the delete marker, with any S3 client:</dd></div>
+<div><dt>Can it be restored?</dt><dd>Yes, as long as <a href="${gone.link(deleted.behind())}">its last version</a> is kept.</dd></div>
 @endif
 </dl>
 @if(deleted.behind() != null)
-<pre class="command" tabindex="0">aws --endpoint-url ${Shell.quote(gone.s3())} s3api delete-object --bucket ${Shell.quote(gone.bucket())} ${Shell.option("--key", gone.key())} ${Shell.option("--version-id", deleted.marker())}</pre>
+<form hx-post="${link.to("undelete")}" hx-target="#content">@template.part.deed(visit = visit, needs = "operator", label = "Undelete", look = "main")</form>
 @endif
 @if(!gone.history().expired().isEmpty())
 <section>
@@ -33,4 +34,5 @@
 @if(gone.history().keeper() != null)
 <p>Site ${gone.history().keeper()} also has what was deleted last, and keeps it.</p>
 @endif
+</section>
 `)

@@ -5,11 +5,12 @@
 @param AccessAnswer access
 @param Function<String, String> field
 @template.layout(visit = visit, title = "Permissions", command = "spillway access explain " + access.bucket(), content = @`
-<p class="path"><a href="/objects">Objects</a> / <a href="/objects/${access.bucket()}">${access.bucket()}</a> /</p>
-<h1>Permissions</h1>
+@template.objects.tabs(visit = visit, bucket = access.bucket(), tab = "access")
+<section>
 @for(var line : access.summary())
 <p>${line}</p>
 @endfor
+</section>
 <table>
 <thead><tr><th scope="col">Who</th><th scope="col">Access</th><th scope="col" class="wide">Source</th></tr></thead>
 <tbody>

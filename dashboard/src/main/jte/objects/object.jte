@@ -1,12 +1,13 @@
 @import io.spillway.cluster.api.name.Shell
-@import io.spillway.dashboard.ObjectPages.Explained
+@import io.spillway.dashboard.objects.ObjectPages.Explained
 @import io.spillway.dashboard.Visit
 @import io.spillway.dashboard.Words
 @param Visit visit
 @param Explained object
 @template.layout(visit = visit, title = object.placement().key(), command = "spillway explain " + Shell.quote(object.placement().bucket() + "/" + object.placement().key()), content = @`
-<p class="path"><a href="/objects">Objects</a> / <a href="/objects/${object.placement().bucket()}">${object.placement().bucket()}</a> /</p>
-<h1 class="key">${object.placement().key()}</h1>
+@template.objects.heading(visit = visit, link = object.link(), price = object.price())
+<section>
+<h2>Location</h2>
 @template.part.band(band = object.band())
 <dl class="story">
 <div><dt>Where</dt><dd>${object.where()}</dd></div>
@@ -24,18 +25,12 @@
 </form>
 <div class="answer" aria-live="polite"></div>
 @endif
-@if(object.current() && !object.isLost())
-<form class="deeds" hx-post="/objects/${object.placement().bucket()}/download" hx-target="next .answer">
-<input type="hidden" name="key" value="${object.placement().key()}">
-@template.part.deed(visit = visit, needs = "operator", label = "Save as a file" + (object.price().isEmpty() ? "" : ", up to " + object.price()))
-</form>
-<div class="answer" aria-live="polite"></div>
-@endif
+</section>
 <section>
-<h2>Facts</h2>
+<h2>Details</h2>
 <dl class="facts">
 <div><dt>Size</dt><dd>${Words.size(object.placement().size())}</dd></div>
-<div><dt>Written</dt><dd>@template.part.time(at = object.placement().modified())</dd></div>
+<div><dt>Modified</dt><dd>@template.part.time(at = object.placement().modified())</dd></div>
 <div><dt>Account</dt><dd>${object.placement().account()}</dd></div>
 <div><dt>Storage policy</dt><dd>${object.placement().storagePolicy()}</dd></div>
 <div><dt>Storage class</dt><dd>${object.placement().storageClass()}</dd></div>
@@ -64,19 +59,7 @@
 @endif
 </dl>
 </section>
-@if(object.placement().versions().size() > 1)
-<section>
-<h2>Versions</h2>
-<table>
-<thead><tr><th scope="col">Written</th><th scope="col" class="n">Size</th><th scope="col">Locked</th><th scope="col" class="wide">Version</th></tr></thead>
-<tbody>
-@for(var version : object.placement().versions())
-<tr><td>@if(version.size() == null || version.id().equals(object.placement().version()))@template.part.time(at = version.modified())@else<a href="${object.link(version.id())}">@template.part.time(at = version.modified())</a>@endif</td><td class="n">${version.size() == null ? "deleted" : Words.size(version.size())}</td><td>${version.lock() == null ? "" : Words.timed(version.lock())}</td><td class="wide key"><code>${version.id()}</code>${version.id().equals(object.placement().version()) ? ", shown here" : ""}</td></tr>
-@endfor
-</tbody>
-</table>
-</section>
-@endif
+@template.objects.versions(visit = visit, link = object.link(), versions = object.placement().versions())
 @if(!object.history().expired().isEmpty())
 <section>
 <h2>Expired versions</h2>

@@ -1,11 +1,12 @@
 @import io.spillway.cluster.api.name.Shell
-@import io.spillway.dashboard.ExpiredPages.Expired
+@import io.spillway.dashboard.objects.ExpiredPages.Expired
 @import io.spillway.dashboard.Visit
 @param Visit visit
 @param Expired expired
 @template.layout(visit = visit, title = expired.bucket() + ": expired objects", command = "spillway expired list " + Shell.quote(expired.bucket()), content = @`
-<p class="path"><a href="/objects">Objects</a> / <a href="/objects/${expired.bucket()}">${expired.bucket()}</a> /</p>
-<h1>Expired objects</h1>
+@template.objects.tabs(visit = visit, bucket = expired.bucket(), tab = "expired")
+<section>
+<h2>Expired objects</h2>
 @for(var held : expired.page().held())
 <p class="alarm"><strong>Needs attention.</strong> Policy ${held.policy()} would delete more of this bucket than its brake allows in a day. Since @template.part.time(at = held.since()) the rest waits.</p>
 @endfor
@@ -24,4 +25,5 @@
 <p><a href="${expired.next()}">Next page</a></p>
 @endif
 @endif
+</section>
 `)

@@ -1,6 +1,5 @@
-package io.spillway.dashboard;
+package io.spillway.dashboard.objects;
 
-import java.net.URI;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -10,11 +9,10 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-import gg.jte.generated.precompiled.JteaccessGenerated;
-import gg.jte.generated.precompiled.JtebucketGenerated;
-import gg.jte.generated.precompiled.JtebucketsGenerated;
-import gg.jte.generated.precompiled.JtegoneGenerated;
-import gg.jte.generated.precompiled.JteobjectGenerated;
+import gg.jte.generated.precompiled.objects.JteaccessGenerated;
+import gg.jte.generated.precompiled.objects.JtegoneGenerated;
+import gg.jte.generated.precompiled.objects.JteobjectGenerated;
+import gg.jte.generated.precompiled.objects.JtetenantObjectGenerated;
 import io.micronaut.core.annotation.Nullable;
 import io.micronaut.http.HttpRequest;
 import io.micronaut.http.HttpResponse;
@@ -31,22 +29,24 @@ import io.micronaut.http.annotation.QueryValue;
 import io.micronaut.scheduling.TaskExecutors;
 import io.micronaut.scheduling.annotation.ExecuteOn;
 import io.spillway.admin.AccessAnswer;
-import io.spillway.admin.AdminClient;
 import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.admin.AdminClient.UnreachableException;
-import io.spillway.admin.BucketsAnswer;
 import io.spillway.admin.ExpiredAnswer;
+import io.spillway.admin.FolderAnswer;
 import io.spillway.admin.HistoryAnswer;
-import io.spillway.admin.ListingAnswer;
 import io.spillway.admin.PlacementAnswer;
 import io.spillway.admin.RecallAnswer;
 import io.spillway.admin.TargetAnswer;
-import io.spillway.admin.call.ClusterCalls;
 import io.spillway.admin.call.ObjectCalls;
 import io.spillway.admin.call.RecallCalls;
+import io.spillway.admin.call.S3Calls;
 import io.spillway.admin.call.TargetCalls;
+import io.spillway.dashboard.PageAccess;
+import io.spillway.dashboard.Places;
 import io.spillway.dashboard.Places.Band;
 import io.spillway.dashboard.Places.Part;
+import io.spillway.dashboard.Visit;
+import io.spillway.dashboard.Words;
 
 /** Where is it, why, and what next? */
 @Controller("/objects")
@@ -54,34 +54,6 @@ import io.spillway.dashboard.Places.Part;
 @Produces(Visit.HTML)
 @Consumes(MediaType.APPLICATION_FORM_URLENCODED)
 public class ObjectPages {
-    /** All buckets; {@code find} is a bucket, or one with the beginning of a key behind a slash. */
-    @Get
-    HttpResponse<String> buckets(HttpRequest<?> request, @Nullable @QueryValue String after,
-            @Nullable @QueryValue String find) throws UnreachableException, RefusedException {
-        if (find != null && !find.isBlank()) {
-            String[] parts = find.strip().split("/", 2);
-            return HttpResponse.seeOther(URI.create("/objects/" + AdminClient.encode(parts[0])
-                    + (parts.length > 1 ? "?prefix=" + AdminClient.encode(parts[1]) : "")));
-        }
-        Visit visit = PageAccess.visit(request);
-        BucketsAnswer buckets = visit.call(ObjectCalls.buckets(after == null ? Map.of() : Map.of("after", after)));
-        return Visit.show(out -> JtebucketsGenerated.render(out, null, visit, buckets));
-    }
-
-    /** The objects of a bucket whose keys begin with the prefix. */
-    @Get("/{bucket}")
-    HttpResponse<String> bucket(HttpRequest<?> request, @PathVariable String bucket,
-            @Nullable @QueryValue String prefix, @Nullable @QueryValue String after)
-            throws UnreachableException, RefusedException {
-        Visit visit = PageAccess.visit(request);
-        Map<String, String> query = new HashMap<>(Map.of("bucket", bucket, "prefix", prefix == null ? "" : prefix));
-        if (after != null) {
-            query.put("after", after);
-        }
-        Listing listing = new Listing(bucket, prefix == null ? "" : prefix,
-                visit.call(ObjectCalls.list(query)), Places.of(visit));
-        return Visit.show(out -> JtebucketGenerated.render(out, null, visit, listing));
-    }
 
     /** Who can reach the bucket, and a form to test a request. */
     @Get("/{bucket}/access")
@@ -96,9 +68,14 @@ public class ObjectPages {
 
     /** One object, or a version of it: where its bytes are, why, and what comes next. Of one that is gone, how it comes back. */
     @Get("/{bucket}/object")
+    @PageAccess.ForTenants
     HttpResponse<String> object(HttpRequest<?> request, @PathVariable String bucket, @QueryValue String key,
             @Nullable @QueryValue String version) throws UnreachableException, RefusedException {
         Visit visit = PageAccess.visit(request);
+        ContentPages.allowContent(request);
+        if (visit.isTenant()) {
+            return forTenant(visit, new ObjectLink(bucket, key, version == null ? "" : version));
+        }
         Map<String, String> query = new HashMap<>(Map.of("bucket", bucket, "key", key));
         if (version != null) {
             query.put("version", version);
@@ -114,8 +91,8 @@ public class ObjectPages {
             if (!story.tellsOfDeletion()) {
                 throw e;
             }
-            String s3 = visit.call(ClusterCalls.status()).s3();
-            return Visit.show(out -> JtegoneGenerated.render(out, null, visit, new Gone(bucket, key, story, s3)));
+
+            return Visit.show(out -> JtegoneGenerated.render(out, null, visit, new Gone(bucket, key, story)));
         }
         // Asked last, so that it knows of the move that brought the bytes where they are.
         HistoryAnswer history = visit.call(ObjectCalls.history(query));
@@ -124,6 +101,27 @@ public class ObjectPages {
                 all.stream().filter(target -> !target.state().equals("in service"))
                         .collect(Collectors.toMap(TargetAnswer::name, TargetAnswer::state)));
         return Visit.show(out -> JteobjectGenerated.render(out, null, visit, object));
+    }
+
+    /** Shows what S3 listings tell the tenant, and nothing about tiering. */
+    private static HttpResponse<String> forTenant(Visit visit, ObjectLink link)
+            throws UnreachableException, RefusedException {
+        List<FolderAnswer.FolderEntry> versions = entries(visit, link, "versions");
+        List<FolderAnswer.FolderEntry> known = versions.isEmpty() ? entries(visit, link, "folder") : versions;
+        return Visit.show(out -> JtetenantObjectGenerated.render(out, null, visit, link, known));
+    }
+
+    private static List<FolderAnswer.FolderEntry> entries(Visit visit, ObjectLink link, String view)
+            throws UnreachableException, RefusedException {
+        try {
+            return visit.call(S3Calls.list(Map.of("bucket", link.bucket(), "prefix", link.key(), "view", view)))
+                    .objects().stream().filter(entry -> entry.key().equals(link.key())).toList();
+        } catch (RefusedException e) {
+            if (e.status() != HttpStatus.FORBIDDEN.getCode()) {
+                throw e;
+            }
+            return List.of();
+        }
     }
 
     @Post("/{bucket}/recall")
@@ -137,63 +135,14 @@ public class ObjectPages {
         return Visit.again();
     }
 
-    /** The browser goes to an address at the S3 port, and saves what comes from there. */
-    @Post("/{bucket}/download")
-    HttpResponse<String> download(HttpRequest<?> request, @PathVariable String bucket, @Body Map<String, String> form)
-            throws UnreachableException, RefusedException {
-        return Visit.go(
-                PageAccess.visit(request).call(ObjectCalls.presign(bucket, form.getOrDefault("key", ""), host(request)))
-                        .address());
-    }
-
     private static String link(String bucket, String key, String version) {
-        return "/objects/" + bucket + "/object?key=" + AdminClient.encode(key) + "&version="
-                + AdminClient.encode(version);
-    }
-
-    /** By which the browser reaches this machine, without the port. */
-    private static String host(HttpRequest<?> request) {
-        return String.valueOf(request.getHeaders().get("Host")).replaceFirst(":[0-9]+$", "");
-    }
-
-    /** Some objects of a bucket. */
-    public record Listing(String bucket, String prefix, ListingAnswer page, Places places) {
-        public String link(ListingAnswer.Entry object) {
-            return "/objects/" + bucket + "/object?key=" + AdminClient.encode(object.key());
-        }
-
-        /** What is known of an object whose whole key was looked for. */
-        public String deleted() {
-            return "/objects/" + bucket + "/object?key=" + AdminClient.encode(prefix);
-        }
-
-        /** The next page; only where there is one. */
-        public String next() {
-            return "/objects/" + bucket + "?prefix=" + AdminClient.encode(prefix) + "&after="
-                    + AdminClient.encode(String.valueOf(page.next()));
-        }
-
-        /** What the policy will do, in a few words. */
-        public String step(ListingAnswer.Entry object) {
-            if (object.moving()) {
-                return "is on its way";
-            }
-            return object.step() == null ? "stays" : object.step() + ", " + due(object);
-        }
-
-        private static String due(ListingAnswer.Entry object) {
-            return object.due() == null || object.due().isBefore(Instant.now())
-                    ? "due now"
-                    : Words.when(object.due());
-        }
+        return new ObjectLink(bucket, key, version).to("object");
     }
 
     /**
      * An object that clients do not see any more, and what is known of that.
-     *
-     * @param s3 where S3 clients reach the appliance
      */
-    public record Gone(String bucket, String key, HistoryAnswer history, String s3) {
+    public record Gone(String bucket, String key, HistoryAnswer history) {
         /** Whether a rule has hidden it behind a delete marker, or somebody else has. */
         public boolean byRule() {
             return history.deleted() == null
@@ -341,9 +290,8 @@ public class ObjectPages {
             return current && !targets().isEmpty() && !isLost();
         }
 
-        /** The page of another version. */
-        public String link(String version) {
-            return ObjectPages.link(placement.bucket(), placement.key(), version);
+        public ObjectLink link() {
+            return new ObjectLink(placement.bucket(), placement.key(), current ? "" : placement.version());
         }
     }
 }

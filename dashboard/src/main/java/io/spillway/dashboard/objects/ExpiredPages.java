@@ -1,9 +1,9 @@
-package io.spillway.dashboard;
+package io.spillway.dashboard.objects;
 
 import java.util.HashMap;
 import java.util.Map;
 
-import gg.jte.generated.precompiled.JteexpiredGenerated;
+import gg.jte.generated.precompiled.objects.JteexpiredGenerated;
 import io.micronaut.core.annotation.Nullable;
 import io.micronaut.http.HttpRequest;
 import io.micronaut.http.HttpResponse;
@@ -24,6 +24,8 @@ import io.spillway.admin.AdminClient.UnreachableException;
 import io.spillway.admin.ExpiredAnswer;
 import io.spillway.admin.ExpiredAnswer.BroughtBack;
 import io.spillway.admin.call.ObjectCalls;
+import io.spillway.dashboard.PageAccess;
+import io.spillway.dashboard.Visit;
 
 /** What have rules deleted in a bucket, and can it come back? */
 @Controller("/objects")

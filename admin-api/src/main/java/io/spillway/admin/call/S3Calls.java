@@ -1,0 +1,41 @@
+package io.spillway.admin.call;
+
+import java.util.Map;
+
+import io.spillway.admin.Call;
+import io.spillway.admin.FolderAnswer;
+import io.spillway.admin.S3Answer;
+/** The calls of the object browser. They are the only ones that accept a tenant's token. */
+public final class S3Calls {
+    private S3Calls() {}
+
+    public static Call<S3Answer.S3Endpoint> endpoint(String host) {
+        return Call.get(S3Answer.S3Endpoint.class, "/v1/s3/endpoint").with(Map.of("host", host));
+    }
+
+    public static Call<S3Answer.PresignedUrl> presign(Map<String, ?> fields) {
+        return Call.post(S3Answer.PresignedUrl.class, "/v1/s3/endpoint/urls").with(fields);
+    }
+
+    public static Call<FolderAnswer> list(Map<String, ?> query) {
+        return Call.get(FolderAnswer.class, "/v1/s3/objects").with(query);
+    }
+
+    public static Call<S3Answer> read(String bucket, String query) {
+        return Call.get(S3Answer.class, "/v1/s3/requests").with(Map.of("bucket", bucket, "query", query));
+    }
+
+    public static Call<S3Answer> send(Map<String, ?> fields) {
+        return Call.post(S3Answer.class, "/v1/s3/requests").with(fields);
+    }
+
+    public static Call<S3Answer> send(String method, String bucket, String key, String query, String body) {
+        return send(Map.of("method", method, "bucket", bucket, "key", key, "query", query, "body", body));
+    }
+
+    public static Call<S3Answer.DeletedBatch> deletePrefix(String bucket, String prefix, boolean versions,
+            String cursor) {
+        return Call.post(S3Answer.DeletedBatch.class, "/v1/s3/deletions")
+                .with(Map.of("bucket", bucket, "prefix", prefix, "versions", versions, "cursor", cursor));
+    }
+}

@@ -1,0 +1,81 @@
+package io.spillway.appliance.admin;
+
+import java.util.Optional;
+
+import io.micronaut.core.order.Ordered;
+import io.micronaut.http.HttpRequest;
+import io.micronaut.http.HttpResponse;
+import io.micronaut.http.HttpStatus;
+import io.micronaut.http.annotation.RequestFilter;
+import io.micronaut.http.annotation.ServerFilter;
+import io.micronaut.scheduling.TaskExecutors;
+import io.micronaut.scheduling.annotation.ExecuteOn;
+import io.micronaut.web.router.RouteAttributes;
+import io.spillway.admin.ErrorAnswer;
+import io.spillway.admin.S3Answer;
+import io.spillway.cluster.api.account.AccessKeys.AccessKey;
+import io.spillway.cluster.api.account.IamException;
+import io.spillway.cluster.api.account.Secret;
+import io.spillway.identity.credential.Authenticator;
+import org.jspecify.annotations.Nullable;
+/**
+ * Authenticates tenants, whose bearer token is an S3 key. Only the object browser's routes come here: on all others,
+ * {@link AccessFilter} treats such a token as a wrong one.
+ */
+@ServerFilter(TenantFilter.ROUTES + "/**")
+public final class TenantFilter implements Ordered {
+    public static final String ROUTES = "/v1/s3";
+    private static final String SCHEME = "Bearer " + S3Answer.TENANT_TOKEN;
+    private static final String KEY = "spillway.tenant";
+
+    private final Authenticator credentials;
+    private final Connections connections;
+
+    TenantFilter(Authenticator credentials, Connections connections) {
+        this.credentials = credentials;
+        this.connections = connections;
+    }
+
+    static boolean decides(HttpRequest<?> request) {
+        return request.getHeaders().getAuthorization().orElse("").startsWith(SCHEME)
+                && RouteAttributes.getRouteInfo(request).isPresent() && request.getPath().startsWith(ROUTES + "/");
+    }
+
+    /** The tenant's key; empty for an administrator. */
+    public static Optional<AccessKey> tenant(HttpRequest<?> request) {
+        Optional<AccessKey> key = request.getAttribute(KEY, AccessKey.class);
+        if (key.isEmpty()) {
+            // Throws if neither filter has admitted the request.
+            var _ = AccessFilter.key(request);
+        }
+        return key;
+    }
+
+    @RequestFilter
+    @ExecuteOn(TaskExecutors.BLOCKING)
+    @Nullable
+    HttpResponse<?> admit(HttpRequest<?> request) {
+        if (!decides(request)) {
+            return null;
+        }
+        String[] parts = request.getHeaders().getAuthorization().orElseThrow().substring(SCHEME.length()).split(":", 2);
+        try {
+            Optional<AccessKey> key = credentials.find(parts[0], Optional.empty())
+                    .filter(found -> parts.length == 2 && !parts[1].isBlank()
+                            && found.secret().equals(new Secret(parts[1])));
+            connections.showed(request.getRemoteAddress(), key.isPresent());
+            key.ifPresent(found -> request.setAttribute(KEY, found));
+            return key.isPresent()
+                    ? null
+                    : HttpResponse.unauthorized().header("WWW-Authenticate", "Bearer").body(new ErrorAnswer(
+                            "the access key is wrong, disabled or expired; send s3:ID:SECRET of an active key"));
+        } catch (IamException e) {
+            return HttpResponse.status(HttpStatus.SERVICE_UNAVAILABLE).body(new ErrorAnswer(e.text()));
+        }
+    }
+
+    @Override
+    public int getOrder() {
+        return HIGHEST_PRECEDENCE;
+    }
+}

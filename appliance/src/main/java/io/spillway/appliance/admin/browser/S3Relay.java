@@ -1,0 +1,134 @@
+package io.spillway.appliance.admin.browser;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.Comparator;
+
+import io.micronaut.context.annotation.Bean;
+import io.micronaut.http.HttpRequest;
+import io.micronaut.http.HttpStatus;
+import io.micronaut.http.exceptions.HttpStatusException;
+import io.spillway.admin.AdminClient;
+import io.spillway.admin.AdminClient.UnreachableException;
+import io.spillway.admin.S3Answer;
+import io.spillway.appliance.admin.AdminServer.Facts;
+import io.spillway.appliance.admin.OwnApi;
+import io.spillway.cluster.api.account.AccessKeyRegister;
+import io.spillway.cluster.api.account.AccessKeys.AccessKey;
+import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.object.Authoriser.Action;
+import io.spillway.cluster.api.object.Authoriser.Resource;
+import io.spillway.gateway.s3.S3GatewayConfiguration.Tls;
+import io.spillway.gateway.s3.access.RelayedClient;
+import io.spillway.gateway.s3.auth.PresignedAddress;
+import io.spillway.gateway.s3.auth.PresignedAddress.Request;
+import jakarta.inject.Singleton;
+import org.jspecify.annotations.Nullable;
+
+/** Chooses the access key for a caller of the admin API, and sends requests with it to this node's S3 port. */
+@Singleton
+@Bean(preDestroy = "close")
+final class S3Relay implements AutoCloseable {
+    /** The gateway's own limit for a copy. */
+    private static final Duration TIMEOUT = Duration.ofMinutes(10);
+
+    private final AccessKeyRegister keys;
+    private final Facts facts;
+    private final OwnApi api;
+    private final Clock clock;
+    private @Nullable HttpClient http;
+
+    S3Relay(AccessKeyRegister keys, Facts facts, OwnApi api, Clock clock) {
+        this.keys = keys;
+        this.facts = facts;
+        this.api = api;
+        this.clock = clock;
+    }
+
+    /** The key by which an operator acts for an account: the one that lasts longest, then the weakest. */
+    AccessKey keyOf(AccountName account, Action action, Resource resource) {
+        return keys.list().stream()
+                .filter(entry -> entry.account().equals(account) && entry.rights().allow(action, resource))
+                .sorted(Comparator.comparing((AccessKeyRegister.KeyEntry entry) -> entry.end().orElse(Instant.MAX))
+                        .thenComparing(entry -> entry.rights().access()).reversed())
+                .flatMap(entry -> keys.find(entry.id()).stream()).findFirst()
+                .orElseThrow(() -> new HttpStatusException(HttpStatus.CONFLICT, "account " + account
+                        + " has no active access key that allows this; create one with: spillway key create --account "
+                        + account));
+    }
+
+    /** The earlier of a time and the expiry of the key. */
+    Instant limit(AccessKey key, Instant wanted) {
+        return keys.list().stream().filter(entry -> entry.id().equals(key.id())).flatMap(entry -> entry.end().stream())
+                .filter(wanted::isAfter).findFirst().orElse(wanted);
+    }
+
+    URI presign(@Nullable String host, AccessKey key, Request request, Duration valid) {
+        return new PresignedAddress(facts.s3At(host), facts.configuration().s3().region()).sign(key, request,
+                clock.instant(), valid);
+    }
+
+    /** Sends a request once. An S3 error becomes an error of the admin API with the same status. */
+    S3Answer send(HttpRequest<?> caller, AccessKey key, Request request, String body) {
+        var client = new RelayedClient(InetAddress.ofLiteral(api.person(caller).replaceFirst("%.*", "")),
+                "https".equals(api.address().getScheme()));
+        var outgoing = java.net.http.HttpRequest.newBuilder(presign("127.0.0.1", key, request, TIMEOUT))
+                .timeout(TIMEOUT)
+                .method(request.method(), BodyPublishers.ofString(body)).header(RelayedClient.HEADER, client.header());
+        request.headers().forEach(outgoing::header);
+        if (!body.isEmpty()) {
+            outgoing.header("Content-MD5", md5(body));
+        }
+        try {
+            var response = http().send(outgoing.build(), BodyHandlers.ofString());
+            var answer = new S3Answer(key.id(), response.body());
+            // Copies, completions and batch deletions can fail after a status of 200.
+            if (response.statusCode() >= 300 || !request.method().equals("GET") && !answer.text("Code").isEmpty()) {
+                throw new HttpStatusException(
+                        response.statusCode() >= 400 ? HttpStatus.valueOf(response.statusCode()) : HttpStatus.CONFLICT,
+                        answer.text("Message") + " (" + (answer.text("Code") + " " + answer.text("Key")).strip() + ")");
+            }
+            return answer;
+        } catch (IOException | UnreachableException e) {
+            throw new HttpStatusException(HttpStatus.BAD_GATEWAY,
+                    "the S3 port " + facts.s3() + " does not answer (" + e + "); check the result before retrying");
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            throw new HttpStatusException(HttpStatus.SERVICE_UNAVAILABLE, "this node is stopping; try again later");
+        }
+    }
+
+    private static String md5(String body) {
+        try {
+            return Base64.getEncoder()
+                    .encodeToString(MessageDigest.getInstance("MD5").digest(body.getBytes(StandardCharsets.UTF_8)));
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("this Java runtime has no MD5", e);
+        }
+    }
+
+    private synchronized HttpClient http() throws UnreachableException {
+        if (http == null) {
+            http = AdminClient.http(facts.configuration().s3().tls().map(Tls::certificate));
+        }
+        return http;
+    }
+
+    @Override
+    public synchronized void close() {
+        if (http != null) {
+            http.shutdownNow();
+        }
+    }
+}

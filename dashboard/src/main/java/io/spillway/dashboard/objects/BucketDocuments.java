@@ -1,0 +1,108 @@
+package io.spillway.dashboard.objects;
+
+import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+import io.spillway.admin.S3Answer;
+
+import static io.spillway.admin.S3Answer.element;
+
+/** Turns the settings forms into S3 documents. The gateway validates them. */
+final class BucketDocuments {
+    private BucketDocuments() {}
+
+    static String versioning(String status) {
+        return nest("VersioningConfiguration", element("Status", status));
+    }
+
+    /**
+     * The document to store; empty to delete it.
+     *
+     * @param current the stored document, whose other rules are kept
+     */
+    static String of(String kind, UnaryOperator<String> field, S3Answer current) {
+        return switch (kind) {
+            case "versioning" -> versioning(field.apply("status"));
+            case "object-lock" ->
+                nest("ObjectLockConfiguration", element("ObjectLockEnabled", "Enabled") + retention(field));
+            case "publicAccessBlock" -> field.apply("block").equals("no") ? "" : blockAll();
+            case "encryption" -> encryption(field, current);
+            case "lifecycle" -> append("LifecycleConfiguration", current, lifecycleRule(field));
+            case "cors" -> append("CORSConfiguration", current, corsRule(field));
+            default -> current.body();
+        };
+    }
+
+    private static String blockAll() {
+        return nest("PublicAccessBlockConfiguration",
+                Stream.of("BlockPublicAcls", "IgnorePublicAcls", "BlockPublicPolicy", "RestrictPublicBuckets")
+                        .map(name -> element(name, "true")).collect(Collectors.joining()));
+    }
+
+    private static String retention(UnaryOperator<String> field) {
+        return field.apply("mode").isEmpty()
+                ? ""
+                : nest("Rule", nest("DefaultRetention", element("Mode", field.apply("mode"))
+                        + element(field.apply("unit").equals("Years") ? "Years" : "Days", field.apply("period"))));
+    }
+
+    private static String encryption(UnaryOperator<String> field, S3Answer current) {
+        String algorithm = field.apply("algorithm");
+        String key = algorithm.startsWith("aws:kms") && !field.apply("kmsKey").isEmpty()
+                ? element("KMSMasterKeyID", field.apply("kmsKey"))
+                : "";
+        String rule = (algorithm.isEmpty()
+                ? ""
+                : nest("ApplyServerSideEncryptionByDefault", element("SSEAlgorithm", algorithm) + key) + element(
+                        "BucketKeyEnabled", Boolean.toString(current.text("BucketKeyEnabled").equals("true"))))
+                + (current.text("EncryptionType").isEmpty()
+                        ? ""
+                        : nest("BlockedEncryptionTypes", element("EncryptionType", current.text("EncryptionType"))));
+        return rule.isEmpty() ? "" : nest("ServerSideEncryptionConfiguration", nest("Rule", rule));
+    }
+
+    private static String lifecycleRule(UnaryOperator<String> field) {
+        String days = field.apply("days");
+        String action = switch (field.apply("action")) {
+            case "expire" -> nest("Expiration", element("Days", days));
+            case "noncurrent" -> nest("NoncurrentVersionExpiration", element("NoncurrentDays", days));
+            case "abort" -> nest("AbortIncompleteMultipartUpload", element("DaysAfterInitiation", days));
+            default -> nest("Transition", element("Days", days) + element("StorageClass", field.apply("class")));
+        };
+        return nest("Rule", element("ID", field.apply("rule"))
+                + nest("Filter", element("Prefix", field.apply("prefix"))) + element("Status", "Enabled") + action);
+    }
+
+    private static String corsRule(UnaryOperator<String> field) {
+        return nest("CORSRule",
+                element("AllowedHeader", "*")
+                        + Stream.of(field.apply("methods").split(", ")).map(method -> element("AllowedMethod", method))
+                                .collect(Collectors.joining())
+                        + element("AllowedOrigin", field.apply("origin")) + element("ExposeHeader", "ETag"));
+    }
+
+    private static String append(String root, S3Answer current, String rule) {
+        String end = "</" + root + ">";
+        return current.body().contains(end) ? current.body().replace(end, rule + end) : nest(root, rule);
+    }
+
+    private static String nest(String name, String children) {
+        return "<" + name + ">" + children + "</" + name + ">";
+    }
+
+    /** Puts each element of the gateway's XML on its own line, without changing the text of any leaf. */
+    static String indent(String xml) {
+        StringBuilder text = new StringBuilder();
+        int depth = 0;
+        Matcher tags = Pattern.compile("(<\\w+>[^<]*</\\w+>|<[^>]*/>)|(</\\w+>)|<\\w[^>]*>").matcher(xml);
+        while (tags.find()) {
+            depth -= tags.group(2) == null ? 0 : 1;
+            text.repeat("  ", depth).append(tags.group()).append('\n');
+            depth += tags.group(1) == null && tags.group(2) == null ? 1 : 0;
+        }
+        return text.toString();
+    }
+}

@@ -1,0 +1,152 @@
+package io.spillway.dashboard.objects;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+import gg.jte.generated.precompiled.objects.JtesettingsGenerated;
+import io.micronaut.http.HttpRequest;
+import io.micronaut.http.HttpResponse;
+import io.micronaut.http.HttpStatus;
+import io.micronaut.http.MediaType;
+import io.micronaut.http.annotation.Body;
+import io.micronaut.http.annotation.Consumes;
+import io.micronaut.http.annotation.Controller;
+import io.micronaut.http.annotation.Get;
+import io.micronaut.http.annotation.PathVariable;
+import io.micronaut.http.annotation.Post;
+import io.micronaut.http.annotation.Produces;
+import io.micronaut.scheduling.TaskExecutors;
+import io.micronaut.scheduling.annotation.ExecuteOn;
+import io.spillway.admin.AdminClient.RefusedException;
+import io.spillway.admin.AdminClient.UnreachableException;
+import io.spillway.admin.BucketAnswer;
+import io.spillway.admin.FolderAnswer;
+import io.spillway.admin.S3Answer;
+import io.spillway.admin.SiteAnswer;
+import io.spillway.admin.call.AccountCalls;
+import io.spillway.admin.call.S3Calls;
+import io.spillway.admin.call.SiteCalls;
+import io.spillway.dashboard.PageAccess;
+import io.spillway.dashboard.PageAccess.ForTenants;
+import io.spillway.dashboard.Visit;
+
+import static io.spillway.admin.AdminClient.encode;
+
+/** Shows and changes the configuration of a bucket. */
+@Controller("/objects/{bucket}")
+@ExecuteOn(TaskExecutors.BLOCKING)
+@Produces(Visit.HTML)
+@Consumes(MediaType.APPLICATION_FORM_URLENCODED)
+public class BucketSettingsPages {
+    private static final List<String> EDITABLE = List.of("versioning", "object-lock", "encryption", "lifecycle",
+            "publicAccessBlock", "policy", "cors");
+    private static final List<String> READ_ONLY = List.of("website", "logging", "inventory");
+    private static final S3Answer NONE = new S3Answer("", "");
+
+    /**
+     * One S3 subresource of the bucket.
+     *
+     * @param problem why it cannot be read; empty if it can
+     */
+    public record Setting(String bucket, String kind, S3Answer answer, String problem) {
+        public String action() {
+            return "/objects/" + encode(bucket) + "/settings/" + kind;
+        }
+
+        public String text(String element) {
+            return answer.text(element);
+        }
+
+        public String document() {
+            return kind.equals("policy") ? answer.body() : BucketDocuments.indent(answer.body());
+        }
+    }
+
+    /** The settings that S3 does not cover, which tenants do not see. */
+    public record Administration(FolderAnswer bucket, BucketAnswer quota, SiteAnswer site) {}
+
+    @Get("/settings")
+    @ForTenants
+    HttpResponse<String> page(HttpRequest<?> request, @PathVariable String bucket)
+            throws UnreachableException, RefusedException {
+        Visit visit = PageAccess.visit(request);
+        Administration administration = visit.isTenant()
+                ? null
+                : new Administration(visit.call(Folder.at(bucket, "").listing(1)),
+                        visit.call(AccountCalls.bucketQuota(bucket)), visit.call(SiteCalls.status()));
+        Map<String, Setting> settings = new HashMap<>();
+        if (visit.mayUseS3()) {
+            for (String kind : Stream.concat(EDITABLE.stream(), READ_ONLY.stream()).toList()) {
+                settings.put(kind, setting(visit, bucket, kind));
+            }
+        }
+        return Visit.show(out -> JtesettingsGenerated.render(out, null, visit, bucket, settings, administration));
+    }
+
+    private static Setting setting(Visit visit, String bucket, String kind)
+            throws UnreachableException, RefusedException {
+        try {
+            return new Setting(bucket, kind, read(visit, bucket, kind), "");
+        } catch (RefusedException e) {
+            if (e.status() == HttpStatus.UNAUTHORIZED.getCode() || e.status() == HttpStatus.NOT_FOUND.getCode()) {
+                throw e;
+            }
+            return new Setting(bucket, kind, NONE, String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static S3Answer read(Visit visit, String bucket, String kind)
+            throws UnreachableException, RefusedException {
+        try {
+            return visit.call(S3Calls.read(bucket, kind));
+        } catch (RefusedException e) {
+            if (e.status() != HttpStatus.NOT_FOUND.getCode()
+                    || String.valueOf(e.getMessage()).endsWith("(NoSuchBucket)")) {
+                throw e;
+            }
+            return NONE;
+        }
+    }
+
+    /** Stores the text of an editor, or the document that the form's fields describe. */
+    @Post("/settings/{kind}")
+    @ForTenants
+    HttpResponse<String> save(HttpRequest<?> request, @PathVariable String bucket, @PathVariable String kind,
+            @Body Map<String, String> form) throws UnreachableException, RefusedException {
+        if (!EDITABLE.contains(kind)) {
+            throw new RefusedException("The dashboard cannot change this setting; use an S3 client.", 404);
+        }
+        Visit visit = PageAccess.visit(request);
+        String document = form.containsKey("editor")
+                ? form.getOrDefault("document", "").strip()
+                : BucketDocuments.of(kind, name -> form.getOrDefault(name, ""), read(visit, bucket, kind));
+        if (document.isEmpty() && (kind.equals("versioning") || kind.equals("object-lock"))) {
+            throw new RefusedException("S3 does not allow removing this setting.", 400);
+        }
+        visit.execute(S3Calls.send(document.isEmpty() ? "DELETE" : "PUT", bucket, "", kind, document));
+        return Visit.again();
+    }
+
+    /** Never resumes an ended replication, because the secondary would delete objects of which it may hold the only copy. */
+    @Post("/replication/start")
+    HttpResponse<String> startReplication(HttpRequest<?> request, @PathVariable String bucket)
+            throws UnreachableException, RefusedException {
+        SiteAnswer site = PageAccess.visit(request).call(SiteCalls.replicate(Map.of("add", List.of(bucket))));
+        if (site.buckets().stream().noneMatch(replicated -> replicated.name().equals(bucket))) {
+            throw new RefusedException(
+                    "Replication of this bucket was ended. Resuming deletes from the secondary what this site no longer has; to do so, run: spillway site replicate --again "
+                            + bucket,
+                    409);
+        }
+        return Visit.again();
+    }
+
+    @Post("/replication/stop")
+    HttpResponse<String> stopReplication(HttpRequest<?> request, @PathVariable String bucket)
+            throws UnreachableException, RefusedException {
+        PageAccess.visit(request).execute(SiteCalls.endReplication(List.of(bucket)));
+        return Visit.again();
+    }
+}

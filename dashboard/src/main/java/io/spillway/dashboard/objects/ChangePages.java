@@ -1,0 +1,125 @@
+package io.spillway.dashboard.objects;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+import gg.jte.generated.precompiled.objects.JtequoteGenerated;
+import io.micronaut.http.HttpRequest;
+import io.micronaut.http.HttpResponse;
+import io.micronaut.http.MediaType;
+import io.micronaut.http.annotation.Body;
+import io.micronaut.http.annotation.Consumes;
+import io.micronaut.http.annotation.Controller;
+import io.micronaut.http.annotation.PathVariable;
+import io.micronaut.http.annotation.Post;
+import io.micronaut.http.annotation.Produces;
+import io.micronaut.scheduling.TaskExecutors;
+import io.micronaut.scheduling.annotation.ExecuteOn;
+import io.spillway.admin.AdminClient.RefusedException;
+import io.spillway.admin.AdminClient.UnreachableException;
+import io.spillway.admin.call.S3Calls;
+import io.spillway.dashboard.PageAccess;
+import io.spillway.dashboard.PageAccess.ForTenants;
+import io.spillway.dashboard.Visit;
+import io.spillway.dashboard.Words;
+
+import static io.spillway.admin.AdminClient.encode;
+
+/** Deletes, restores and recalls objects. */
+@Controller("/objects/{bucket}")
+@ExecuteOn(TaskExecutors.BLOCKING)
+@Produces(Visit.HTML)
+@Consumes(MediaType.APPLICATION_FORM_URLENCODED)
+public class ChangePages {
+    /** Deletes an object, or permanently deletes a version or a delete marker. */
+    @Post("/delete")
+    @ForTenants
+    HttpResponse<String> delete(HttpRequest<?> request, @PathVariable String bucket)
+            throws UnreachableException, RefusedException {
+        ObjectLink object = ObjectLink.of(request, bucket);
+        PageAccess.visit(request).execute(object.deletion());
+        return Visit.go(object.folder().link());
+    }
+
+    /** Removes the current delete marker. It is looked up again, because an object may have reused the version ID "null". */
+    @Post("/undelete")
+    @ForTenants
+    HttpResponse<String> undelete(HttpRequest<?> request, @PathVariable String bucket)
+            throws UnreachableException, RefusedException {
+        Visit visit = PageAccess.visit(request);
+        ObjectLink object = ObjectLink.of(request, bucket);
+        for (var latest : visit.call(Folder.at(bucket, object.key()).as("versions").listing(1)).objects()) {
+            if (latest.key().equals(object.key()) && latest.size() == null) {
+                visit.execute(object.at(latest.version()).deletion());
+            }
+        }
+        return Visit.again();
+    }
+
+    /** Copies a version over the current one, which keeps the history. */
+    @Post("/revert")
+    @ForTenants
+    HttpResponse<String> revert(HttpRequest<?> request, @PathVariable String bucket)
+            throws UnreachableException, RefusedException {
+        ObjectLink object = ObjectLink.of(request, bucket);
+        PageAccess.visit(request).execute(S3Calls.send(Map.of("method", "PUT", "bucket", bucket, "key", object.key(),
+                "headers", Map.of("x-amz-copy-source", bucket + "/" + encode(object.key()) + "?" + object.s3Query()))));
+        return Visit.go(object.at("").to("object"));
+    }
+
+    @Post("/selection/delete")
+    @ForTenants
+    HttpResponse<String> deleteSelection(HttpRequest<?> request, @PathVariable String bucket,
+            @Body Map<String, String> form) throws UnreachableException, RefusedException {
+        Visit visit = PageAccess.visit(request);
+        long deleted = 0;
+        try {
+            for (ObjectLink object : selected(bucket, form, "object-")) {
+                visit.execute(object.deletion());
+                deleted++;
+            }
+            for (ObjectLink folder : selected(bucket, form, "folder-")) {
+                String cursor = "";
+                do {
+                    var batch = visit.call(S3Calls.deletePrefix(bucket, folder.key(),
+                            Folder.of(request, bucket).showsVersions(), cursor));
+                    deleted += batch.deleted();
+                    cursor = batch.cursor();
+                } while (!cursor.isEmpty());
+            }
+        } catch (RefusedException e) {
+            throw new RefusedException(e.getMessage()
+                    + (deleted > 0 ? ". At least " + Words.count(deleted) + " had been deleted by then" : "")
+                    + ". Reload the page to see what is left.", e.status());
+        }
+        return Visit.again();
+    }
+
+    @Post("/selection/quote")
+    HttpResponse<String> quote(HttpRequest<?> request, @PathVariable String bucket, @Body Map<String, String> form)
+            throws UnreachableException, RefusedException {
+        SelectionRecall.Quote quote = new SelectionRecall(PageAccess.visit(request), selected(bucket, form, "object-"),
+                selected(bucket, form, "folder-")).quote();
+        return Visit.show(out -> JtequoteGenerated.render(out, null, bucket, quote));
+    }
+
+    @Post("/selection/recall")
+    HttpResponse<String> recall(HttpRequest<?> request, @PathVariable String bucket, @Body Map<String, String> form)
+            throws UnreachableException, RefusedException {
+        new SelectionRecall(PageAccess.visit(request), selected(bucket, form, "object-"),
+                selected(bucket, form, "folder-")).start();
+        return Visit.go("/work");
+    }
+
+    private static List<ObjectLink> selected(String bucket, Map<String, String> form, String kind)
+            throws RefusedException {
+        List<ObjectLink> links = new ArrayList<>();
+        for (Map.Entry<String, String> field : form.entrySet()) {
+            if (field.getKey().startsWith(kind)) {
+                links.add(ObjectLink.ofSelection(bucket, field.getValue()));
+            }
+        }
+        return links;
+    }
+}

@@ -1,0 +1,133 @@
+package io.spillway.dashboard.objects;
+
+import java.net.URI;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+import gg.jte.generated.precompiled.objects.JtecontentGenerated;
+import gg.jte.generated.precompiled.objects.JtesharedGenerated;
+import io.micronaut.http.HttpRequest;
+import io.micronaut.http.HttpResponse;
+import io.micronaut.http.MediaType;
+import io.micronaut.http.annotation.Body;
+import io.micronaut.http.annotation.Consumes;
+import io.micronaut.http.annotation.Controller;
+import io.micronaut.http.annotation.PathVariable;
+import io.micronaut.http.annotation.Post;
+import io.micronaut.http.annotation.Produces;
+import io.micronaut.scheduling.TaskExecutors;
+import io.micronaut.scheduling.annotation.ExecuteOn;
+import io.spillway.admin.AdminClient.RefusedException;
+import io.spillway.admin.AdminClient.UnreachableException;
+import io.spillway.admin.S3Answer;
+import io.spillway.admin.call.S3Calls;
+import io.spillway.dashboard.PageAccess;
+import io.spillway.dashboard.PageAccess.ForTenants;
+import io.spillway.dashboard.Visit;
+
+import static io.spillway.admin.AdminClient.encode;
+import static io.spillway.admin.S3Answer.element;
+
+/** Downloads, previews, shares and uploads. The browser transfers the content by presigned URLs. */
+@Controller("/objects/{bucket}")
+@ExecuteOn(TaskExecutors.BLOCKING)
+@Produces(Visit.HTML)
+@Consumes(MediaType.APPLICATION_FORM_URLENCODED)
+public class ContentPages {
+    private static final int URL_SECONDS = 300;
+    /** A player keeps requesting ranges while it plays. */
+    private static final int PREVIEW_SECONDS = 3600;
+    /** The gateway allows cross-origin requests to a URL that is signed with this. */
+    private static final String CROSS_ORIGIN = "&x-id=SpillwayDashboard";
+
+    static void allowContent(HttpRequest<?> request) throws UnreachableException, RefusedException {
+        PageAccess.allowContentFrom(request,
+                URI.create(PageAccess.visit(request).call(S3Calls.endpoint(host(request))).url()));
+    }
+
+    @Post("/download")
+    @ForTenants
+    HttpResponse<String> download(HttpRequest<?> request, @PathVariable String bucket)
+            throws UnreachableException, RefusedException {
+        ObjectLink object = ObjectLink.of(request, bucket);
+        String url = presign(request, "GET", object, attachment(object) + CROSS_ORIGIN, URL_SECONDS).url();
+        return Visit.show(out -> JtecontentGenerated.render(out, null, "download", url));
+    }
+
+    /** The extension selects a passive element. Everything else, HTML included, is shown as text. */
+    @Post("/preview")
+    @ForTenants
+    HttpResponse<String> preview(HttpRequest<?> request, @PathVariable String bucket)
+            throws UnreachableException, RefusedException {
+        ObjectLink object = ObjectLink.of(request, bucket);
+        String extension = object.key().substring(object.key().lastIndexOf('.') + 1).toLowerCase(Locale.ROOT);
+        String kind = switch (extension) {
+            case "png", "jpg", "jpeg", "gif", "webp", "avif", "bmp", "svg" -> "img";
+            case "mp4", "m4v", "webm", "mov" -> "video";
+            case "mp3", "m4a", "wav", "ogg", "flac" -> "audio";
+            case "pdf" -> "pdf";
+            default -> "text";
+        };
+        String query = switch (extension) {
+            case "pdf" -> "response-content-disposition=inline&response-content-type=application/pdf";
+            case "svg" -> attachment(object) + "&response-content-type=" + encode("image/svg+xml");
+            default -> attachment(object);
+        };
+        String url = presign(request, "GET", object, query + CROSS_ORIGIN, PREVIEW_SECONDS).url();
+        return Visit.show(out -> JtecontentGenerated.render(out, null, kind, url));
+    }
+
+    @Post("/share")
+    @ForTenants
+    HttpResponse<String> share(HttpRequest<?> request, @PathVariable String bucket, @Body("seconds") int seconds)
+            throws UnreachableException, RefusedException {
+        ObjectLink object = ObjectLink.of(request, bucket);
+        S3Answer.PresignedUrl link = presign(request, "GET", object, attachment(object), seconds);
+        return Visit.show(out -> JtesharedGenerated.render(out, null, link));
+    }
+
+    /** The steps of upload.js. Returns a URL, an upload ID, an ETag or nothing. */
+    @Post("/upload/{step}")
+    @ForTenants
+    HttpResponse<String> upload(HttpRequest<?> request, @PathVariable String bucket, @PathVariable String step,
+            @Body Map<String, String> form) throws UnreachableException, RefusedException {
+        Visit visit = PageAccess.visit(request);
+        ObjectLink object = ObjectLink.of(request, bucket);
+        String upload = "uploadId=" + encode(form.getOrDefault("upload", ""));
+        String result = switch (step) {
+            case "whole" -> presign(request, "PUT", object, CROSS_ORIGIN, URL_SECONDS).url();
+            case "start" -> visit.call(S3Calls.send(Map.of("method", "POST", "bucket", bucket, "key", object.key(),
+                    "query", "uploads", "headers", Visit.given(form, "content-type")))).text("UploadId");
+            case "part" -> presign(request, "PUT", object,
+                    upload + "&partNumber=" + encode(form.getOrDefault("part", "")) + CROSS_ORIGIN, URL_SECONDS).url();
+            case "complete" -> visit.call(S3Calls.send("POST", bucket, object.key(), upload,
+                    completion(form.getOrDefault("etags", "").split(" ")))).text("ETag");
+            case "abort" -> visit.call(S3Calls.send("DELETE", bucket, object.key(), upload, "")).body();
+            default -> throw new RefusedException("An upload has no such step; reload the page.", 404);
+        };
+        return HttpResponse.ok(result).contentType(MediaType.TEXT_PLAIN);
+    }
+
+    private static String completion(String[] etags) {
+        return IntStream.range(0, etags.length).mapToObj(
+                i -> "<Part>" + element("PartNumber", Integer.toString(i + 1)) + element("ETag", etags[i]) + "</Part>")
+                .collect(Collectors.joining("", "<CompleteMultipartUpload>", "</CompleteMultipartUpload>"));
+    }
+
+    private static String attachment(ObjectLink object) {
+        return "response-content-disposition=" + encode("attachment; filename*=UTF-8''" + encode(object.name()));
+    }
+
+    private static S3Answer.PresignedUrl presign(HttpRequest<?> request, String method, ObjectLink object, String query,
+            int seconds) throws UnreachableException, RefusedException {
+        return PageAccess.visit(request).call(S3Calls.presign(Map.of("method", method, "bucket", object.bucket(), "key",
+                object.key(), "query", object.s3Query() + "&" + query, "seconds", seconds, "host", host(request))));
+    }
+
+    /** The name by which the browser reaches this node. */
+    private static String host(HttpRequest<?> request) {
+        return String.valueOf(request.getHeaders().get("Host")).replaceFirst(":[0-9]+$", "");
+    }
+}

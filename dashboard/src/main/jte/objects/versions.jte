@@ -1,0 +1,34 @@
+@import java.util.List
+@import io.spillway.admin.PlacementAnswer
+@import io.spillway.dashboard.Visit
+@import io.spillway.dashboard.Words
+@import io.spillway.dashboard.objects.Folder
+@import io.spillway.dashboard.objects.ObjectLink
+@param Visit visit
+@param ObjectLink link
+@param List<PlacementAnswer.Version> versions
+@if(versions.size() > 1)
+<section id="versions">
+<div class="title"><h2>Versions</h2><p><a href="${Folder.at(link.bucket(), link.key()).as("versions").link()}">List and delete versions</a></p></div>
+<table data-plain>
+<thead><tr><th scope="col">Modified</th><th scope="col" class="n">Size</th><th scope="col" class="wide">Version</th><th scope="col"><span class="unseen">Actions</span></th></tr></thead>
+<tbody>
+@for(var version : versions)
+!{var latest = version.equals(versions.getFirst());}
+<tr><td>@if(version.size() == null)@template.part.time(at = version.modified())@else<a href="${link.at(latest ? "" : version.id()).to("object")}">@template.part.time(at = version.modified())</a>@endif @if(version.lock() != null)<small>Locked: ${Words.timed(version.lock())}</small>@endif</td>
+<td class="n">${version.size() == null ? "delete marker" : Words.size(version.size())}</td><td class="wide key"><code>${version.id()}</code></td>
+<td class="n">
+@if(latest && version.size() != null)
+<span class="badge good">Current</span>
+@elseif(visit.mayUseS3() && latest)
+<button class="quiet" hx-post="${link.to("undelete")}" hx-target="next .answer">Undelete</button>
+@elseif(visit.mayUseS3() && version.size() != null)
+<button class="quiet" hx-post="${link.at(version.id()).to("revert")}" hx-target="next .answer" hx-disabled-elt="this" hx-confirm="Copy this version over the current one?">Restore</button>
+@endif
+</td></tr>
+@endfor
+</tbody>
+</table>
+<div class="answer" aria-live="polite"></div>
+</section>
+@endif
