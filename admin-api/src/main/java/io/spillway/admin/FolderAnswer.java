@@ -4,7 +4,6 @@ import java.time.Instant;
 import java.util.List;
 
 import io.micronaut.serde.annotation.Serdeable;
-import io.spillway.replication.protocol.DivergentChangePage.Entry;
 import org.jspecify.annotations.Nullable;
 /**
  * One page of a folder or of a search.

@@ -62,7 +62,7 @@ class HostileNamesTest {
     void namesAreText(String name) {
         Instant now = Instant.now();
         String listing = page(out -> JtebucketGenerated.render(out, null, VISIT, new Listing(
-                new Folder("photos", "", "name", name, name),
+                new Folder("photos", name, "name", name, name),
                 new FolderAnswer("default", name, List.of(name + "/"), List.of(new FolderAnswer.FolderEntry(name, "",
                         true, 5L, now, name,
                         new ListingAnswer.Entry(name, 5, now, null, "cold", true, false, "tier to cold", now, name))),
@@ -107,8 +107,8 @@ class HostileNamesTest {
         for (String page : List.of(listing, object, gone, webhooks, expired, problem, check, sites, promotion)) {
             assertThat(page).doesNotContain("<script>alert", "<img src=x", "<svg/onload", "href=\"javascript:");
         }
-        for (String page : List.of(object, gone)) {
-            assertThat(page).containsPattern("command line: <code>(aws s3 ls|spillway explain) ('|&#39;)");
+        for (String page : List.of(listing, object, gone)) {
+            assertThat(page).containsPattern("Command line: <code>(aws s3 ls|spillway explain) ('|&#39;)");
         }
         assertThat(listing).contains("object?key=" + AdminClient.encode(name));
     }

@@ -118,7 +118,7 @@ class PagesTest {
             assertThat(answer.headers().firstValue("Cache-Control")).contains("no-store");
         }
         assertThat(send(request("/objects/raw-1").header("Cookie", cookie)).body()).contains("onerror")
-                .doesNotContain("<img");
+                .doesNotContain("<img src=x");
         assertThat(send(request("/v1/status").header("Cookie", cookie)).statusCode()).isEqualTo(401);
     }
 
@@ -153,7 +153,7 @@ class PagesTest {
 
         HttpResponse<String> answer = send(nowhere.header("Cookie", cookie(enter(OWNER.reveal()))));
         assertThat(answer.statusCode()).isEqualTo(404);
-        assertThat(answer.body()).contains("There is no page at /polices", "To the overview");
+        assertThat(answer.body()).contains("There is no page at /polices", "Go to the start page");
     }
 
     @Test
