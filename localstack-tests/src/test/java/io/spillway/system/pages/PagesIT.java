@@ -204,7 +204,7 @@ class PagesIT {
         page.locator("th button").first().click();
         page.locator("th button").first().click();
         assertThat(page.locator("th").first()).hasAttribute("aria-sort", "descending");
-        assertThat(page.locator("tbody tr").last()).containsText("admin.address");
+        assertThat(page.locator("tbody tr").last()).containsText("account.buckets");
     }
 
     @Test
