@@ -36,11 +36,14 @@ public class Assets {
     private static final List<String> SOURCES = """
             style.css
             components.css
+            objects.css
             charts.css
             editor.css
             pages.js
             tables.js
             charts.js
+            objects.js
+            upload.js
             editor.js
             """.lines().toList();
 
