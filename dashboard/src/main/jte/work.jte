@@ -1,4 +1,4 @@
-@import io.spillway.dashboard.PolicyPages
+@import io.spillway.dashboard.policy.PolicyPages
 @import io.spillway.dashboard.Visit
 @import io.spillway.dashboard.WorkPage.Work
 @import io.spillway.dashboard.Words

@@ -38,6 +38,8 @@ public class Assets {
             components.css
             charts.css
             editor.css
+            insights.css
+            setup.css
             pages.js
             tables.js
             editor.js

@@ -5,7 +5,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
 
-import gg.jte.generated.precompiled.part.JtebillGenerated;
+import gg.jte.generated.precompiled.policy.JtebillGenerated;
 import io.spillway.admin.BillAnswer;
 import io.spillway.admin.BillAnswer.Line;
 import io.spillway.admin.BillAnswer.Room;

@@ -71,6 +71,10 @@ public final class AccessCalls {
         return Call.post(RecoveryAnswer.class, "/v1/recovery/checks").with(Map.of("publicHalf", publicHalf));
     }
 
+    public static Call<RecoveryAnswer> checkWholeRecoveryKey(String recoveryKey) {
+        return Call.post(RecoveryAnswer.class, "/v1/recovery/checks").with(Map.of("recoveryKey", recoveryKey));
+    }
+
     public static Call<RecoveryAnswer> rotateRecoveryKey() {
         return Call.post(RecoveryAnswer.class, "/v1/recovery/renewals");
     }

@@ -6,6 +6,7 @@ import java.util.Map;
 import io.spillway.admin.BillAnswer;
 import io.spillway.admin.Call;
 import io.spillway.admin.CheckAnswer;
+import io.spillway.admin.InsightsAnswer;
 import io.spillway.admin.LifecycleAnswer;
 import io.spillway.admin.OneOffRunAnswer;
 import io.spillway.admin.PlanAnswer;
@@ -24,6 +25,12 @@ public final class PolicyCalls {
 
     public static Call<CheckAnswer> check(String text) {
         return Call.post(CheckAnswer.class, "/v1/policies/check").with(Map.of("text", text));
+    }
+
+    /** An empty name selects all buckets. */
+    public static Call<InsightsAnswer> insights(String bucket) {
+        return Call.get(InsightsAnswer.class, "/v1/insights")
+                .with(bucket.isEmpty() ? Map.of() : Map.of("bucket", bucket));
     }
 
     public static Call<String[]> keywords() {

@@ -54,7 +54,7 @@ public class EncryptionController {
         if (keys.recovery().isEmpty()) {
             throw new TierException("there is no recovery key yet; it comes with the first encrypted target");
         }
-        Changed<PublicHalf> confirmed = changes.confirm(new PublicHalf(String.valueOf(half.publicHalf())))
+        Changed<PublicHalf> confirmed = changes.confirm(half.parse())
                 .orElseThrow(() -> new TierException(
                         "this is not the newest recovery key of this node. That one was shown by"
                                 + " the last \"spillway recovery renew\", or with the first encrypted target. If it is lost, make"
@@ -103,7 +103,19 @@ public class EncryptionController {
                 .filter(target -> !targets.encrypts(target)).toList());
     }
 
-    /** Of a recovery key, whose other half stays with whoever has it. */
+    /** The public half of a recovery key. A client that cannot derive it sends the whole {@code recoveryKey}, which is not stored. */
     @Serdeable
-    record Half(@Nullable String publicHalf) {}
+    record Half(@Nullable String publicHalf, @Nullable String recoveryKey) {
+
+        private PublicHalf parse() {
+            return recoveryKey == null
+                    ? new PublicHalf(String.valueOf(publicHalf))
+                    : Parameter.read(RecoveryKey::parse, recoveryKey).publicHalf();
+        }
+
+        @Override
+        public String toString() {
+            return "Half[" + publicHalf + "]";
+        }
+    }
 }

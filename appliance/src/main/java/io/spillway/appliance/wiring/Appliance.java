@@ -35,6 +35,7 @@ import io.spillway.notifications.Webhooks;
 import io.spillway.tier.engine.TieringEngine;
 import io.spillway.tiering.backup.BackupScheduler;
 import io.spillway.tiering.cost.CostEstimates;
+import io.spillway.tiering.insights.Insights;
 import io.spillway.tiering.keys.MasterKeyRotation;
 import io.spillway.tiering.policy.PolicyPlans;
 import io.spillway.tiering.policy.PolicyScheduler;
@@ -51,7 +52,8 @@ public final class Appliance implements AutoCloseable {
             NodeFactory.RootAccess.class,
             ClusterNode.class, UsageCounter.class, SealedAccessKeys.class, AdminKeys.class, MasterKeyRotation.class,
             ServiceAlarms.class, MountMonitor.class,
-            PolicyScheduler.class, PolicyPlans.class, CostEstimates.class, BackupScheduler.class, Webhooks.class,
+            PolicyScheduler.class, PolicyPlans.class, CostEstimates.class, Insights.class, BackupScheduler.class,
+            Webhooks.class,
             TransferRequests.class,
             SiteHistory.class);
     private static final List<Class<?>> PORTS = List.of(S3Gateway.class, AdminServer.ConnectionRules.class,

@@ -19,6 +19,7 @@ import io.spillway.tier.engine.TieringEngine;
 import io.spillway.tiering.cost.CostEstimates;
 import io.spillway.tiering.cost.price.PriceCatalog;
 import io.spillway.tiering.cost.price.PriceContract;
+import io.spillway.tiering.insights.Insights;
 import io.spillway.tiering.policy.PolicyPlans;
 import io.spillway.tiering.policy.PolicyRegistry;
 import io.spillway.tiering.policy.PolicyScheduler;
@@ -91,5 +92,10 @@ final class PolicyFactory {
             TierStatistics statistics, LocalCapacity capacity) {
         return shutdown.add("cost estimates", new CostEstimates(policies, prices, targets, statistics,
                 directory.candidates(), () -> capacity.usable().free(), clock, scanLock));
+    }
+
+    @Singleton
+    Insights insights() {
+        return shutdown.add("insights", new Insights(directory.candidates(), clock, scanLock));
     }
 }

@@ -132,14 +132,14 @@ class PagesIT {
         text.fill(text.inputValue().replace("clod", "cold").replace("\"move\"", "\"mov\""));
         assertThat(page.locator("#check")).containsText("The policy is valid");
         assertThat(page.locator("#bill")).containsText("4 objects");
-        assertThat(page.locator("#bill")).containsText("once, then");
+        assertThat(page.locator("#bill")).containsText("plus ");
         Locator apply = page.locator("#plan button.main");
         assertThat(apply).containsText("move 3 objects now");
         console.picture("editor");
         apply.click();
         assertThat(page.locator("h1")).hasText("archive");
 
-        page.getByText("Run it now").click();
+        page.getByText("Run now").click();
         page.waitForURL("**/work");
         page.navigate(appliance.admin().resolve("/objects/raw-films?prefix=2026/").toString());
         assertThat(page.locator("tbody tr")).hasCount(3);

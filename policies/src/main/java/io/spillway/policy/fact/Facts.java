@@ -155,7 +155,8 @@ public record Facts(@Nullable String account, @Nullable String container, @Nulla
         return key.substring(key.lastIndexOf('/') + 1);
     }
 
-    private static String extensionOf(String key) {
+    /** The value of {@code object.extension} for a key. */
+    public static String extensionOf(String key) {
         String name = nameOf(key);
         int dot = name.lastIndexOf('.');
         return dot < 0 ? "" : name.substring(dot + 1).toLowerCase(Locale.ROOT);

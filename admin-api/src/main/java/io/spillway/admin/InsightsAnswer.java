@@ -1,0 +1,33 @@
+package io.spillway.admin;
+
+import java.time.Instant;
+import java.util.List;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.micronaut.serde.annotation.Serdeable;
+import org.jspecify.annotations.Nullable;
+/**
+ * The distribution of current objects. {@code state} is running, done or failed. While a scan is running, the charts are those of the
+ * previous scan; without one they are empty and {@code asOf} is null. {@code problems} say why objects are missing.
+ */
+@Serdeable
+@JsonInclude(JsonInclude.Include.ALWAYS)
+public record InsightsAnswer(String state, long scanned, @Nullable Instant asOf, long objects, long bytes,
+        List<InsightChart> charts, List<String> problems) {
+
+    /** The {@code dimension} is age, idle, size, type or prefix. Each object is in exactly one bar. */
+    @Serdeable
+    @JsonInclude(JsonInclude.Include.ALWAYS)
+    public record InsightChart(String dimension, List<InsightBar> bars) {}
+
+    /** The policy {@code condition} selects the bar's objects in {@code bucket}, or in all buckets if that is null. */
+    @Serdeable
+    @JsonInclude(JsonInclude.Include.ALWAYS)
+    public record InsightBar(String label, @Nullable String bucket, String condition, long objects, long bytes,
+            List<InsightShare> places) {}
+
+    /** The part of a bar in one target; {@code target} is null for objects that are not tiered. */
+    @Serdeable
+    @JsonInclude(JsonInclude.Include.ALWAYS)
+    public record InsightShare(@Nullable String target, long objects, long bytes) {}
+}

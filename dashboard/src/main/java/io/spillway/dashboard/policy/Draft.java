@@ -1,0 +1,107 @@
+package io.spillway.dashboard.policy;
+
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
+import io.micronaut.http.HttpStatus;
+import io.spillway.admin.AdminClient.RefusedException;
+import io.spillway.admin.AdminClient.UnreachableException;
+import io.spillway.admin.CheckAnswer;
+import io.spillway.admin.InsightsAnswer.InsightBar;
+import io.spillway.admin.InsightsAnswer.InsightChart;
+import io.spillway.admin.PolicyAnswer;
+import io.spillway.admin.call.PolicyCalls;
+import io.spillway.dashboard.Visit;
+import io.spillway.dashboard.insights.Charts;
+import io.spillway.policy.yaml.YamlReader.MalformedYamlException;
+/**
+ * The text that the editor opens with.
+ *
+ * @param policy the active policy that the text would replace
+ * @param note explains where the text comes from; may be empty
+ * @param others where the rule must also go to cover all the selected buckets
+ */
+public record Draft(Optional<PolicyAnswer> policy, String text, String note, List<Destination> others) {
+
+    /** An active policy, or an earlier version of it. */
+    static Draft ofPolicy(Visit visit, String name, long version) throws UnreachableException, RefusedException {
+        PolicyAnswer policy = visit.call(PolicyCalls.show(name));
+        if (version != 0 && version != policy.version()) {
+            for (PolicyAnswer.Version earlier : visit.call(PolicyCalls.versions(name))) {
+                if (earlier.version() == version) {
+                    return new Draft(Optional.of(policy), earlier.text(),
+                            "This is version " + version + ". Apply it to roll back.", List.of());
+                }
+            }
+        }
+        return new Draft(Optional.of(policy), policy.text(), "", List.of());
+    }
+
+    /** A rule for the objects of a bar on the Insights page. */
+    static Draft ofBar(Visit visit, String id, Optional<String> target, String bucket, String into)
+            throws UnreachableException, RefusedException {
+        for (InsightChart chart : visit.call(PolicyCalls.insights(bucket)).charts()) {
+            for (InsightBar bar : chart.bars()) {
+                if (Charts.id(bar).equals(id)) {
+                    String name = bar.label().matches("[\\w ./()-]{1,60}")
+                            ? chart.dimension() + " " + bar.label().strip()
+                            : "by " + chart.dimension();
+                    RuleTemplate rule = new RuleTemplate(name, "", bar.condition(), RuleTemplate.TIER);
+                    return ofRule(visit, rule.to(target), Objects.requireNonNullElse(bar.bucket(), ""), into);
+                }
+            }
+        }
+        throw new RefusedException("the charts have changed; open Insights and select the bar again",
+                HttpStatus.NOT_FOUND.getCode());
+    }
+
+    /**
+     * A new policy with the rule, or the buckets' own policy with the rule added.
+     *
+     * @param bucket empty for all buckets
+     * @param into the ID of the preferred {@link Destination}
+     */
+    static Draft ofRule(Visit visit, RuleTemplate rule, String bucket, String into)
+            throws UnreachableException, RefusedException {
+        List<PolicyAnswer> policies = List.of(visit.call(PolicyCalls.list()));
+        List<Destination> all = Destination.of(visit, policies, bucket);
+        Destination chosen = all.stream().filter(one -> one.id().equals(into)).findFirst().orElse(all.getFirst());
+        List<Destination> others = all.stream().filter(one -> !one.equals(chosen)).toList();
+        if (chosen.policy().isEmpty()) {
+            return new Draft(Optional.empty(), rule.asPolicy(unusedName(policies), chosen.account(), chosen.buckets()),
+                    "", others);
+        }
+        String active = chosen.policy().get().text();
+        String problem;
+        try {
+            String text = (bucket.isEmpty() || chosen.buckets().equals(List.of(bucket)) ? rule : rule.onlyIn(bucket))
+                    .insertInto(active);
+            CheckAnswer check = visit.call(PolicyCalls.check(text));
+            if (check.accepted()) {
+                return new Draft(chosen.policy(), text,
+                        "A bucket has only one policy, so this draft adds the rule at the top of " + chosen.label()
+                                + ".",
+                        others);
+            }
+            problem = check.problems().getFirst().message();
+        } catch (MalformedYamlException e) {
+            problem = String.valueOf(e.getMessage());
+        }
+        return new Draft(chosen.policy(), active, "These buckets already have " + chosen.label()
+                + ", shown unchanged. With the new rule it would be invalid: " + problem + ".", others);
+    }
+
+    /** A text with another policy's name would replace that policy. */
+    private static String unusedName(List<PolicyAnswer> policies) {
+        List<String> taken = policies.stream().map(PolicyAnswer::policy).toList();
+        return IntStream.iterate(1, number -> number + 1)
+                .mapToObj(number -> number == 1 ? "archive" : "archive-" + number).filter(name -> !taken.contains(name))
+                .findFirst().orElseThrow();
+    }
+
+    public String title() {
+        return policy.map(active -> "Edit " + active.policy()).orElse("New policy");
+    }
+}

@@ -1,0 +1,234 @@
+package io.spillway.dashboard.policy;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+import gg.jte.generated.precompiled.part.JterefusalGenerated;
+import gg.jte.generated.precompiled.policy.JtebillGenerated;
+import gg.jte.generated.precompiled.policy.JtecheckGenerated;
+import gg.jte.generated.precompiled.policy.JteeditorGenerated;
+import gg.jte.generated.precompiled.policy.JtelifecycleGenerated;
+import gg.jte.generated.precompiled.policy.JteplanGenerated;
+import gg.jte.generated.precompiled.policy.JtesheetGenerated;
+import io.micronaut.core.annotation.Nullable;
+import io.micronaut.http.HttpRequest;
+import io.micronaut.http.HttpResponse;
+import io.micronaut.http.HttpStatus;
+import io.micronaut.http.MediaType;
+import io.micronaut.http.annotation.Body;
+import io.micronaut.http.annotation.Consumes;
+import io.micronaut.http.annotation.Controller;
+import io.micronaut.http.annotation.Get;
+import io.micronaut.http.annotation.PathVariable;
+import io.micronaut.http.annotation.Post;
+import io.micronaut.http.annotation.Produces;
+import io.micronaut.http.annotation.QueryValue;
+import io.micronaut.scheduling.TaskExecutors;
+import io.micronaut.scheduling.annotation.ExecuteOn;
+import io.spillway.admin.AdminClient;
+import io.spillway.admin.AdminClient.RefusedException;
+import io.spillway.admin.AdminClient.UnreachableException;
+import io.spillway.admin.BillAnswer;
+import io.spillway.admin.Call;
+import io.spillway.admin.CheckAnswer;
+import io.spillway.admin.PlanAnswer;
+import io.spillway.admin.PolicyAnswer;
+import io.spillway.admin.TargetAnswer;
+import io.spillway.admin.call.PolicyCalls;
+import io.spillway.admin.call.TargetCalls;
+import io.spillway.dashboard.Forecast;
+import io.spillway.dashboard.PageAccess;
+import io.spillway.dashboard.Places;
+import io.spillway.dashboard.Visit;
+import io.spillway.dashboard.Words;
+import io.spillway.policy.lifecycle.LifecycleConversion;
+
+/** What would this policy touch? The text is checked while somebody types, and planned when the typing rests. */
+@Controller("/editor")
+@ExecuteOn(TaskExecutors.BLOCKING)
+@Produces(Visit.HTML)
+@Consumes(MediaType.APPLICATION_FORM_URLENCODED)
+public class EditorPage {
+
+    /** Opens an active {@code policy}, or a new rule from a {@code template} or from a {@code bar} of the Insights page. */
+    @Get
+    HttpResponse<String> edit(HttpRequest<?> request, @Nullable @QueryValue String policy,
+            @Nullable @QueryValue Long version) throws UnreachableException, RefusedException {
+        Visit visit = PageAccess.visit(request);
+        List<TargetAnswer> writable = Stream.of(visit.call(TargetCalls.list()))
+                .filter(target -> !target.state().equals("read only")).toList();
+        List<String> targets = writable.stream()
+                .sorted(Comparator.comparing(target -> !target.state().equals("in service"))).map(TargetAnswer::name)
+                .toList();
+        List<String> words = Stream.concat(targets.stream(), Stream.of(visit.call(PolicyCalls.keywords()))).toList();
+        Draft draft = policy == null
+                ? newRule(request, targets.stream().findFirst())
+                : Draft.ofPolicy(visit, policy, version == null ? 0 : version);
+        String query = Stream.of("bar", "template", "bucket")
+                .map(name -> name + "=" + AdminClient.encode(parameter(request, name)))
+                .collect(Collectors.joining("&"));
+        return Visit.show(out -> JteeditorGenerated.render(out, null, visit, draft, targets, words, query));
+    }
+
+    private static Draft newRule(HttpRequest<?> request, Optional<String> target)
+            throws UnreachableException, RefusedException {
+        Visit visit = PageAccess.visit(request);
+        String bucket = parameter(request, "bucket");
+        String into = parameter(request, "into");
+        String bar = parameter(request, "bar");
+        if (!bar.isEmpty()) {
+            return Draft.ofBar(visit, bar, target, bucket, into);
+        }
+        RuleTemplate template = RuleTemplate.ALL.stream()
+                .filter(one -> one.name().equals(parameter(request, "template"))).findFirst()
+                .orElse(RuleTemplate.ALL.getFirst());
+        return Draft.ofRule(visit, template.to(target), bucket, into);
+    }
+
+    private static String parameter(HttpRequest<?> request, String name) {
+        return request.getParameters().getFirst(name).orElse("");
+    }
+
+    @Post("/check")
+    HttpResponse<String> check(HttpRequest<?> request, @Body Map<String, String> form)
+            throws UnreachableException, RefusedException {
+        Visit visit = PageAccess.visit(request);
+        if (LifecycleConversion.isLifecycle(text(form))) {
+            return Visit.show(out -> JtelifecycleGenerated.render(out, null));
+        }
+        CheckAnswer check = visit.call(PolicyCalls.check(text(form)));
+        return Visit.show(out -> JtecheckGenerated.render(out, null, visit, check));
+    }
+
+    /** The policy that does what a pasted lifecycle configuration does. */
+    @Post("/convert")
+    HttpResponse<String> convert(HttpRequest<?> request, @Body Map<String, String> form)
+            throws UnreachableException, RefusedException {
+        PolicyAnswer.Written policy = PageAccess.visit(request).call(PolicyCalls.convert(text(form)));
+        return Visit.show(out -> JtesheetGenerated.render(out, null, policy.text()));
+    }
+
+    /** Begins the bill of the text. The one of an older text is forgotten first, or this one would wait for it. */
+    @Post("/bill")
+    HttpResponse<String> bill(HttpRequest<?> request, @Body Map<String, String> form)
+            throws UnreachableException, RefusedException {
+        Visit visit = PageAccess.visit(request);
+        forget(visit, PolicyCalls::discardSimulation, form.getOrDefault("bill", ""));
+        return ofAText(() -> show(visit, visit.call(PolicyCalls.startSimulation(text(form)))));
+    }
+
+    private interface Answer {
+        HttpResponse<String> get() throws UnreachableException, RefusedException;
+    }
+
+    /** Somebody may have gone on writing since the text was found in order. That is no error: the next look follows. */
+    private static HttpResponse<String> ofAText(Answer answer) throws UnreachableException, RefusedException {
+        try {
+            return answer.get();
+        } catch (RefusedException e) {
+            if (e.status() != HttpStatus.BAD_REQUEST.getCode()) {
+                throw e;
+            }
+            return Visit.show(out -> JterefusalGenerated.render(out, null, String.valueOf(e.getMessage())));
+        }
+    }
+
+    @Get("/bills/{id}")
+    HttpResponse<String> lookAtBill(HttpRequest<?> request, @PathVariable String id)
+            throws UnreachableException, RefusedException {
+        Visit visit = PageAccess.visit(request);
+        return show(visit, visit.call(PolicyCalls.simulation(id)));
+    }
+
+    private static HttpResponse<String> show(Visit visit, BillAnswer bill)
+            throws UnreachableException, RefusedException {
+        Forecast forecast = new Forecast(bill, Places.of(visit));
+        return Visit.show(out -> JtebillGenerated.render(out, null, visit, forecast));
+    }
+
+    private static void forget(Visit visit, Function<String, Call<Void>> discard, String id)
+            throws UnreachableException, RefusedException {
+        if (id.matches("[0-9a-f-]{36}")) {
+            visit.execute(discard.apply(id));
+        }
+    }
+
+    /** The plan of an older text is forgotten first, or this one would wait for it. */
+    @Post("/plan")
+    HttpResponse<String> plan(HttpRequest<?> request, @Body Map<String, String> form)
+            throws UnreachableException, RefusedException {
+        Visit visit = PageAccess.visit(request);
+        forget(visit, PolicyCalls::discardPlan, form.getOrDefault("plan", ""));
+        return ofAText(() -> {
+            PlanAnswer plan = visit.call(PolicyCalls.startPlan(text(form)));
+            return Visit.show(out -> JteplanGenerated.render(out, null, visit, plan, ""));
+        });
+    }
+
+    @Get("/plans/{id}")
+    HttpResponse<String> look(HttpRequest<?> request, @PathVariable String id, @Nullable @QueryValue String bill)
+            throws UnreachableException, RefusedException {
+        Visit visit = PageAccess.visit(request);
+        PlanAnswer plan = visit.call(PolicyCalls.plan(id));
+        String price = bill == null || bill.isEmpty()
+                ? ""
+                : price(visit.call(PolicyCalls.simulation(bill)));
+        return Visit.show(out -> JteplanGenerated.render(out, null, visit, plan, price));
+    }
+
+    /** What the moves cost once; empty if that is not known. */
+    private static String price(BillAnswer bill) {
+        return bill.state().equals("done") && bill.total().complete() && bill.moved().objects() > 0
+                ? Words.money(bill.total().oneOff(), bill.currency(), true)
+                : "";
+    }
+
+    /** Where the button stands beside a text, that text has to be the planned one. */
+    @Post("/plans/{id}/apply")
+    HttpResponse<String> apply(HttpRequest<?> request, @PathVariable String id, @Body Map<String, String> form)
+            throws UnreachableException, RefusedException {
+        PlanAnswer plan = PageAccess.visit(request)
+                .call(PolicyCalls.applyPlan(id, form.containsKey("text") ? Map.of("text", text(form)) : Map.of()));
+        return Visit.go(plan.next() == null ? "/policies" : "/policies/" + plan.policy());
+    }
+
+    /** Browsers send line ends of their own. */
+    private static String text(Map<String, String> form) {
+        return form.getOrDefault("text", "").replace("\r\n", "\n");
+    }
+
+    /** Whether a rule of the planned policy deletes objects, now or later. */
+    public static boolean deletes(PlanAnswer plan) {
+        return plan.next() != null && plan.rules().stream().anyMatch(rule -> BillAnswer.deletes(rule.action()));
+    }
+
+    /** The label of the apply button. Deletions come first, even if none is due yet. */
+    public static String applyLabel(PlanAnswer plan, String price) {
+        if (plan.next() == null) {
+            return "Remove this policy";
+        }
+        Map<Boolean, Long> due = plan.rules().stream().collect(Collectors.partitioningBy(
+                rule -> BillAnswer.deletes(rule.action()), Collectors.summingLong(rule -> rule.now().objects())));
+        long deleted = due.getOrDefault(true, 0L);
+        long moved = due.getOrDefault(false, 0L);
+        List<String> effects = new ArrayList<>();
+        if (deletes(plan)) {
+            effects.add(deleted == 0
+                    ? "delete objects as they become due"
+                    : "delete " + Words.count(deleted, "object") + " now");
+        }
+        if (moved > 0) {
+            effects.add("move " + Words.count(moved, "object") + " now");
+        }
+        if (!price.isEmpty()) {
+            effects.add("for " + price + " within a year");
+        }
+        return effects.isEmpty() ? "Apply policy" : "Apply policy: " + String.join(", ", effects);
+    }
+}

@@ -1,0 +1,129 @@
+package io.spillway.dashboard.policy;
+
+import java.util.List;
+import java.util.stream.Stream;
+
+import gg.jte.generated.precompiled.policy.JteplanGenerated;
+import gg.jte.generated.precompiled.policy.JtepoliciesGenerated;
+import gg.jte.generated.precompiled.policy.JtepolicyGenerated;
+import io.micronaut.http.HttpRequest;
+import io.micronaut.http.HttpResponse;
+import io.micronaut.http.MediaType;
+import io.micronaut.http.annotation.Consumes;
+import io.micronaut.http.annotation.Controller;
+import io.micronaut.http.annotation.Get;
+import io.micronaut.http.annotation.PathVariable;
+import io.micronaut.http.annotation.Post;
+import io.micronaut.http.annotation.Produces;
+import io.micronaut.scheduling.TaskExecutors;
+import io.micronaut.scheduling.annotation.ExecuteOn;
+import io.spillway.admin.AdminClient.RefusedException;
+import io.spillway.admin.AdminClient.UnreachableException;
+import io.spillway.admin.LifecycleAnswer;
+import io.spillway.admin.LifecycleAnswer.Paused;
+import io.spillway.admin.PlanAnswer;
+import io.spillway.admin.PolicyAnswer;
+import io.spillway.admin.RunAnswer;
+import io.spillway.admin.call.PolicyCalls;
+import io.spillway.dashboard.PageAccess;
+import io.spillway.dashboard.Visit;
+import io.spillway.dashboard.Words;
+
+/** Which rules are in force, when they run, and what came of it. */
+@Controller("/policies")
+@ExecuteOn(TaskExecutors.BLOCKING)
+@Produces(Visit.HTML)
+@Consumes(MediaType.APPLICATION_FORM_URLENCODED)
+public class PolicyPages {
+
+    @Get
+    HttpResponse<String> policies(HttpRequest<?> request) throws UnreachableException, RefusedException {
+        Visit visit = PageAccess.visit(request);
+        Policies policies = new Policies(List.of(visit.call(PolicyCalls.list())),
+                List.of(visit.call(PolicyCalls.lifecycles())));
+        return Visit.show(out -> JtepoliciesGenerated.render(out, null, visit, policies));
+    }
+
+    @Get("/{name}")
+    HttpResponse<String> policy(HttpRequest<?> request, @PathVariable String name)
+            throws UnreachableException, RefusedException {
+        Visit visit = PageAccess.visit(request);
+        InForce policy = new InForce(visit.call(PolicyCalls.show(name)),
+                List.of(visit.call(PolicyCalls.runs(name))),
+                List.of(visit.call(PolicyCalls.versions(name))));
+        return Visit.show(out -> JtepolicyGenerated.render(out, null, visit, policy));
+    }
+
+    @Post("/{name}/pause")
+    HttpResponse<String> pause(HttpRequest<?> request, @PathVariable String name)
+            throws UnreachableException, RefusedException {
+        PageAccess.visit(request).execute(PolicyCalls.pause(name));
+        return Visit.again();
+    }
+
+    @Post("/{name}/resume")
+    HttpResponse<String> resume(HttpRequest<?> request, @PathVariable String name)
+            throws UnreachableException, RefusedException {
+        PageAccess.visit(request).execute(PolicyCalls.resume(name));
+        return Visit.again();
+    }
+
+    @Post("/lifecycles/{bucket}/pause")
+    HttpResponse<String> pauseLifecycle(HttpRequest<?> request, @PathVariable String bucket)
+            throws UnreachableException, RefusedException {
+        PageAccess.visit(request).execute(PolicyCalls.pauseLifecycles(bucket));
+        return Visit.again();
+    }
+
+    @Post("/lifecycles/{bucket}/resume")
+    HttpResponse<String> resumeLifecycle(HttpRequest<?> request, @PathVariable String bucket)
+            throws UnreachableException, RefusedException {
+        Paused now = PageAccess.visit(request).call(PolicyCalls.resumeLifecycles(bucket));
+        if (!now.still().isEmpty()) {
+            throw new RefusedException("its rules are still paused for " + String.join("; and for ", now.still()));
+        }
+        return Visit.again();
+    }
+
+    @Post("/{name}/run")
+    HttpResponse<String> run(HttpRequest<?> request, @PathVariable String name)
+            throws UnreachableException, RefusedException {
+        PageAccess.visit(request).execute(PolicyCalls.startRun(name));
+        return Visit.go("/work");
+    }
+
+    /** Plans the end of a policy; the plan has the button that ends it. */
+    @Post("/{name}/end")
+    HttpResponse<String> end(HttpRequest<?> request, @PathVariable String name)
+            throws UnreachableException, RefusedException {
+        Visit visit = PageAccess.visit(request);
+        PlanAnswer plan = visit.call(PolicyCalls.startRemovalPlan(name));
+        return Visit.show(out -> JteplanGenerated.render(out, null, visit, plan, ""));
+    }
+
+    /** @param lifecycles the rules that S3 clients gave to their buckets */
+    public record Policies(List<PolicyAnswer> policies, List<LifecycleAnswer> lifecycles) {}
+
+    /** A policy, its last runs and its versions, newest first. */
+    public record InForce(PolicyAnswer policy, List<RunAnswer> runs, List<PolicyAnswer.Version> versions) {
+        public List<String> lines() {
+            return policy.text().lines().toList();
+        }
+    }
+
+    /** What a run found, in a few words. */
+    public static String found(RunAnswer run) {
+        if (run.problem() != null) {
+            return "ended early: " + run.problem();
+        }
+        long due = run.rules().stream().mapToLong(RunAnswer.Rule::due).sum();
+        long bytes = run.rules().stream().mapToLong(RunAnswer.Rule::dueBytes).sum();
+        long givenUp = run.rules().stream().mapToLong(RunAnswer.Rule::givenUp).sum();
+        String found = run.isOpen()
+                ? "scanned " + Words.count(run.looked(), "object") + " so far"
+                : due == 0 ? "nothing to move" : Words.count(due, "object") + " to move, " + Words.size(bytes);
+        List<String> reasons = Stream.concat(run.problems().stream(), run.waitsFor().stream()).toList();
+        return found + (givenUp == 0 ? "" : "; " + Words.count(givenUp, "move") + " abandoned")
+                + (reasons.isEmpty() ? "" : ". " + Words.sentence(String.join(". ", reasons)));
+    }
+}

@@ -1,0 +1,101 @@
+package io.spillway.dashboard.policy;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+import io.spillway.policy.fact.Facts;
+import io.spillway.policy.yaml.Yaml;
+import io.spillway.policy.yaml.YamlReader;
+import io.spillway.policy.yaml.YamlReader.MalformedYamlException;
+/**
+ * A rule to start a policy from.
+ *
+ * @param action has {@code TARGET} in place of a target's name
+ */
+public record RuleTemplate(String name, String description, String condition, String action) {
+
+    static final String TIER = "{ tier: TARGET }";
+    private static final String HOLD = "{ hold: {} }";
+    private static final String EXPIRE = "{ expire: {} }";
+
+    public static final List<RuleTemplate> ALL = List.of(
+            new RuleTemplate("tier old objects", "Moves objects older than 30 days.", "object.age > days(30)", TIER),
+            new RuleTemplate("tier idle objects", "Moves objects unread for 90 days.", "object.idle > days(90)", TIER),
+            new RuleTemplate("tier large objects", "Moves objects over 64 MiB after a week.",
+                    "object.size > 64*MiB && object.age > days(7)", TIER),
+            new RuleTemplate("copy now, release later",
+                    "Copies every object to the target, and keeps the local copy for 30 days.", "object.size > 0",
+                    "{ tier: TARGET, keep: { local: 30d } }"),
+            new RuleTemplate("expire old logs", "Deletes objects under logs/ after a year.",
+                    "object.key.startsWith(\"logs/\") && object.age > days(365)", EXPIRE),
+            new RuleTemplate("keep five versions", "Deletes all but the five latest versions of each object.",
+                    "object.versions > 5", EXPIRE));
+
+    public boolean deletes() {
+        return action.equals(EXPIRE);
+    }
+
+    /** Without a target, a rule that would move objects holds them, so that the policy is valid. */
+    RuleTemplate to(Optional<String> target) {
+        return deletes()
+                ? this
+                : new RuleTemplate(name, description, condition,
+                        target.map(to -> action.replace("TARGET", scalar(to))).orElse(HOLD));
+    }
+
+    RuleTemplate onlyIn(String bucket) {
+        return new RuleTemplate(name, description, "container == " + Facts.quoted(bucket) + " && " + condition, action);
+    }
+
+    String asPolicy(String policy, String account, List<String> buckets) {
+        return """
+                apiVersion: spillway/v1
+                policy: %s
+                applies:
+                  account: %s
+                  containers: [%s]
+                rules:
+                  %s
+                """.formatted(policy, scalar(account),
+                buckets.stream().map(Facts::quoted).collect(Collectors.joining(", ")), block(name, 2));
+    }
+
+    /** Inserts this rule before a policy's first rule, and preserves its comments and layout. */
+    String insertInto(String policy) throws MalformedYamlException {
+        if (!(YamlReader.read(policy) instanceof Yaml.Mapping root)) {
+            return policy;
+        }
+        return root.entries().stream().filter(entry -> entry.key().equals("rules")).findFirst()
+                .map(rules -> insertAt(policy, rules.value().at())).orElse(policy);
+    }
+
+    private String insertAt(String policy, Yaml.Position list) {
+        String unique = name;
+        for (int number = 2; policy.contains(unique); number++) {
+            unique = name + " " + number;
+        }
+        int lineStart = 0;
+        for (int line = 1; line < list.line(); line++) {
+            lineStart = policy.indexOf('\n', lineStart) + 1;
+        }
+        int indent = list.column() - 1;
+        int at = policy.offsetByCodePoints(lineStart, indent);
+        StringBuilder text = new StringBuilder(policy);
+        return (policy.startsWith("[", at)
+                ? text.insert(at + 1,
+                        "{ name: %s, when: %s, then: %s }, ".formatted(scalar(unique), scalar(condition), action))
+                : text.insert(at, block(unique, indent) + "\n" + " ".repeat(indent))).toString();
+    }
+
+    /** A folded scalar needs no escapes, and YAML reads each of its line breaks as the space that it replaces. */
+    private String block(String ruleName, int indent) {
+        String folded = condition.replaceAll("(?<! ) (?=&& |\\|\\| )", "\n    ");
+        return ("- name: " + scalar(ruleName) + "\n  when: >-\n    " + folded + "\n  then: " + action).replace("\n",
+                "\n" + " ".repeat(indent));
+    }
+
+    private static String scalar(String text) {
+        return text.matches("[a-z][a-z0-9 ./-]*") && !text.equals("null") ? text : "'" + text.replace("'", "''") + "'";
+    }
+}

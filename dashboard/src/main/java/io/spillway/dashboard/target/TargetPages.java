@@ -1,0 +1,118 @@
+package io.spillway.dashboard.target;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+import gg.jte.generated.precompiled.part.JtenoteGenerated;
+import gg.jte.generated.precompiled.target.JteprobeGenerated;
+import gg.jte.generated.precompiled.target.JteretentionGapsGenerated;
+import gg.jte.generated.precompiled.target.JtetargetsGenerated;
+import io.micronaut.http.HttpRequest;
+import io.micronaut.http.HttpResponse;
+import io.micronaut.http.MediaType;
+import io.micronaut.http.annotation.Consumes;
+import io.micronaut.http.annotation.Controller;
+import io.micronaut.http.annotation.Get;
+import io.micronaut.http.annotation.PathVariable;
+import io.micronaut.http.annotation.Post;
+import io.micronaut.http.annotation.Produces;
+import io.micronaut.scheduling.TaskExecutors;
+import io.micronaut.scheduling.annotation.ExecuteOn;
+import io.spillway.admin.AdminClient.RefusedException;
+import io.spillway.admin.AdminClient.UnreachableException;
+import io.spillway.admin.ProbeAnswer;
+import io.spillway.admin.RetentionGapAnswer;
+import io.spillway.admin.StatusAnswer;
+import io.spillway.admin.TargetAnswer;
+import io.spillway.admin.call.ClusterCalls;
+import io.spillway.admin.call.TargetCalls;
+import io.spillway.dashboard.PageAccess;
+import io.spillway.dashboard.Places;
+import io.spillway.dashboard.Visit;
+
+/** Can I rely on this place? */
+@Controller("/targets")
+@ExecuteOn(TaskExecutors.BLOCKING)
+@Produces(Visit.HTML)
+@Consumes(MediaType.APPLICATION_FORM_URLENCODED)
+public class TargetPages {
+    /** A probe of a target that answers is over in a blink; one that hangs takes half a minute. */
+    private static final long PROBE_POLL_MILLIS = 100;
+
+    @Get
+    HttpResponse<String> targets(HttpRequest<?> request) throws UnreachableException, RefusedException {
+        Visit visit = PageAccess.visit(request);
+        StatusAnswer status = visit.call(ClusterCalls.status());
+        List<Row> rows = new ArrayList<>();
+        for (TargetAnswer target : visit.call(TargetCalls.list())) {
+            status.targets().stream().filter(holds -> holds.target().equals(target.name()))
+                    .forEach(holds -> rows.add(new Row(target, holds)));
+        }
+        Targets targets = new Targets(rows, new Places(rows.stream().map(row -> row.target().name()).toList()));
+        return Visit.show(out -> JtetargetsGenerated.render(out, null, visit, targets));
+    }
+
+    @Post("/{name}/probe")
+    HttpResponse<String> probe(HttpRequest<?> request, @PathVariable String name)
+            throws UnreachableException, RefusedException, InterruptedException {
+        return probe(PageAccess.visit(request), Map.of("name", name));
+    }
+
+    @Post("/{name}/full-probe")
+    HttpResponse<String> probeInFull(HttpRequest<?> request, @PathVariable String name)
+            throws UnreachableException, RefusedException, InterruptedException {
+        return probe(PageAccess.visit(request), Map.of("name", name, "full", true));
+    }
+
+    private static HttpResponse<String> probe(Visit visit, Map<String, Object> asked)
+            throws UnreachableException, RefusedException, InterruptedException {
+        ProbeAnswer probe = visit.call(TargetCalls.startProbe(asked));
+        while (!probe.over()) {
+            TimeUnit.MILLISECONDS.sleep(PROBE_POLL_MILLIS);
+            probe = visit.call(TargetCalls.probe(probe.id()));
+        }
+        ProbeAnswer ended = probe;
+        return Visit.show(out -> JteprobeGenerated.render(out, null, ended));
+    }
+
+    /** A part of the page of its own, since it may have to wait for targets. */
+    @Get("/retention-gaps")
+    HttpResponse<String> retentionGaps(HttpRequest<?> request) throws UnreachableException, RefusedException {
+        List<RetentionGapAnswer> gaps = List
+                .of(PageAccess.visit(request).call(TargetCalls.retentionGaps()));
+        return Visit.show(out -> JteretentionGapsGenerated.render(out, null, gaps));
+    }
+
+    @Post("/{name}/backup")
+    HttpResponse<String> backUp(HttpRequest<?> request, @PathVariable String name)
+            throws UnreachableException, RefusedException {
+        PageAccess.visit(request).execute(TargetCalls.startBackup(name));
+        return Visit
+                .show(out -> JtenoteGenerated.render(out, null, "The backup has begun.", "/work", "Show progress"));
+    }
+
+    @Post("/{name}/audit")
+    HttpResponse<String> audit(HttpRequest<?> request, @PathVariable String name)
+            throws UnreachableException, RefusedException {
+        PageAccess.visit(request).execute(TargetCalls.startAudit(name));
+        return Visit.show(out -> JtenoteGenerated.render(out, null,
+                "The audit has begun. Any problem raises an alarm.", "/", "See the alarms"));
+    }
+
+    /** A target, and what it holds. */
+    public record Row(TargetAnswer target, StatusAnswer.Target holds) {
+        public boolean isInService() {
+            return target.state().equals("in service") || target.state().equals("read only")
+                    || target.state().startsWith("being emptied");
+        }
+    }
+
+    public record Targets(List<Row> rows, Places places) {
+
+        public boolean anyEncrypted() {
+            return rows.stream().anyMatch(row -> row.target().encryption().equals("on"));
+        }
+    }
+}

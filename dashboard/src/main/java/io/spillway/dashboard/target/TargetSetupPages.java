@@ -1,0 +1,102 @@
+package io.spillway.dashboard.target;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+import gg.jte.generated.precompiled.part.JtenoteGenerated;
+import gg.jte.generated.precompiled.target.JteaddGenerated;
+import gg.jte.generated.precompiled.target.JteaddedGenerated;
+import gg.jte.generated.precompiled.target.JteconfirmedGenerated;
+import gg.jte.generated.precompiled.target.JterecoveryGenerated;
+import gg.jte.generated.precompiled.target.JterecoveryKeyGenerated;
+import io.micronaut.http.HttpRequest;
+import io.micronaut.http.HttpResponse;
+import io.micronaut.http.HttpStatus;
+import io.micronaut.http.MediaType;
+import io.micronaut.http.annotation.Body;
+import io.micronaut.http.annotation.Consumes;
+import io.micronaut.http.annotation.Controller;
+import io.micronaut.http.annotation.Get;
+import io.micronaut.http.annotation.PathVariable;
+import io.micronaut.http.annotation.Post;
+import io.micronaut.http.annotation.Produces;
+import io.micronaut.http.annotation.QueryValue;
+import io.micronaut.scheduling.TaskExecutors;
+import io.micronaut.scheduling.annotation.ExecuteOn;
+import io.spillway.admin.AdminClient.RefusedException;
+import io.spillway.admin.AdminClient.UnreachableException;
+import io.spillway.admin.RecoveryAnswer;
+import io.spillway.admin.TargetAnswer;
+import io.spillway.admin.call.AccessCalls;
+import io.spillway.admin.call.TargetCalls;
+import io.spillway.dashboard.PageAccess;
+import io.spillway.dashboard.Visit;
+/** Adds targets, replaces their credentials and confirms the recovery key. No response contains credentials. */
+@Controller("/targets")
+@ExecuteOn(TaskExecutors.BLOCKING)
+@Produces(Visit.HTML)
+@Consumes(MediaType.APPLICATION_FORM_URLENCODED)
+public class TargetSetupPages {
+
+    @Get("/new")
+    HttpResponse<String> form(HttpRequest<?> request, @QueryValue(defaultValue = "s3") String type) {
+        String known = List.of("b2", "directory").contains(type) ? type : "s3";
+        return Visit.show(out -> JteaddGenerated.render(out, null, PageAccess.visit(request), known));
+    }
+
+    /** The result replaces the form, and with it the credentials. It requests the probe itself, so that no probe delays the recovery key. */
+    @Post("/new")
+    HttpResponse<String> add(HttpRequest<?> request, @Body Map<String, String> form)
+            throws UnreachableException, RefusedException {
+        Visit visit = PageAccess.visit(request);
+        String name = form.getOrDefault("name", "").strip();
+        if (Stream.of(visit.call(TargetCalls.list())).anyMatch(target -> target.name().equals(name))) {
+            // The API would change that target's settings.
+            throw new RefusedException("target " + name + " already exists; choose another name",
+                    HttpStatus.CONFLICT.getCode());
+        }
+        Map<String, String> settings = new HashMap<>(
+                Visit.given(form, "path", "bucket", "prefix", "endpoint", "region", "class", "proxy", "ca"));
+        settings.put("encryption", form.containsKey("encryption") ? "on" : "off");
+        TargetAnswer added = save(visit, name, settings, form);
+        return Visit.show(out -> JteaddedGenerated.render(out, null, visit, added)).header("HX-Retarget", "#setup");
+    }
+
+    @Post("/{name}/credentials")
+    HttpResponse<String> replaceCredentials(HttpRequest<?> request, @PathVariable String name,
+            @Body Map<String, String> form) throws UnreachableException, RefusedException {
+        save(PageAccess.visit(request), name, Map.of(), form);
+        return Visit.show(out -> JtenoteGenerated.render(out, null, "The target now uses the new credentials.",
+                "/targets", "Back to targets")).header("HX-Retarget", "this");
+    }
+
+    private static TargetAnswer save(Visit visit, String name, Map<String, String> settings, Map<String, String> form)
+            throws UnreachableException, RefusedException {
+        return visit.call(TargetCalls.add(Map.of("name", name, "type", form.getOrDefault("type", ""), "settings",
+                settings, "credentials", Visit.given(form, "aws_access_key_id", "aws_secret_access_key",
+                        "applicationKeyId", "applicationKey"))));
+    }
+
+    @Get("/recovery-key")
+    HttpResponse<String> recovery(HttpRequest<?> request) {
+        return Visit.show(out -> JterecoveryGenerated.render(out, null, PageAccess.visit(request)));
+    }
+
+    @Post("/recovery-key")
+    HttpResponse<String> confirm(HttpRequest<?> request, @Body Map<String, String> form)
+            throws UnreachableException, RefusedException {
+        RecoveryAnswer answer = PageAccess.visit(request)
+                .call(AccessCalls.checkWholeRecoveryKey(form.getOrDefault("key", "")));
+        return Visit.show(out -> JteconfirmedGenerated.render(out, null, answer.left())).header("HX-Retarget",
+                "#recovery");
+    }
+
+    @Post("/recovery-key/rotate")
+    HttpResponse<String> rotate(HttpRequest<?> request) throws UnreachableException, RefusedException {
+        Visit visit = PageAccess.visit(request);
+        RecoveryAnswer answer = visit.call(AccessCalls.rotateRecoveryKey());
+        return Visit.show(out -> JterecoveryKeyGenerated.render(out, null, visit, answer.recoveryKey()));
+    }
+}

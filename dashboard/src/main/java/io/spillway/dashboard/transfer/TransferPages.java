@@ -1,0 +1,138 @@
+package io.spillway.dashboard.transfer;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+import gg.jte.generated.precompiled.transfer.JtetransferGenerated;
+import gg.jte.generated.precompiled.transfer.JtetransfersGenerated;
+import io.micronaut.http.HttpRequest;
+import io.micronaut.http.HttpResponse;
+import io.micronaut.http.MediaType;
+import io.micronaut.http.annotation.Body;
+import io.micronaut.http.annotation.Consumes;
+import io.micronaut.http.annotation.Controller;
+import io.micronaut.http.annotation.Get;
+import io.micronaut.http.annotation.PathVariable;
+import io.micronaut.http.annotation.Post;
+import io.micronaut.http.annotation.Produces;
+import io.micronaut.http.annotation.QueryValue;
+import io.micronaut.scheduling.TaskExecutors;
+import io.micronaut.scheduling.annotation.ExecuteOn;
+import io.spillway.admin.AdminClient.RefusedException;
+import io.spillway.admin.AdminClient.UnreachableException;
+import io.spillway.admin.ConfigurationAnswer;
+import io.spillway.admin.TransferAnswer;
+import io.spillway.admin.TransferAnswer.FindingAnswer;
+import io.spillway.admin.TransferAnswer.FindingCount;
+import io.spillway.admin.call.ClusterCalls;
+import io.spillway.admin.call.TransferCalls;
+import io.spillway.cluster.api.text.DataSize;
+import io.spillway.dashboard.PageAccess;
+import io.spillway.dashboard.Visit;
+
+/** Imports and exports: the list, the forms that plan one, and the plan, progress and report of each. */
+@Controller("/transfers")
+@ExecuteOn(TaskExecutors.BLOCKING)
+@Produces(Visit.HTML)
+@Consumes(MediaType.APPLICATION_FORM_URLENCODED)
+public class TransferPages {
+    /** Names of each kind on a page. */
+    public static final int SHOWN = 100;
+    private static final int BAD_REQUEST = 400;
+
+    @Get
+    HttpResponse<String> list(HttpRequest<?> request, @QueryValue(defaultValue = "folder") String form)
+            throws UnreachableException, RefusedException {
+        Visit visit = PageAccess.visit(request);
+        List<TransferAnswer> jobs = List.of(visit.call(TransferCalls.list()));
+        String tab = List.of("s3", "export").contains(form) ? form : "folder";
+        String key = tab.equals("export") ? "export.folders" : "import.folders";
+        String folders = visit.call(ClusterCalls.configuration()).settings().stream()
+                .filter(setting -> setting.key().equals(key)).map(ConfigurationAnswer.Setting::value).findFirst()
+                .orElse("");
+        return Visit.show(out -> JtetransfersGenerated.render(out, null, visit, jobs, tab, key, folders));
+    }
+
+    @Get("/{id}")
+    HttpResponse<String> show(HttpRequest<?> request, @PathVariable String id)
+            throws UnreachableException, RefusedException {
+        Visit visit = PageAccess.visit(request);
+        TransferAnswer job = visit.call(TransferCalls.show(id));
+        boolean named = visit.may("operator") && !Shown.isBusy(job) && !job.findings().isEmpty();
+        Shown shown = new Shown(job,
+                named ? List.of(visit.call(TransferCalls.findings(id))) : List.of());
+        return Visit.show(out -> JtetransferGenerated.render(out, null, visit, shown));
+    }
+
+    @Post("/import")
+    HttpResponse<String> planImport(HttpRequest<?> request, @Body Map<String, String> form)
+            throws UnreachableException, RefusedException {
+        Map<String, Object> wanted = wanted(form, "source", "bucket", "prefix", "endpoint", "region", "sourceCa");
+        wanted.put("credentials", Visit.given(form, "aws_access_key_id", "aws_secret_access_key"));
+        return go(PageAccess.visit(request).call(TransferCalls.planImport(wanted)));
+    }
+
+    @Post("/export")
+    HttpResponse<String> planExport(HttpRequest<?> request, @Body Map<String, String> form)
+            throws UnreachableException, RefusedException {
+        return go(PageAccess.visit(request).call(TransferCalls.planExport(wanted(form, "bucket", "prefix", "folder"))));
+    }
+
+    @Post("/{id}/resume")
+    HttpResponse<String> resume(HttpRequest<?> request, @PathVariable String id)
+            throws UnreachableException, RefusedException {
+        PageAccess.visit(request).execute(TransferCalls.resume(id));
+        return Visit.again();
+    }
+
+    @Post("/{id}/pause")
+    HttpResponse<String> pause(HttpRequest<?> request, @PathVariable String id)
+            throws UnreachableException, RefusedException {
+        PageAccess.visit(request).execute(TransferCalls.pause(id));
+        return Visit.again();
+    }
+
+    @Post("/{id}/cancel")
+    HttpResponse<String> cancel(HttpRequest<?> request, @PathVariable String id)
+            throws UnreachableException, RefusedException {
+        PageAccess.visit(request).execute(TransferCalls.cancel(id));
+        return Visit.go("/transfers");
+    }
+
+    @Post("/{id}/rate")
+    HttpResponse<String> rate(HttpRequest<?> request, @PathVariable String id, @Body Map<String, String> form)
+            throws UnreachableException, RefusedException {
+        return go(PageAccess.visit(request).call(TransferCalls.setRate(id, wanted(form))));
+    }
+
+    private static Map<String, Object> wanted(Map<String, String> form, String... names) throws RefusedException {
+        Map<String, Object> wanted = new HashMap<>(Visit.given(form, names));
+        Visit.given(form, "overwrite", "checksum", "allFolders").keySet().forEach(option -> wanted.put(option, true));
+        Visit.given(form, "exclude").forEach((name, patterns) -> wanted.put(name,
+                Stream.of(patterns.split(",", -1)).map(String::strip).filter(pattern -> !pattern.isEmpty()).toList()));
+        try {
+            wanted.put("rate", DataSize.parse(Visit.given(form, "rate").getOrDefault("rate", "0")).bytes());
+        } catch (IllegalArgumentException e) {
+            throw new RefusedException("the rate limit cannot be read: " + e.getMessage(), BAD_REQUEST);
+        }
+        return wanted;
+    }
+
+    private static HttpResponse<String> go(TransferAnswer job) {
+        return Visit.go("/transfers/" + job.transfer());
+    }
+
+    /** A transfer, with the names of its findings if the visitor may see them. */
+    public record Shown(TransferAnswer job, List<FindingAnswer> findings) {
+        /** Whether its page changes by itself. */
+        public static boolean isBusy(TransferAnswer job) {
+            return job.state().equals("planning") || job.state().equals("running");
+        }
+
+        public List<FindingAnswer> of(FindingCount count) {
+            return findings.stream().filter(finding -> finding.kind().equals(count.kind())).limit(SHOWN).toList();
+        }
+    }
+}

@@ -1,6 +1,0 @@
-@import io.spillway.admin.RetentionGapAnswer
-@import java.util.List
-@param List<RetentionGapAnswer> gaps
-@for(var gap : gaps)
-<p class="alarm"><strong>Not locked:</strong> ${gap.what()}. What to do: ${gap.remedy()}.</p>
-@endfor

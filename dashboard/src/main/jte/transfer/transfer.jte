@@ -1,0 +1,94 @@
+@import java.time.Duration
+@import io.spillway.dashboard.transfer.TransferPages
+@import io.spillway.dashboard.Visit
+@import io.spillway.dashboard.Words
+@param Visit visit
+@param TransferPages.Shown shown
+!{var job = shown.job(); var plan = job.plan(); var busy = TransferPages.Shown.isBusy(job);}
+@template.layout(visit = visit, title = Words.sentence(job.kind()), command = "spillway transfers show " + job.transfer(), content = @`
+<div id="now" hx-get="/transfers/${job.transfer()}?refresh" hx-trigger="every ${busy ? "1s" : "300s"}" hx-select="#now" hx-swap="outerHTML">
+<p class="path"><a href="/transfers">Import and export</a> /</p>
+<h1>${Words.sentence(job.kind())}</h1>
+<p class="key">@template.transfer.state(job = job) From <code>${job.source()}</code> to <code>${job.destination()}</code></p>
+@if(job.problem() != null)
+<p class="notice bad">${Words.sentence(job.problem())}.</p>
+@endif
+@if(job.state().equals("running") || job.state().equals("paused"))
+<p><progress value="${job.progress().done().bytes()}" max="${Math.max(1, plan.bytes())}" aria-label="Bytes done"></progress> ${Words.count(job.progress().done().objects())} of ${Words.count(plan.objects(), "object")}; @if(job.report() != null)comparing the copy with its source.@else about ${Words.duration(Duration.ofSeconds(job.progress().secondsLeft()))} left.@endif</p>
+@endif
+@if(job.state().equals("ready"))
+@for(var warning : plan.warnings())
+<p class="notice warn">${warning}</p>
+@endfor
+@endif
+@if(visit.may("operator") && !job.isOver())
+<div class="deeds">
+@if(job.state().equals("running"))
+<button hx-post="/transfers/${job.transfer()}/pause" hx-target="#answer">Pause</button>
+@elseif(!busy)
+<button class="main" hx-post="/transfers/${job.transfer()}/resume" hx-target="#answer">${job.state().equals("ready") ? "Start" : "Resume"}</button>
+@endif
+<button class="danger" hx-post="/transfers/${job.transfer()}/cancel" hx-target="#answer">Cancel</button>
+</div>
+@endif
+@if(job.report() != null && job.state().equals("done"))
+<section>
+<h2>Report</h2>
+<p class="notice ${job.problems() > 0 ? "bad" : "good"}">${job.problems() > 0 ? "The copy is incomplete; see the findings below." : "The copy matches the source."}</p>
+<dl class="facts">
+<div><dt>Copied</dt><dd>${job.progress().copied().toString()}</dd></div>
+<div><dt>Identical</dt><dd>${job.report().identical().toString()}</dd></div>
+<div><dt>Different</dt><dd>${job.report().different().toString()}</dd></div>
+@if(job.kind().equals("import"))
+<div><dt>Expired by a rule</dt><dd>${job.report().expired().toString()}</dd></div>
+<div><dt>Only in the bucket</dt><dd>${job.report().extra().toString()}</dd></div>
+@endif
+</dl>
+@if(job.kind().equals("import"))
+<div class="deeds"><a class="button main" href="/policies">Choose a policy</a><a class="button" href="/insights">Show insights</a></div>
+@endif
+</section>
+@endif
+<section>
+<h2>Plan</h2>
+<dl class="facts">
+<div><dt>New</dt><dd>${plan.added().toString()}</dd></div>
+<div><dt>Changed</dt><dd>${plan.changed().toString()}</dd></div>
+<div><dt>Unchanged</dt><dd>${plan.unchanged().toString()}</dd></div>
+<div><dt>Time</dt><dd>about ${Words.duration(Duration.ofSeconds(plan.seconds()))}, ${plan.assumption()}</dd></div>
+@for(var rule : plan.rules())
+<div><dt>At the next policy run</dt><dd>Rule ${rule.policy()}/${rule.rule()} ${rule.action()}s ${Words.count(rule.objects(), "object")} (${Words.size(rule.bytes())})${rule.target() == null ? "" : " to " + rule.target()}</dd></div>
+@endfor
+</dl>
+@for(var note : plan.notes())
+<p>${note}</p>
+@endfor
+</section>
+@if(!job.findings().isEmpty())
+<section>
+<h2>Findings</h2>
+@for(var count : job.findings())
+!{var names = shown.of(count);}
+@if(names.isEmpty())
+<p class="${count.problem() ? "alarm" : null}">${Words.sentence(count.outcome())} (${Words.count(count.count())})</p>
+@else
+<details><summary class="${count.problem() ? "alarm" : null}">${Words.sentence(count.outcome())} (${names.size() < count.count() ? "the first " + names.size() + " of " : ""}${Words.count(count.count())})</summary>
+<ul>
+@for(var finding : names)
+<li class="key"><code>${finding.name()}</code> ${finding.detail()}</li>
+@endfor
+</ul>
+</details>
+@endif
+@endfor
+</section>
+@endif
+@if(visit.may("operator") && !job.isOver())
+<form id="rate" hx-preserve class="fields card" hx-post="/transfers/${job.transfer()}/rate" hx-target="#answer">
+<label>Rate limit per second <input name="rate" autocomplete="off" value="${job.rate() == 0 ? "" : job.rate() + "B"}" placeholder="none, or 50MB"></label>
+<div><button>Set limit</button></div>
+</form>
+@endif
+</div>
+<div class="answer" id="answer" aria-live="polite"></div>
+`)

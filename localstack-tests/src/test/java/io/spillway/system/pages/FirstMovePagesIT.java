@@ -1,0 +1,195 @@
+package io.spillway.system.pages;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+
+import com.microsoft.playwright.Locator;
+import com.microsoft.playwright.Page;
+import com.microsoft.playwright.assertions.PlaywrightAssertions;
+import io.spillway.system.appliance.ApplianceCredentials;
+import io.spillway.system.appliance.ApplianceProcess;
+import io.spillway.system.appliance.Bucket;
+import io.spillway.system.command.CommandProcess;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
+
+import static org.assertj.core.api.Assertions.assertThat;
+/** From an empty appliance to the first move, in the browser alone. */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class FirstMovePagesIT {
+
+    private static final String ODD_FOLDER = "it's \"a\": #1 && <b>/";
+
+    @TempDir
+    private static Path folder;
+    @AutoClose
+    private static ApplianceProcess appliance;
+    @AutoClose
+    private static Console console;
+    private static Page page;
+
+    @BeforeAll
+    static void start() throws Exception {
+        console = Console.open();
+        page = console.page();
+        file("films/harbour.mov", 3_000_000, 400);
+        file("films/market.MOV", 900_000, 100);
+        file("logs/app.log", 200_000, 1200);
+        file(ODD_FOLDER + "plan.pdf", 500_000, 10);
+        file("README", 100, 0);
+        appliance = ApplianceProcess.start(ApplianceProcess.Launch.on(folder.resolve("data"))
+                .with("tier.release-grace=0s", "tier.interval=500ms", "import.folders=" + folder.resolve("share")));
+        console.logIn(appliance);
+    }
+
+    private static void file(String name, int size, int days) throws IOException {
+        Path file = folder.resolve("share").resolve(name);
+        Files.createDirectories(file.getParent());
+        Files.setLastModifiedTime(Files.write(file, new byte[size]),
+                FileTime.from(Instant.now().minus(Duration.ofDays(days))));
+    }
+
+    @Test
+    @Order(1)
+    void anEmptyApplianceGetsATargetDataAndAPolicyAndMovesObjects() {
+        console.go("/editor");
+        shows("#check", "The policy is valid");
+        click("Add a target");
+        click("Folder");
+        fill(Map.of("name", "cold", "path", folder.resolve("cold").toString()));
+        page.getByLabel("Encrypt data").check();
+        click("Add and probe");
+        shows("main", "The probe passed");
+        console.screenshot("target-added");
+        String key = page.locator(".recovery-key").textContent();
+        fill(Map.of("key", key.substring(5)));
+        click("Confirm key");
+        refused();
+        fill(Map.of("key", key));
+        click("Confirm key");
+        shows("#recovery", "Confirmed");
+        assertThat(page.content()).doesNotContain(key);
+
+        click("Import data");
+        fill(Map.of("source", folder.resolve("share").toString(), "bucket", "media"));
+        runImport();
+        click("Choose a policy");
+        click("Tier old objects");
+        shows("#bill", "5 objects");
+        click("Apply policy: move 3 objects now");
+        click("Run now");
+        page.waitForURL("**/work");
+        page.waitForCondition(
+                () -> page.request().get(appliance.admin().resolve("/targets").toString()).text().contains("3 moves"));
+        assertThat(console.errors()).isEmpty();
+    }
+
+    @Test
+    @Order(2)
+    void aBarBecomesARuleInTheActivePolicy() throws Exception {
+        console.go("/insights");
+        click("media/" + ODD_FOLDER);
+        shows("h1", "Edit archive");
+        shows("#plan", "Rule \"by prefix\" moves 1 object");
+        shows("#bill", "by prefix");
+        assertThat(CommandProcess.within("insights", "--bucket", "media", "--data", folder.resolve("data")).out())
+                .contains("5 objects").containsPattern("\\.mov +2 ");
+        assertThat(CommandProcess.within("insights", "--bucket", "missing", "--data", folder.resolve("data")).code())
+                .isEqualTo(1);
+    }
+
+    @Test
+    @Order(3)
+    void theApplyButtonNamesDeletionsEvenBeforeTheyAreDue() {
+        console.go("/policies");
+        click("Expire old logs");
+        shows("#plan button.danger", "delete 1 object now");
+        console.screenshot("editor-deletes");
+        fill(Map.of("text", page.locator("textarea").inputValue().replace("365", "3650")));
+        shows("#plan button.danger", "delete objects as they become due");
+    }
+
+    /** A second appliance is the S3 service. */
+    @Test
+    @Order(4)
+    @Tag("faults")
+    void anS3BucketIsImportedAndAnotherBecomesATargetWithoutEchoingCredentials() throws Exception {
+        Path data = folder.resolve("remote");
+        try (ApplianceProcess remote = ApplianceProcess.start(ApplianceProcess.Launch.on(data));
+                Bucket old = new Bucket(remote.s3(), ApplianceCredentials.of(data), "old")) {
+            old.create();
+            old.createAnother("vault");
+            old.put("report.csv", new byte[1000]);
+            var root = ApplianceCredentials.of(data).resolveCredentials();
+            Map<String, String> service = Map.of("endpoint", remote.s3().toString(), "region", "us-east-1");
+            Map<String, String> keys = Map.of("aws_access_key_id", root.accessKeyId(), "aws_secret_access_key",
+                    root.secretAccessKey());
+            console.go("/targets/new");
+            List.of(service, keys, Map.of("name", "vault", "bucket", "vault")).forEach(FirstMovePagesIT::fill);
+            click("Add and probe");
+            shows("main", "The probe passed");
+            assertThat(page.content()).doesNotContain(root.secretAccessKey());
+
+            click("Show targets");
+            click("Replace credentials");
+            fill(Map.of("aws_access_key_id", root.accessKeyId(), "aws_secret_access_key", "mistyped-secret"));
+            click("Save credentials");
+            refused();
+            console.screenshot("target-credentials");
+            assertThat(page.content()).doesNotContain("mistyped-secret");
+            fill(keys);
+            click("Save credentials");
+            shows("dialog", "now uses the new credentials");
+            assertThat(page.locator("dialog input").count()).isZero();
+
+            console.go("/transfers?form=s3");
+            List.of(service, keys, Map.of("source", "s3://old", "bucket", "reports")).forEach(FirstMovePagesIT::fill);
+            runImport();
+            assertThat(appliance.output()).doesNotContain(root.secretAccessKey());
+        }
+    }
+
+    @Test
+    @Order(5)
+    void theNewPagesAreReadable() {
+        console.readable(
+                Map.of("insights", "/insights", "target-new", "/targets/new", "recovery-key", "/targets/recovery-key"));
+    }
+
+    private static void runImport() {
+        click("Plan import");
+        click("Start");
+        shows("main", "The copy matches the source");
+        console.screenshot("import-done");
+    }
+
+    private static void click(String text) {
+        page.locator("main").getByText(text, new Locator.GetByTextOptions().setExact(true)).click();
+        page.waitForLoadState();
+    }
+
+    private static void fill(Map<String, String> fields) {
+        fields.forEach((name, value) -> page.locator("main [name=" + name + "]").fill(value));
+    }
+
+    private static void shows(String selector, String text) {
+        PlaywrightAssertions.assertThat(page.locator(selector)).containsText(text);
+    }
+
+    private static void refused() {
+        page.locator("main [role=alert]").waitFor();
+        console.errors().removeIf(error -> error.contains("400"));
+    }
+}
