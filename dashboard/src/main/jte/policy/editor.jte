@@ -34,9 +34,7 @@
 </dl>
 </details>
 </div>
-<div class="beside">
 <div id="bill" class="card" aria-live="polite"></div>
 <div id="plan" class="card" aria-live="polite"></div>
-</div>
 </form>
 `)

@@ -9,7 +9,7 @@
 <div class="plan">
 <input type="hidden" name="plan" value="${plan.plan()}">
 @if(plan.state().equals("running"))
-<p role="status" hx-get="/editor/plans/${plan.plan()}" hx-include="[name=bill]" hx-trigger="load delay:400ms" hx-target="closest .plan" hx-swap="outerHTML">Counting: ${Words.count(plan.looked(), "object")} so far.</p>
+<p role="status" hx-get="/editor/plans/${plan.plan()}" hx-include="[name=bill]" hx-trigger="load delay:400ms" hx-target="closest .plan" hx-swap="outerHTML">Planning: ${Words.count(plan.looked(), "object")} so far.</p>
 @elseif(plan.problem() != null)
 <p class="alarm">The plan ended early: ${plan.problem()}</p>
 @elseif(plan.next() != null && plan.next().equals(plan.version()))
@@ -25,7 +25,7 @@
 <li>Rule "${rule.rule()}" holds ${Words.count(rule.holds().objects(), "object")}, ${Words.size(rule.holds().bytes())}</li>
 @endif
 @if(rule.now().objects() + rule.soon().objects() > 0)
-<li>Rule "${rule.rule()}" @if(BillAnswer.deletes(rule.action()))<strong class="alarm">deletes</strong>@else<strong>moves</strong>@endif ${Words.count(rule.now().objects(), "object")} (${Words.size(rule.now().bytes())}) at the next run@if(rule.soon().objects() > 0), and ${Words.count(rule.soon().objects())} more (${Words.size(rule.soon().bytes())}) within 30 days@endif</li>
+<li>Rule "${rule.rule()}" @if(BillAnswer.deletes(rule.action()))<strong class="alarm">deletes</strong>@else<strong>moves</strong>@endif @if(rule.now().objects() > 0)${Words.count(rule.now().objects(), "object")} (${Words.size(rule.now().bytes())}) at the next run${rule.soon().objects() > 0 ? ", and another " : ""}@endif@if(rule.soon().objects() > 0)${Words.count(rule.soon().objects(), "object")} (${Words.size(rule.soon().bytes())}) within 30 days@endif</li>
 @endif
 @endfor
 @if(!plan.gained().isEmpty())

@@ -22,9 +22,9 @@
 </div>
 <p class="muted">@template.policy.state(state = policy.state()) Version ${policy.version()}, applied @template.part.time(at = policy.since())</p>
 @if(inForce.runs().isEmpty() && policy.next() != null)
-<p class="notice">The first run is scheduled for @template.part.time(at = policy.next()). You can also start it yourself and watch the moves.</p>
+<p class="notice">The first run is scheduled for ${Words.when(policy.next())}. You can also start it yourself and watch the moves.</p>
 @endif
-<div class="beside"><div class="answer card" id="plan" aria-live="polite"></div></div>
+<div class="answer card" id="plan" aria-live="polite"></div>
 <div class="columns">
 <section>
 <h2>Scope and schedule</h2>

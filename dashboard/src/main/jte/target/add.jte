@@ -21,7 +21,7 @@
 <label>Endpoint <input name="endpoint" type="url" autocomplete="off" placeholder="https://"><small>Leave empty for ${type.equals("s3") ? "AWS" : "Backblaze"}.</small></label>
 @if(type.equals("s3"))
 <label>Region <input name="region" autocomplete="off" placeholder="detected"></label>
-<label>Storage class <select name="class"><option value="">Standard</option><option value="STANDARD_IA">Standard-IA</option><option value="GLACIER_IR">Glacier Instant Retrieval</option><option value="GLACIER">Glacier Flexible Retrieval</option><option value="DEEP_ARCHIVE">Glacier Deep Archive</option></select><small>The last two take hours to read.</small></label>
+<label>Storage class <select name="class"><option value="">Standard</option><option value="STANDARD_IA">Standard-IA</option><option value="GLACIER_IR">Glacier Instant Retrieval</option><option value="GLACIER">Glacier Flexible Retrieval</option><option value="DEEP_ARCHIVE">Glacier Deep Archive</option></select><small>Flexible Retrieval and Deep Archive take hours to read.</small></label>
 @endif
 <div><h2>Credentials</h2><small>Stored encrypted and never shown again.</small></div>
 @else

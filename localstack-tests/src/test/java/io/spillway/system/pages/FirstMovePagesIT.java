@@ -15,6 +15,9 @@ import com.microsoft.playwright.assertions.PlaywrightAssertions;
 import io.spillway.system.appliance.ApplianceCredentials;
 import io.spillway.system.appliance.ApplianceProcess;
 import io.spillway.system.appliance.Bucket;
+import io.spillway.system.b2.B2Simulator;
+import io.spillway.system.b2.WithB2Simulator;
+import io.spillway.system.cloud.B2Buckets;
 import io.spillway.system.command.CommandProcess;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -23,6 +26,7 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -104,6 +108,8 @@ class FirstMovePagesIT {
         shows("h1", "Edit archive");
         shows("#plan", "Rule \"by prefix\" moves 1 object");
         shows("#bill", "by prefix");
+        assertThat(console.violations()).isEmpty();
+        console.readable(Map.of("insights", "/insights"));
         assertThat(CommandProcess.within("insights", "--bucket", "media", "--data", folder.resolve("data")).out())
                 .contains("5 objects").containsPattern("\\.mov +2 ");
         assertThat(CommandProcess.within("insights", "--bucket", "missing", "--data", folder.resolve("data")).code())
@@ -163,9 +169,60 @@ class FirstMovePagesIT {
 
     @Test
     @Order(5)
-    void theNewPagesAreReadable() {
-        console.readable(
-                Map.of("insights", "/insights", "target-new", "/targets/new", "recovery-key", "/targets/recovery-key"));
+    @Tag("faults")
+    @ExtendWith(WithB2Simulator.class)
+    void aB2BucketBecomesATargetAndALostRecoveryKeyIsReplaced(B2Simulator b2) throws Exception {
+        console.go("/targets/new?type=b2");
+        try (B2Buckets buckets = B2Buckets.on(b2)) {
+            fill(Map.of("name", "cold", "bucket", buckets.make(), "endpoint", b2.url().toString(), "applicationKeyId",
+                    b2.keyId(), "applicationKey", b2.key()));
+        }
+        click("Add and probe");
+        refused();
+        shows("main", "already exists");
+        fill(Map.of("name", "offsite"));
+        click("Add and probe");
+        shows("main", "The probe passed");
+
+        console.go("/targets/recovery-key");
+        click("Create new key");
+        fill(Map.of("key", page.locator(".recovery-key").textContent()));
+        click("Confirm key");
+        shows("#recovery", "Confirmed");
+    }
+
+    @Test
+    @Order(6)
+    @Tag("faults")
+    void theEditorOpensValidWhenTheRuleExistsOrBucketsHaveDifferentPolicies() throws Exception {
+        try (Bucket notes = new Bucket(appliance.s3(), ApplianceCredentials.of(folder.resolve("data")), "notes")) {
+            notes.create();
+        }
+        console.go("/editor");
+        shows("#plan", "already active");
+        fill(Map.of("text", page.locator("textarea").inputValue().replace("*", "media")));
+        click("Apply policy");
+        page.waitForURL("**/policies/archive");
+        console.go("/insights");
+        click(".pdf");
+        shows("h1", "New policy");
+        shows("#check", "The policy is valid");
+        click("policy archive");
+        shows("#plan", "Rule \"type .pdf\" moves 1 object");
+    }
+
+    @Test
+    @Order(7)
+    @Tag("faults")
+    void thePagesAreReadableWithABrokenTarget() throws IOException {
+        Files.move(folder.resolve("cold"), folder.resolve("unmounted"));
+        console.go("/targets");
+        page.locator(".target button").first().click();
+        shows("main", "The probe failed");
+        console.screenshot("target-broken");
+        console.readable(Map.of("target-new", "/targets/new", "recovery-key", "/targets/recovery-key", "targets-broken",
+                "/targets", "templates", "/policies", "import-s3", "/transfers?form=s3", "first-policy",
+                "/policies/archive"));
     }
 
     private static void runImport() {
@@ -190,6 +247,6 @@ class FirstMovePagesIT {
 
     private static void refused() {
         page.locator("main [role=alert]").waitFor();
-        console.errors().removeIf(error -> error.contains("400"));
+        console.errors().removeIf(error -> error.contains("status of 40"));
     }
 }
