@@ -109,7 +109,6 @@ class FirstMovePagesIT {
         shows("#plan", "Rule \"by prefix\" moves 1 object");
         shows("#bill", "by prefix");
         assertThat(console.violations()).isEmpty();
-        console.readable(Map.of("insights", "/insights"));
         assertThat(CommandProcess.within("insights", "--bucket", "media", "--data", folder.resolve("data")).out())
                 .contains("5 objects").containsPattern("\\.mov +2 ");
         assertThat(CommandProcess.within("insights", "--bucket", "missing", "--data", folder.resolve("data")).code())
@@ -125,6 +124,7 @@ class FirstMovePagesIT {
         console.screenshot("editor-deletes");
         fill(Map.of("text", page.locator("textarea").inputValue().replace("365", "3650")));
         shows("#plan button.danger", "delete objects as they become due");
+        console.readable(Map.of("insights", "/insights"));
     }
 
     /** A second appliance is the S3 service. */
