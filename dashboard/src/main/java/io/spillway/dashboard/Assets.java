@@ -39,6 +39,8 @@ public class Assets {
             objects.css
             charts.css
             editor.css
+            insights.css
+            setup.css
             pages.js
             tables.js
             charts.js
