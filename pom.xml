@@ -75,6 +75,9 @@
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
     <sqlite.version>3.54.1.0</sqlite.version>
     <unboundid.version>7.0.6</unboundid.version>
+    <angus-mail.version>2.0.5</angus-mail.version>
+    <jakarta-mail.version>2.1.5</jakarta-mail.version>
+    <greenmail.version>2.1.8</greenmail.version>
     <zstd.version>1.5.7-28</zstd.version>
 
     <!-- Lint exclusions, each with its reason:
@@ -156,6 +159,12 @@
       <dependency><groupId>software.amazon.awssdk.crt</groupId><artifactId>aws-crt</artifactId><version>${aws-crt.version}</version></dependency>
       <dependency><groupId>com.nimbusds</groupId><artifactId>nimbus-jose-jwt</artifactId><version>${nimbus.version}</version></dependency>
       <dependency><groupId>com.unboundid</groupId><artifactId>unboundid-ldapsdk</artifactId><version>${unboundid.version}</version></dependency>
+      <dependency><groupId>org.eclipse.angus</groupId><artifactId>angus-mail</artifactId><version>${angus-mail.version}</version></dependency>
+      <dependency><groupId>jakarta.mail</groupId><artifactId>jakarta.mail-api</artifactId><version>${jakarta-mail.version}</version></dependency>
+      <dependency><groupId>com.icegreen</groupId><artifactId>greenmail</artifactId><version>${greenmail.version}</version>
+        <!-- It bundles a second copy of Angus Mail, and JUnit 4. -->
+        <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+      </dependency>
       <dependency>
         <groupId>com.backblaze.b2</groupId><artifactId>b2-sdk-core</artifactId><version>${b2-sdk.version}</version>
       </dependency>

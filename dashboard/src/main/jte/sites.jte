@@ -6,30 +6,45 @@
 @param Visit visit
 @param Sites sites
 @template.layout(visit = visit, title = "Sites", command = "spillway site status", content = @`
+<h1>Sites</h1>
 @if(sites.isAlone())
-<h1>There is no second site.</h1>
-<p>If this site is destroyed, data stored only on its disks is lost. Replicate to a secondary site, and you can fail over with one command.</p>
-<p>On the future secondary:</p>
-<pre class="command" tabindex="0">spillway site invite</pre>
-<p>It prints the command for this one. Or launch a cloud instance as the secondary:</p>
+<section class="empty">@template.part.icon(name = "site")<h2>There is no second site.</h2>
+<p>If this site is destroyed, data stored only on its disks is lost. Create an invitation on an empty appliance, then pair with it from the primary.</p>
+<button data-dialog="invite">Become a secondary</button> <button class="main" data-dialog="pair">Add a secondary</button>
+</section>
+@template.part.operatorDialog(visit = visit, id = "invite", title = "Invite a primary", action = "/sites/invite", label = "Create invitation", content = @`
+<p class="notice warn">After pairing, this site is read-only and uses the access keys of the primary. It must have no buckets.</p>
+`)
+@template.part.operatorDialog(visit = visit, id = "pair", title = "Pair with a secondary", action = "/sites/pair", label = "Pair sites", content = @`
+<p>The other site becomes read-only, and receives this site's access keys and the buckets that you select. Replication is asynchronous, so a disaster can lose the latest writes.</p>
+<label>Name of this site <input name="self" required value="primary"></label>
+<label>Name of the secondary <input name="name" required></label>
+<label class="full">Its S3 endpoint <input name="endpoint" required placeholder="https://b.example.com:9320"></label>
+<label class="full">Its invitation <input name="token" required autocomplete="off"></label>
+`)
+<section>
+<h2>Or launch a cloud instance as the secondary</h2>
 <pre class="command" tabindex="0">spillway site launch cloud --provider ec2 --region eu-west-1 --type t3.large --volume 200GB --buckets 'raw-*'</pre>
+</section>
 @else
 <div id="now" hx-get="/sites?refresh" hx-trigger="news, every 5s" hx-select="#now" hx-swap="outerHTML">
-<h1>${sites.headline()}</h1>
+<p id="roles">${sites.headline()}</p>
 @if(sites.site().problem() != null)
-<p class="alarm"><strong>Needs attention.</strong> ${Words.sentence(sites.site().problem())}.</p>
+<p class="notice bad"><strong>Needs attention.</strong> ${Words.sentence(sites.site().problem())}.</p>
 @endif
 @if(sites.site().left() > 0)
-<p class="alarm"><strong>Needs attention.</strong> ${Words.count(sites.site().left(), "change")} of the former primary did not replicate before the failover. List these divergent writes with <code>spillway site left-behind list</code>.</p>
+<p class="notice bad"><strong>Needs attention.</strong> ${Words.count(sites.site().left(), "change")} of the former primary did not replicate before the failover. List these divergent writes with <code>spillway site left-behind list</code>.</p>
 @endif
-<table class="stack">
-<thead><tr><th scope="col">Site</th><th scope="col">Role</th><th scope="col">Recovery point</th><th scope="col">Last contact</th></tr></thead>
-<tbody>
-<tr><td>This one</td><td data-name="Role">${sites.here()}</td><td data-name="Recovery point">${sites.isFollowing() ? Words.second(sites.site().complete()) : "now"}</td><td data-name="Last contact">now</td></tr>
-<tr><td>${sites.site().name()}</td><td data-name="Role">${sites.there()}</td><td data-name="Recovery point">${sites.isFollowing() ? "now" : Words.second(sites.site().complete())}</td><td data-name="Last contact">${Words.second(sites.site().heard())}</td></tr>
-</tbody>
-</table>
-<p class="muted">Epoch ${Long.toString(sites.site().epoch())}: it increases with each failover, and the site with the higher epoch wins.</p>
+<div class="columns">
+<section>
+<div class="title"><h2>@template.part.icon(name = "site") This site</h2><span class="badge">${Words.sentence(sites.here())}</span></div>
+<dl class="facts"><div><dt>Recovery point</dt><dd>${sites.isFollowing() ? Words.second(sites.site().complete()) : "now"}</dd></div><div><dt>Failover epoch</dt><dd>${sites.site().epoch()}</dd></div></dl>
+</section>
+<section>
+<div class="title"><h2>@template.part.icon(name = "site") ${sites.site().name()}</h2><span class="badge">${Words.sentence(sites.there())}</span></div>
+<dl class="facts"><div><dt>Recovery point</dt><dd>${sites.isFollowing() ? "now" : Words.second(sites.site().complete())}</dd></div><div><dt>Last contact</dt><dd>${Words.second(sites.site().heard())}</dd></div></dl>
+</section>
+</div>
 <section>
 <div class="title"><h2>Replication lag</h2>@if(sites.lag().isKnown())<p>${sites.lag().sentence()}</p>@endif</div>
 @if(sites.lag().isKnown())
@@ -41,7 +56,7 @@
 @endif
 </section>
 <section>
-<h2>Buckets</h2>
+<div class="title"><h2>Buckets</h2>@if(sites.isWriting())<button data-dialog="replicate">Add buckets</button>@endif</div>
 @if(sites.site().buckets().isEmpty())
 <p>No bucket is replicated. Choose some with <code>spillway site replicate --buckets 'raw-*'</code>, or write <code>replicate: ${sites.site().name()}</code> at the top of their policy.</p>
 @else
@@ -76,6 +91,10 @@
 </section>
 @endif
 </div>
+@template.part.operatorDialog(visit = visit, id = "replicate", title = "Replicate buckets", action = "/sites/buckets", label = "Start replication", content = @`
+<p>Existing objects are copied to ${sites.site().name()}, followed by every change, including deletions.</p>
+<label class="full">Bucket name or pattern <input name="pattern" required placeholder="raw-*"></label>
+`)
 <section>
 <h2>Verification reports</h2>
 <p>Both sites are compared, version by version, by their checksums. What differs is sent again.</p>
@@ -100,7 +119,7 @@
 </section>
 <section>
 <h2>Drills</h2>
-<p>A drill tests whether the secondary is ready for failover. Replication continues.</p>
+<p>A drill tests whether the secondary is ready for failover. It reads a sample of objects there, and writes to a copy of the metadata. Roles and objects do not change, and replication continues.</p>
 <form class="deeds" hx-post="/sites/drill" hx-target="next .answer" hx-disabled-elt="find button">
 @template.part.deed(visit = visit, needs = "operator", label = "Run a drill now")
 </form>

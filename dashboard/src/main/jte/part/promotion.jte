@@ -14,7 +14,7 @@
 <li>When site ${promotion.site().name()} is back, it becomes the secondary and keeps its divergent writes for you to resolve.</li>
 <li><strong>Clients must no longer reach it.</strong> If it is only cut off from here, it keeps accepting writes (split brain).</li>
 </ul>
-@template.part.deed(visit = visit, needs = "operator", label = "Site " + promotion.site().name() + " is lost: force failover", look = "main")
+@template.part.deed(visit = visit, needs = "operator", label = "Site " + promotion.site().name() + " is lost: force failover", look = "main danger")
 @else
 <ul>
 <li>Site ${promotion.site().name()} stops accepting writes, sends its remaining changes, and becomes the secondary. No data is lost.</li>

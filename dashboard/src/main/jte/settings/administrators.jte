@@ -13,7 +13,7 @@
 <thead><tr><th scope="col">Name</th><th scope="col">Role</th><th scope="col" class="wide">Made</th><th scope="col"><span class="unseen">Actions</span></th></tr></thead>
 <tbody>
 @for(var key : administrators.keys())
-<tr><td>${key.name()}</td><td>${key.role()}</td><td class="wide">@template.part.time(at = key.created())</td><td><details class="more"><summary>Delete…<span class="unseen"> ${key.name()}</span></summary><button class="quiet" hx-post="/settings/administrators/${key.name()}/delete" hx-target="#answer">Log ${key.name()} out and delete the key</button></details></td></tr>
+<tr><td>${key.name()}</td><td>${key.role()}</td><td class="wide">@template.part.time(at = key.created())</td><td><details class="more"><summary>Delete…<span class="unseen"> ${key.name()}</span></summary><button class="quiet" hx-post="/settings/administrators/${key.name()}/delete" hx-confirm="Delete this admin key? Its owner loses access at once." hx-target="#answer">Log ${key.name()} out and delete the key</button></details></td></tr>
 @endfor
 </tbody>
 </table>

@@ -9,20 +9,20 @@
 @endif
 <div class="answer" id="answer" aria-live="polite"></div>
 <table>
-<thead><tr><th scope="col">Key</th><th scope="col" class="wide">Account</th><th scope="col">May</th><th scope="col" class="wide">Ends</th><th scope="col">State</th><th scope="col"><span class="unseen">Actions</span></th></tr></thead>
+<thead><tr><th scope="col">Key</th><th scope="col" class="wide">Account</th><th scope="col">Permissions</th><th scope="col" class="wide">Expires</th><th scope="col">State</th><th scope="col"><span class="unseen">Actions</span></th></tr></thead>
 <tbody>
 @for(var key : keys.keys())
-<tr><td><code>${key.accessKeyId()}</code></td><td class="wide">${key.account()}</td><td>${key.rights()}</td><td class="wide">${key.ends() == null ? "never" : key.ends()}</td><td>${key.works() ? "works" : "off"}</td><td>
+<tr><td><code>${key.accessKeyId()}</code></td><td class="wide">${key.account()}</td><td>${key.rights()}</td><td class="wide">${key.ends() == null ? "never" : key.ends()}</td><td><span class="badge ${key.works() ? "good" : "warn"}">${key.works() ? "Active" : "Inactive"}</span></td><td>
 @if(visit.may("operator"))
 <details class="more"><summary>Change<span class="unseen"> ${key.accessKeyId()}</span></summary>
 <div class="deeds">
-<button class="quiet" hx-post="/settings/keys/${key.accessKeyId()}/rotate" hx-target="#answer">Replace; the old one works 7 more days</button>
+<button class="quiet" hx-post="/settings/keys/${key.accessKeyId()}/rotate" hx-confirm="Rotate this key? The old one stops working in 7 days." hx-target="#answer">Replace; the old one works 7 more days</button>
 @if(key.works())
-<button class="quiet" hx-post="/settings/keys/${key.accessKeyId()}/disable" hx-target="#answer">Turn off</button>
+<button class="quiet" hx-post="/settings/keys/${key.accessKeyId()}/disable" hx-confirm="Disable this key? Clients that use it lose access until you enable it." hx-target="#answer">Disable</button>
 @else
-<button class="quiet" hx-post="/settings/keys/${key.accessKeyId()}/enable" hx-target="#answer">Turn on</button>
+<button class="quiet" hx-post="/settings/keys/${key.accessKeyId()}/enable" hx-target="#answer">Enable</button>
 @endif
-<button class="quiet" hx-post="/settings/keys/${key.accessKeyId()}/delete" hx-target="#answer">Delete permanently</button>
+<button class="quiet" hx-post="/settings/keys/${key.accessKeyId()}/delete" hx-confirm="Delete this key? Clients that use it lose access at once." hx-target="#answer">Delete permanently</button>
 </div></details>
 @endif
 </td></tr>
@@ -38,7 +38,7 @@
 <label>Works for <input name="expires" autocomplete="off" placeholder="ever, or 90d"></label>
 <label class="check"><input type="checkbox" name="readOnly" value="yes"> Read-only</label>
 <label class="check"><input type="checkbox" name="bypassGovernance" value="yes"> May bypass governance retention and remove legal holds</label>
-<div>@template.part.deed(visit = visit, needs = "operator", label = "Make the key", look = "main")</div>
+<div>@template.part.deed(visit = visit, needs = "operator", label = "Create key", look = "main")</div>
 </form>
 </section>
 `)

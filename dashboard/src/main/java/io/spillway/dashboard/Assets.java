@@ -38,6 +38,7 @@ public class Assets {
             components.css
             charts.css
             editor.css
+            system.css
             pages.js
             tables.js
             editor.js

@@ -7,7 +7,6 @@ import java.util.Map;
 import gg.jte.generated.precompiled.settings.JteadministratorsGenerated;
 import gg.jte.generated.precompiled.settings.JtechangesGenerated;
 import gg.jte.generated.precompiled.settings.JteconfigurationGenerated;
-import gg.jte.generated.precompiled.settings.JteidentitiesGenerated;
 import gg.jte.generated.precompiled.settings.JtekeysGenerated;
 import gg.jte.generated.precompiled.settings.JtesecretGenerated;
 import io.micronaut.http.HttpRequest;
@@ -28,7 +27,6 @@ import io.spillway.admin.AdminKeyAnswer;
 import io.spillway.admin.AdminKeyAnswer.NewAdminKeyAnswer;
 import io.spillway.admin.AuditAnswer;
 import io.spillway.admin.ConfigurationAnswer;
-import io.spillway.admin.IdentityAnswer;
 import io.spillway.admin.KeyAnswer;
 import io.spillway.admin.KeyAnswer.NewKeyAnswer;
 import io.spillway.admin.call.AccessCalls;
@@ -82,20 +80,6 @@ public class SettingsPages {
     HttpResponse<String> deleteKey(HttpRequest<?> request, @PathVariable String id)
             throws UnreachableException, RefusedException {
         PageAccess.visit(request).execute(AccessCalls.deleteKey(id));
-        return Visit.again();
-    }
-
-    @Get("/identities")
-    HttpResponse<String> identities(HttpRequest<?> request) throws UnreachableException, RefusedException {
-        Visit visit = PageAccess.visit(request);
-        IdentityAnswer[] identities = visit.call(AccessCalls.identities());
-        return Visit.show(out -> JteidentitiesGenerated.render(out, null, visit, identities));
-    }
-
-    @Post("/identities/revoke")
-    HttpResponse<String> revokeIdentity(HttpRequest<?> request, @Body Map<String, String> form)
-            throws UnreachableException, RefusedException {
-        PageAccess.visit(request).execute(AccessCalls.revokeIdentity(form.getOrDefault("arn", "")));
         return Visit.again();
     }
 

@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.stream.Stream;
 
 import gg.jte.generated.precompiled.JtesitesGenerated;
+import gg.jte.generated.precompiled.part.JteinvitationGenerated;
 import gg.jte.generated.precompiled.part.JtepromotionGenerated;
 import io.micronaut.http.HttpRequest;
 import io.micronaut.http.HttpResponse;
@@ -47,6 +48,32 @@ public class SitePages {
         Sites sites = new Sites(visit.call(SiteCalls.status()),
                 visit.call(SiteCalls.history()), Instant.now());
         return Visit.show(out -> JtesitesGenerated.render(out, null, visit, sites));
+    }
+
+    @Post("/invite")
+    HttpResponse<String> invite(HttpRequest<?> request) throws UnreachableException, RefusedException {
+        String token = PageAccess.visit(request).call(SiteCalls.invite()).token();
+        return Visit.show(out -> JteinvitationGenerated.render(out, null,
+                "Enter this on the primary's Sites page, with this site's S3 endpoint.", token));
+    }
+
+    @Post("/pair")
+    HttpResponse<String> pair(HttpRequest<?> request, @Body Map<String, String> form)
+            throws UnreachableException, RefusedException {
+        PageAccess.visit(request)
+                .execute(SiteCalls.add(form.getOrDefault("name", ""), form.getOrDefault("endpoint", "").strip(),
+                        form.getOrDefault("token", "").strip(), form.getOrDefault("self", "")));
+        return Visit.again();
+    }
+
+    /** Adds a pattern to the selection, so that no replicated bucket is dropped. */
+    @Post("/buckets")
+    HttpResponse<String> replicate(HttpRequest<?> request, @Body Map<String, String> form)
+            throws UnreachableException, RefusedException {
+        Visit visit = PageAccess.visit(request);
+        visit.execute(SiteCalls.replicate(Stream.concat(visit.call(SiteCalls.status()).patterns().stream(),
+                Stream.of(form.getOrDefault("pattern", "").strip())).distinct().toList()));
+        return Visit.again();
     }
 
     /** Compares both, which is told when it is done. */

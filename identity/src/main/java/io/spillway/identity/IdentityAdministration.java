@@ -8,8 +8,10 @@ import java.util.stream.Stream;
 
 import io.spillway.cluster.api.account.IamException;
 import io.spillway.cluster.api.account.IamException.Code;
+import io.spillway.cluster.api.name.AccountName;
 import io.spillway.identity.credential.RandomText;
 import io.spillway.identity.store.AccountEntities;
+import io.spillway.identity.store.BuiltInPolicies;
 import io.spillway.identity.store.Entity;
 import io.spillway.identity.store.EntityKind;
 import io.spillway.identity.store.EntityStore;
@@ -33,6 +35,19 @@ public final class IdentityAdministration {
                 .flatMap(account -> account.entities().values().stream()
                         .filter(entity -> entity.kind() != EntityKind.POLICY).map(entity -> summary(account, entity)))
                 .sorted(Comparator.comparing(Summary::arn)).toList();
+    }
+
+    /** A managed policy with its default version, and the ARNs that it is attached to. */
+    public record ManagedPolicy(String arn, String name, boolean builtIn, String document, List<String> attachedTo) {}
+
+    /** The account's own policies by name, then the built-in ones. */
+    public List<ManagedPolicy> policies(AccountName name) {
+        AccountEntities account = store.account(name);
+        return Stream.concat(account.all(EntityKind.POLICY), BuiltInPolicies.ALL.values().stream())
+                .map(policy -> new ManagedPolicy(account.arn(policy), policy.name(),
+                        BuiltInPolicies.ALL.containsKey(policy.id()), policy.policy().document(),
+                        account.referringTo(policy).map(account::arn).sorted().toList()))
+                .sorted(Comparator.comparing(ManagedPolicy::builtIn).thenComparing(ManagedPolicy::name)).toList();
     }
 
     /** Deletes all access keys of a user, or ends all sessions of a role. */

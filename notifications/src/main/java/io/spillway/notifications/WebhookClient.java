@@ -121,14 +121,14 @@ public final class WebhookClient implements AutoCloseable {
     }
 
     /** Finds addresses, and refuses those inside the network unless the operator has permitted them. */
-    record CheckedAddresses(boolean inside) implements DnsResolver {
+    public record CheckedAddresses(boolean inside) implements DnsResolver {
         @Override
         public InetAddress[] resolve(String host) throws UnknownHostException {
             InetAddress[] addresses = InetAddress.getAllByName(host);
             for (InetAddress address : addresses) {
                 if (!inside && isInside(address)) {
                     throw new InsideException(host + " is " + address.getHostAddress()
-                            + ", an address inside the network; to allow it, add the webhook with --inside");
+                            + ", an address inside the network; to allow it, add it with --inside");
                 }
             }
             return addresses;
@@ -139,7 +139,7 @@ public final class WebhookClient implements AutoCloseable {
          *
          * @throws IllegalArgumentException if that is inside the network
          */
-        void requirePermitted(String host) {
+        public void requirePermitted(String host) {
             try {
                 InetAddress[] _ = resolve(host);
             } catch (InsideException e) {

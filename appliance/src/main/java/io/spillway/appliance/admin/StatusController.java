@@ -6,7 +6,6 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 import io.micronaut.http.annotation.Controller;
 import io.micronaut.http.annotation.Get;
@@ -22,19 +21,18 @@ import io.spillway.appliance.admin.AdminServer.Facts;
 import io.spillway.appliance.credentials.AdminKeys.Role;
 import io.spillway.cluster.api.account.AccountUsage;
 import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.cluster.api.text.DataSize;
 import io.spillway.cluster.api.view.ClusterView;
 import io.spillway.cluster.api.view.ClusterView.ClusterStatus;
 import io.spillway.tier.alarm.Alarm;
 import io.spillway.tier.engine.TieringEngine;
 import io.spillway.tier.target.Targets;
+import io.spillway.tiering.alarm.ActiveAlarms;
 import io.spillway.tiering.backup.BackupSchedule;
 import io.spillway.tiering.backup.BackupScheduler;
 import io.spillway.tiering.keys.AccountKeys;
 import io.spillway.tiering.policy.PolicyRegistry;
 import io.spillway.tiering.status.MeteredTransitions;
 import io.spillway.tiering.status.MeteredTransitions.Moves;
-import io.spillway.tiering.status.ServiceAlarms;
 import io.spillway.tiering.status.TierStatistics;
 import io.spillway.tiering.target.admin.TargetAdministration;
 
@@ -73,10 +71,9 @@ public class StatusController {
     @Needs(Role.VIEWER)
     StatusAnswer status() throws ObjectStoreException {
         ClusterStatus status = view.status();
-        ServiceAlarms.look(status, engine.alarmBook());
         Optional<TierStatistics.Count> count = census.latest();
         Map<String, Moves> today = moves.today();
-        List<Alarm> alarms = engine.alarms();
+        List<Alarm> alarms = new ActiveAlarms(engine, targets, keys, clock).list(status, count);
         long lost = count.map(TierStatistics.Count::lostBytes).orElse(0L);
         long away = count.stream().flatMap(counted -> counted.targets().values().stream())
                 .mapToLong(TierStatistics.InTarget::bytesOnlyThere).sum();
@@ -98,49 +95,12 @@ public class StatusController {
                         .map(now -> new RedundancyAnswer(now.volumes(), now.nodes(), now.objectBytes(),
                                 now.storedBytes(), now.degraded(), now.misplaced()))
                         .orElse(null),
-                Stream.of(unconfirmed(), masterKey(),
-                        count.stream().filter(counted -> counted.lostObjects() > 0).map(StatusController::lost),
-                        status.damages().stream().map(damage -> new StatusAnswer.Warning(damage.subject(),
-                                damage.message(), damage.since(), damage.times())),
-                        alarms.stream().map(alarm -> new StatusAnswer.Warning(alarm.subject(), alarm.message(),
-                                alarm.since(), alarm.times())))
-                        .flatMap(warnings -> warnings)
+                alarms.stream()
+                        .map(alarm -> new StatusAnswer.Warning(alarm.subject(), alarm.message(), alarm.since(),
+                                alarm.times()))
                         .toList(),
                 policies.paused().stream().map(paused -> new StatusAnswer.Paused(paused.what(), paused.since()))
                         .toList());
-    }
-
-    private Stream<StatusAnswer.Warning> masterKey() {
-        if (keys.master().isStoredAsConfigured()) {
-            return Stream.empty();
-        }
-        return Stream.of(new StatusAnswer.Warning("master key", keys.master().configuredVaultKey()
-                .map(name -> "It is not wrapped by the Vault key " + name + " yet. Run")
-                .orElse("Vault wraps it, but encryption.vault.master-key is unset. Set that, or store the key as plaintext")
-                + ": spillway master-key renew", clock.instant(), 1));
-    }
-
-    private Stream<StatusAnswer.Warning> unconfirmed() {
-        if (keys.dependsOnMasterKey() && !targets.list().isEmpty()) {
-            return Stream.of(new StatusAnswer.Warning("recovery key",
-                    "There is none, so restoring objects with server-side encryption needs a copy of master.key."
-                            + " Create a recovery key: spillway recovery renew",
-                    census.latest().map(TierStatistics.Count::at).orElse(Instant.EPOCH), 1));
-        }
-        return keys.recovery().filter(recovery -> recovery.confirmed().isEmpty()).stream()
-                .map(recovery -> new StatusAnswer.Warning("recovery key",
-                        "It has not been confirmed. If this node is lost, its encrypted objects are lost"
-                                + " without it. Confirm it: spillway recovery check. If you have no copy: spillway recovery renew",
-                        recovery.made(), 1));
-    }
-
-    private static StatusAnswer.Warning lost(TierStatistics.Count count) {
-        return new StatusAnswer.Warning("lost objects",
-                ("the bytes of %,d objects (%s) were lost with the former node; spillway lost"
-                        + " names them. If its disks still exist, bring them back first. Otherwise put the objects"
-                        + " again, or delete them")
-                        .formatted(count.lostObjects(), new DataSize(count.lostBytes())),
-                count.at(), 1);
     }
 
     static String silent(Instant since) {

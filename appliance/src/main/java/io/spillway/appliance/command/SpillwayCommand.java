@@ -58,6 +58,7 @@ public final class SpillwayCommand {
             new Part("upgrade", UpgradeCommand::new), new Part("jobs", JobsCommand::new),
             new Part("site", SpillwayCommand::site),
             new Part("webhook", WebhookCommand::new),
+            new Part("alert", AlertCommand::new),
             new Part("usage", UsageCommand::new),
             new Part("account", QuotaCommands.AccountCommand::new),
             new Part("bucket", QuotaCommands.BucketCommand::new), new Part("admin-key", AdminKeyCommand::new),

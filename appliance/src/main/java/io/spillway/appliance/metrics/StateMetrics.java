@@ -38,6 +38,7 @@ import io.spillway.cluster.api.view.ClusterView.DamageReport;
 import io.spillway.cluster.api.view.FaultTolerance;
 import io.spillway.cluster.upkeep.Job;
 import io.spillway.notifications.Webhooks;
+import io.spillway.notifications.alert.Alerts;
 import io.spillway.replication.status.ReplicationLag;
 import io.spillway.tier.alarm.Alarm;
 import io.spillway.tier.audit.AuditReport;
@@ -83,7 +84,7 @@ public final class StateMetrics {
      */
     public record Sources(ClusterView view, Garbage garbage, TargetAdministration targets, PolicyRegistry policies,
             TieringEngine engine, MeteredTransitions moves, TierStatistics census, BackupScheduler backups,
-            Webhooks webhooks,
+            Webhooks webhooks, Alerts alerts,
             TransferJobs transfers, Supplier<Map<String, Job.Progress>> jobs, Map<String, Path> certificates,
             Path directory,
             Supplier<Map<String, Long>> droppedLines, Supplier<Optional<ReplicationLag>> site, FormatLevels levels,
@@ -100,6 +101,7 @@ public final class StateMetrics {
         tier();
         webhooks();
         transfers();
+        alerts();
         site();
         certificates();
         Map<Tags, Number> jobs = new LinkedHashMap<>();
@@ -308,6 +310,13 @@ public final class StateMetrics {
         gauge("site.left.behind.objects",
                 "Unresolved divergent writes: objects and metadata changes that only the former primary had at a failover.",
                 left);
+    }
+
+    private void alerts() {
+        Map<Tags, Number> failing = new LinkedHashMap<>();
+        sources.alerts().list().forEach(
+                channel -> failing.put(Tags.of("channel", channel.name()), channel.problem().isEmpty() ? 0 : 1));
+        gauge("alert.channel.failing", "1 if the last delivery to an alert channel failed.", failing);
     }
 
     private void webhooks() {

@@ -32,6 +32,7 @@ import io.spillway.cluster.datadirectory.RunFile;
 import io.spillway.gateway.s3.S3Gateway;
 import io.spillway.membership.ClusterMembership;
 import io.spillway.notifications.Webhooks;
+import io.spillway.notifications.alert.Alerts;
 import io.spillway.tier.engine.TieringEngine;
 import io.spillway.tiering.backup.BackupScheduler;
 import io.spillway.tiering.cost.CostEstimates;
@@ -52,6 +53,7 @@ public final class Appliance implements AutoCloseable {
             ClusterNode.class, UsageCounter.class, SealedAccessKeys.class, AdminKeys.class, MasterKeyRotation.class,
             ServiceAlarms.class, MountMonitor.class,
             PolicyScheduler.class, PolicyPlans.class, CostEstimates.class, BackupScheduler.class, Webhooks.class,
+            Alerts.class,
             TransferRequests.class,
             SiteHistory.class);
     private static final List<Class<?>> PORTS = List.of(S3Gateway.class, AdminServer.ConnectionRules.class,

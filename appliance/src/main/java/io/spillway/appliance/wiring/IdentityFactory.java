@@ -13,7 +13,6 @@ import io.spillway.appliance.node.StartException;
 import io.spillway.cluster.account.MasterKey;
 import io.spillway.cluster.account.SealedAccessKeys;
 import io.spillway.cluster.account.SealedIdentities;
-import io.spillway.cluster.api.account.IamApi;
 import io.spillway.identity.IdentityAdministration;
 import io.spillway.identity.action.IamService;
 import io.spillway.identity.credential.Authenticator;
@@ -53,7 +52,7 @@ final class IdentityFactory {
     }
 
     @Singleton
-    IamApi iam(Authenticator authenticator, SingleSignOn providers, Metrics metrics) {
+    IamService iam(Authenticator authenticator, SingleSignOn providers, Metrics metrics) {
         return new IamService(store, authenticator, providers, new IamService.Observer() {
             @Override
             public boolean canAudit() {

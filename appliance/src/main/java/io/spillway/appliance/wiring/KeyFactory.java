@@ -23,6 +23,7 @@ import io.spillway.cluster.registry.SealedSites;
 import io.spillway.cluster.registry.SealedTargets;
 import io.spillway.cluster.registry.SealedWebhooks;
 import io.spillway.membership.ClusterMembership;
+import io.spillway.notifications.alert.ChannelStore;
 import io.spillway.tiering.keys.AccountKeys;
 import io.spillway.tiering.keys.MasterKeyRotation;
 import io.spillway.tiering.target.OpenTargets;
@@ -86,6 +87,11 @@ final class KeyFactory {
     }
 
     @Singleton
+    ChannelStore alertChannels(MasterKey master) {
+        return new ChannelStore(directory.texts(), master);
+    }
+
+    @Singleton
     JobStore transferRecords(MasterKey master) {
         return new JobStore(directory.texts(), new MasterSeal(master));
     }
@@ -93,11 +99,12 @@ final class KeyFactory {
     @Singleton
     MasterKeyRotation masterKeyRotation(MasterKey master, SealedAccessKeys keys, SealedTargets targets,
             SealedWebhooks webhooks, SealedSites sites, JobStore transfers, SealedIdentities identities,
-            AccountKeys accounts,
+            AccountKeys accounts, ChannelStore channels,
             ClusterMembership membership) throws IOException {
         var rotation = new MasterKeyRotation(master, keys, targets, webhooks, sites, () -> {
             sealAgain(transfers);
             identities.sealAgain();
+            channels.sealAgain();
         },
                 accounts, renewedWith(membership));
         rotation.resume();

@@ -16,6 +16,7 @@ import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.api.view.ClusterView;
 import io.spillway.cluster.directory.engine.DirectoryEngine;
 import io.spillway.notifications.Webhooks;
+import io.spillway.notifications.alert.Alerts;
 import io.spillway.replication.SitePair;
 import io.spillway.tier.engine.TieringEngine;
 import io.spillway.tiering.backup.BackupScheduler;
@@ -45,10 +46,11 @@ final class MetricsFactory {
     @Singleton
     Metrics metrics(ClusterView view, TargetAdministration targets, PolicyRegistry policies, TieringEngine engine,
             MeteredTransitions moves, TierStatistics statistics, BackupScheduler backups, Webhooks webhooks,
+            Alerts alerts,
             TransferRequests transfers, Logs logs, SitePair pair) {
         return shutdown.add("metrics",
                 new Metrics(new StateMetrics.Sources(view, directory.garbage(), targets, policies, engine, moves,
-                        statistics, backups, webhooks, transfers.jobs(),
+                        statistics, backups, webhooks, alerts, transfers.jobs(),
                         cluster::jobs,
                         certificates(), configuration.node().data().resolve(NodeFolders.DIRECTORY), logs::dropped,
                         pair::lag, directory.levels(), clock)));

@@ -2,15 +2,27 @@ package io.spillway.appliance.wiring;
 
 import java.time.Clock;
 
+import io.micronaut.context.BeanProvider;
 import io.micronaut.context.annotation.Factory;
 import io.spillway.appliance.configuration.Configuration;
 import io.spillway.cluster.ClusterNode;
+import io.spillway.cluster.api.schedule.PeriodicTask;
+import io.spillway.cluster.api.view.ClusterView;
+import io.spillway.cluster.datadirectory.NodeIdentity;
 import io.spillway.cluster.registry.SealedWebhooks;
+import io.spillway.membership.ClusterMembership;
 import io.spillway.notifications.Webhooks;
+import io.spillway.notifications.alert.Alerts;
+import io.spillway.notifications.alert.ChannelStore;
 import io.spillway.tier.alarm.AlarmBook;
+import io.spillway.tier.engine.TieringEngine;
+import io.spillway.tiering.alarm.ActiveAlarms;
+import io.spillway.tiering.keys.AccountKeys;
+import io.spillway.tiering.status.TierStatistics;
+import io.spillway.tiering.target.admin.TargetAdministration;
 import jakarta.inject.Singleton;
 
-/** Assembles the delivery of bucket events. */
+/** Assembles the delivery of bucket events and alerts. */
 @Factory
 final class NotificationFactory {
     @Singleton
@@ -18,5 +30,18 @@ final class NotificationFactory {
             Clock clock, ShutdownStack shutdown) {
         return shutdown.add("webhooks",
                 new Webhooks(records, cluster.directory(), alarms, configuration.s3().region(), clock));
+    }
+
+    @Singleton
+    Alerts alerts(ChannelStore channels, ClusterMembership membership, NodeIdentity identity,
+            BeanProvider<ClusterView> view, TieringEngine engine,
+            TargetAdministration targets, AccountKeys keys, TierStatistics census, Clock clock,
+            ShutdownStack shutdown) {
+        var active = new ActiveAlarms(engine, targets, keys, clock);
+        var source = new ClusterAlarms(membership, identity.node(), view::get, active, census, clock);
+        var alerts = new Alerts(channels, membership.cluster().directory().texts(), source,
+                "node " + identity.node() + " of cluster " + identity.cluster(), clock);
+        shutdown.add("alerts", PeriodicTask.diskBound("alerts", Alerts.CHECK_INTERVAL, alerts::check).start());
+        return alerts;
     }
 }

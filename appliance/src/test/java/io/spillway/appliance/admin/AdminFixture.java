@@ -43,7 +43,7 @@ public final class AdminFixture {
                 tier.credentials(), tier.identities(), tier.providers(), tier.targets(), tier.evacuations(),
                 tier.policies(), tier.records(), tier.plans(), tier.runs(),
                 tier.backups(), tier.recalls(), tier.history(), tier.engine(), tier.moves(), tier.census(),
-                tier.bills(), tier.keys(), tier.encryption(), tier.webhooks(), tier.transfers())
+                tier.bills(), tier.keys(), tier.encryption(), tier.webhooks(), tier.alerts(), tier.transfers())
                 .forEach(context::registerSingleton);
         return AdminServer.start(context.start(), configuration);
     }

@@ -108,7 +108,7 @@ class PagesTest {
                 "/policies", "/editor",
                 "/targets", "/sites", "/usage", "/work", "/transfers", "/settings", "/settings/webhooks",
                 "/settings/administrators",
-                "/settings/changes",
+                "/settings/changes", "/alerts", "/settings/identities", "/settings/sso",
                 "/settings/configuration")) {
             HttpResponse<String> answer = send(request(page).header("Cookie", cookie));
             assertThat(answer.statusCode()).as(page + ": " + answer.body()).isEqualTo(200);
@@ -157,7 +157,8 @@ class PagesTest {
         assertThat(viewer.get("/usage")).contains("disabled>Recount all objects").doesNotContain("Set quotas");
         for (String deed : List.of("/settings/webhooks", "/settings/webhooks/none/test",
                 "/settings/webhooks/none/remove", "/sites/compare", "/sites/promote", "/usage/recount",
-                "/usage/account", "/usage/bucket", "/nodes/none/draining", "/nodes/jobs/repair/pause")) {
+                "/usage/account", "/usage/bucket", "/nodes/none/draining", "/alerts", "/alerts/none/test",
+                "/settings/iam/default/users", "/nodes/jobs/repair/pause")) {
             HttpResponse<String> answer = viewer.post(deed,
                     "name=w&url=http://x.example&bytes=1&bucket=raw-1&account=default");
             assertThat(answer.statusCode()).as(deed).isEqualTo(403);

@@ -27,6 +27,7 @@ import io.spillway.cluster.api.registry.PolicyRunRecord.State;
 import io.spillway.cluster.registry.SealedWebhooks.Webhook;
 import io.spillway.gateway.s3.http.RequestObserver;
 import io.spillway.gateway.s3.operation.S3Operation;
+import io.spillway.notifications.alert.AlertChannel;
 import io.spillway.policy.check.CheckResult;
 import io.spillway.tiering.target.TargetRequest;
 import org.junit.jupiter.api.Assumptions;
@@ -90,6 +91,7 @@ class MetricsDocumentTest {
                     Optional.of(Instant.now()), "r",
                     Speed.BULK);
             assertThat(tier.routes().engine().settle("archive", Instant.now(), Duration.ofSeconds(30))).isTrue();
+            tier.routes().alerts().put(new AlertChannel("chat", "https://localhost/", true, "", "", "", ""));
             metrics.iamEnded("AssumeRole", 200);
             metrics.ended(new RequestObserver.Request("1", Optional.empty(), Optional.of(S3Operation.GET_OBJECT),
                     Optional.empty(), Optional.empty(), 200, Optional.empty(), 0, 5000, Duration.ofMillis(7),

@@ -36,7 +36,7 @@ class ApplianceTest {
         try (Appliance appliance = start(0)) {
             assertThat(appliance.stopOrder()).containsExactly("run file", "admin port", "admin certificate",
                     "calls of the peer site", "S3 port", "bucket reports", "metrics", "lag history", "site replication",
-                    "imports and exports", "webhooks", "backup scheduler", "cost estimates", "policy plans",
+                    "imports and exports", "alerts", "webhooks", "backup scheduler", "cost estimates", "policy plans",
                     "policy scheduler", "mount monitor", "service alarms", "tiering engine", "move counters", "targets",
                     "target budgets",
                     "usage counter", "object store", "cluster port", "logs", "data directory", "context");

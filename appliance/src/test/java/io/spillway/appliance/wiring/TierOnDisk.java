@@ -70,6 +70,7 @@ import io.spillway.identity.credential.Authenticator;
 import io.spillway.identity.sso.SingleSignOn;
 import io.spillway.membership.ClusterMembership;
 import io.spillway.notifications.Webhooks;
+import io.spillway.notifications.alert.Alerts;
 import io.spillway.policy.lifecycle.Lifecycle.SmallObjects;
 import io.spillway.replication.SitePair;
 import io.spillway.replication.site.SiteContext;
@@ -207,6 +208,7 @@ public final class TierOnDisk implements AutoCloseable {
                 beans.getBean(TieringEngine.class), beans.getBean(MeteredTransitions.class),
                 beans.getBean(TierStatistics.class), beans.getBean(CostEstimates.class),
                 beans.getBean(AccountKeys.class), beans.getBean(KeyRotation.class), beans.getBean(Webhooks.class),
+                beans.getBean(Alerts.class),
                 beans.getBean(TransferRequests.class));
     }
 
@@ -217,7 +219,7 @@ public final class TierOnDisk implements AutoCloseable {
             PolicyPlans plans, PolicyScheduler runs, BackupScheduler backups,
             Recalls recalls, ObjectHistory history, TieringEngine engine, MeteredTransitions moves,
             TierStatistics census, CostEstimates bills, AccountKeys keys, KeyRotation encryption,
-            Webhooks webhooks, TransferRequests transfers) {}
+            Webhooks webhooks, Alerts alerts, TransferRequests transfers) {}
 
     /** The cluster as it is, for tests that need more than a view that is made up. */
     public ClusterView view(NodeIdentity identity) {
@@ -230,7 +232,7 @@ public final class TierOnDisk implements AutoCloseable {
         Tier routes = routes();
         return new Metrics(new StateMetrics.Sources(view, cluster.directory().garbage(), routes.targets(),
                 routes.policies(), routes.engine(), routes.moves(), routes.census(), routes.backups(),
-                routes.webhooks(), routes.transfers().jobs(), Map::of,
+                routes.webhooks(), routes.alerts(), routes.transfers().jobs(), Map::of,
                 Map.of("s3", Path.of("../connectors/s3-gateway/src/test/resources/tls/rsa.crt")), directory,
                 () -> Map.of("requests", 0L), () -> Optional.of(new ReplicationLag(Duration.ZERO, 0, 0)),
                 cluster.directory().levels(),

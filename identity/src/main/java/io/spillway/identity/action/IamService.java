@@ -3,14 +3,18 @@ package io.spillway.identity.action;
 import java.security.SecureRandom;
 import java.time.InstantSource;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.locks.ReentrantLock;
 
+import io.spillway.cluster.api.account.AccessKeys.AccessKey;
 import io.spillway.cluster.api.account.IamApi;
 import io.spillway.cluster.api.account.IamException;
 import io.spillway.cluster.api.account.IamException.Code;
+import io.spillway.cluster.api.account.Secret;
 import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.object.KeyRights;
 import io.spillway.identity.credential.Authenticator;
 import io.spillway.identity.credential.Caller;
 import io.spillway.identity.credential.RandomText;
@@ -153,12 +157,34 @@ public final class IamService implements IamApi {
         }
     }
 
+    /** Performs an action for an operator, as a read-write key of the account would. The admin API authorises and audits it. */
+    Map<String, ?> administer(AccountName account, String action, Map<String, String> parameters) throws IamException {
+        var key = new AccessKey("operator", new Secret(random.secret()), account,
+                new KeyRights(KeyRights.Access.READ_WRITE, Optional.empty(), ""));
+        var request = new IamApi.Request(action, parameters, Optional.empty(), "admin API", true);
+        return attempt(action(action), () -> {
+            store.awaitCurrent();
+            return new ActionCall(request, Authenticator.account(key, Optional.empty()), store.account(account), random,
+                    clock.instant());
+        });
+    }
+
     private Map<String, ?> attempt(IamApi.Request request, ActionCall.Action action) throws IamException {
-        for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
+        return attempt(action, () -> {
             AccountEntities account = store.account(caller(request).key().account());
             // Resolved again after the snapshot, so that a change cannot commit behind the revocation of its caller.
-            var call = new ActionCall(request, authenticator.resolve(request.signer().orElseThrow()), account, random,
+            return new ActionCall(request, authenticator.resolve(request.signer().orElseThrow()), account, random,
                     clock.instant());
+        });
+    }
+
+    private interface Snapshot {
+        ActionCall take() throws IamException;
+    }
+
+    private Map<String, ?> attempt(ActionCall.Action action, Snapshot snapshot) throws IamException {
+        for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
+            ActionCall call = snapshot.take();
             Map<String, ?> result = action.perform(call);
             if (call.commit(store)) {
                 return result;
@@ -172,5 +198,9 @@ public final class IamService implements IamApi {
                 "This action needs a request that is signed with Signature Version 4."));
         store.awaitCurrent();
         return authenticator.resolve(signer);
+    }
+
+    public AccountEditor editor(AccountName account) {
+        return new AccountEditor(this, store, account);
     }
 }

@@ -18,7 +18,7 @@ import io.spillway.policy.access.AccessPolicy;
 /** Managed policies and their versions. */
 final class ManagedPolicyActions {
     /** As at AWS. */
-    private static final int MAX_VERSIONS = 5;
+    static final int MAX_VERSIONS = 5;
 
     private ManagedPolicyActions() {}
 

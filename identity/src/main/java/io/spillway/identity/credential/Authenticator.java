@@ -160,7 +160,8 @@ public final class Authenticator implements AccessKeys {
                 Optional.of(owner), Optional.empty(), Optional.empty(), List.of(id)));
     }
 
-    private static Caller account(AccessKey key, Optional<Instant> end) {
+    /** The caller for a key of the account itself. */
+    public static Caller account(AccessKey key, Optional<Instant> end) {
         String account = key.account().value();
         return new Caller(key, EntityKind.ROOT.arn(account, "", ""), account, Optional.empty(), end, Optional.empty(),
                 List.of(key.id()));

@@ -107,6 +107,23 @@ public final class LdapProvider {
         }
     }
 
+    /** Binds as the service account and reads both search bases. Failures name their cause, so this is for operators only. */
+    public void testConnection() throws IOException {
+        try (LDAPConnection connection = connect()) {
+            if (!isLdaps() && settings.startTls()) {
+                startTls(connection);
+            }
+            bindService(connection);
+            for (String base : List.of(settings.userBase(), settings.groupBase())) {
+                if (connection.getEntry(base) == null) {
+                    throw new IOException(base + " cannot be read; check ldap.user-base and ldap.group-base");
+                }
+            }
+        } catch (LDAPException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+
     private boolean isLdaps() {
         return "ldaps".equals(settings.url().getScheme());
     }

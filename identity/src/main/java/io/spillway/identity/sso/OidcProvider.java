@@ -27,6 +27,8 @@ import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.JOSEObjectType;
 import com.nimbusds.jose.JWSAlgorithm;
 import com.nimbusds.jose.KeySourceException;
+import com.nimbusds.jose.jwk.JWKMatcher;
+import com.nimbusds.jose.jwk.JWKSelector;
 import com.nimbusds.jose.jwk.source.JWKSource;
 import com.nimbusds.jose.jwk.source.JWKSourceBuilder;
 import com.nimbusds.jose.jwk.source.RateLimitReachedException;
@@ -187,26 +189,41 @@ public final class OidcProvider {
             return known;
         }
         try {
-            var http = new DefaultResourceRetriever(TIMEOUT_MILLIS, TIMEOUT_MILLIS, MAX_RESPONSE, true, tls);
-            String issuer = settings.issuer().toString();
-            Map<String, Object> document = JSONObjectUtils.parse(http
-                    .retrieveResource(
-                            URI.create(issuer.replaceFirst("/$", "") + "/.well-known/openid-configuration").toURL())
-                    .getContent());
-            if (!field(document, "issuer").equals(issuer)) {
-                throw new IOException(
-                        "it calls itself " + field(document, "issuer") + "; set oidc.issuer to exactly that");
-            }
-            // Issuers of workload tokens, such as Kubernetes, have no endpoints for a login.
-            boolean login = settings.redirect().isPresent();
-            known = new Discovery(endpoint(document, login ? "authorization_endpoint" : "issuer"),
-                    endpoint(document, login ? "token_endpoint" : "issuer"),
-                    JWKSourceBuilder.<SecurityContext>create(endpoint(document, "jwks_uri").toURL(), http)
-                            .refreshAheadCache(false).build());
+            known = fetchDiscovery();
             discovery = known;
             return known;
         } catch (IOException | ParseException | IllegalArgumentException e) {
             throw failures.of(e);
+        }
+    }
+
+    private Discovery fetchDiscovery() throws IOException, ParseException {
+        var http = new DefaultResourceRetriever(TIMEOUT_MILLIS, TIMEOUT_MILLIS, MAX_RESPONSE, true, tls);
+        String issuer = settings.issuer().toString();
+        Map<String, Object> document = JSONObjectUtils.parse(http
+                .retrieveResource(
+                        URI.create(issuer.replaceFirst("/$", "") + "/.well-known/openid-configuration").toURL())
+                .getContent());
+        if (!field(document, "issuer").equals(issuer)) {
+            throw new IOException(
+                    "it calls itself " + field(document, "issuer") + "; set oidc.issuer to exactly that");
+        }
+        // Issuers of workload tokens, such as Kubernetes, have no endpoints for a login.
+        boolean login = settings.redirect().isPresent();
+        return new Discovery(endpoint(document, login ? "authorization_endpoint" : "issuer"),
+                endpoint(document, login ? "token_endpoint" : "issuer"),
+                JWKSourceBuilder.<SecurityContext>create(endpoint(document, "jwks_uri").toURL(), http)
+                        .refreshAheadCache(false).build());
+    }
+
+    /** Fetches the discovery document and the signing keys. Failures name their cause, so this is for operators only. */
+    public void testConnection() throws IOException {
+        try {
+            if (fetchDiscovery().keys.get(new JWKSelector(new JWKMatcher.Builder().build()), null).isEmpty()) {
+                throw new IOException("it publishes no signing keys");
+            }
+        } catch (ParseException | KeySourceException | IllegalArgumentException e) {
+            throw new IOException(e.getMessage(), e);
         }
     }
 

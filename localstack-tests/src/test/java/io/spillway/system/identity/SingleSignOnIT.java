@@ -72,8 +72,14 @@ class SingleSignOnIT {
             page.locator("button").click();
             page.locator("button:text('Continue')").click();
             page.waitForURL(dashboard.resolve("/").toString());
+            page.navigate(dashboard.resolve("/settings/sso").toString());
+            for (int provider = 0; provider < 2; provider++) {
+                var button = page.getByText("Test connection").nth(provider);
+                assertThat(page.waitForResponse("**/test", button::click).text()).contains("The connection works.");
+            }
             page.navigate(dashboard.resolve("/settings/identities").toString());
-            page.locator("td summary").first().click();
+            page.onceDialog(dialog -> dialog.accept());
+            page.locator("#roles summary").first().click();
             assertThat(page.waitForResponse("**/revoke", () -> page.getByText("End all sessions").first().click())
                     .status()).isEqualTo(204);
         }

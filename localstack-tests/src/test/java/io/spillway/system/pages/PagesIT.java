@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-import com.deque.html.axecore.results.Rule;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.microsoft.playwright.Download;
@@ -318,7 +317,7 @@ class PagesIT {
     @Order(6)
     void aSecondSiteFollowsAndTakesTheWrites() throws Exception {
         page.navigate(appliance.admin().resolve("/sites").toString());
-        assertThat(page.locator("h1")).hasText("There is no second site.");
+        assertThat(page.locator(".empty h2")).hasText("There is no second site.");
         Path there = folder.resolve("lyon");
         try (ApplianceProcess lyon = ApplianceProcess.start(ApplianceProcess.Launch.on(there))) {
             JsonNode invitation = new ObjectMapper()
@@ -334,7 +333,7 @@ class PagesIT {
                       - { name: notes stay, when: object.size > 0, then: { hold: {} } }
                     """), "--yes");
             page.reload();
-            assertThat(page.locator("h1")).hasText("This site is the primary; site lyon is the secondary.");
+            assertThat(page.locator("#roles")).hasText("This site is the primary; site lyon is the secondary.");
             assertThat(page.locator("tr", new Page.LocatorOptions().setHasText("notes"))).containsText("up to date");
             console.press("Compare both now");
             assertThat(page.locator("main")).containsText("the same at both");
@@ -352,7 +351,7 @@ class PagesIT {
             assertThat(console.violations()).isEmpty();
             console.screenshot("sites-promotion");
             page.getByText("Fail over from site paris").click();
-            assertThat(page.locator("h1")).hasText("This site is the primary; site paris is the secondary.",
+            assertThat(page.locator("#roles")).hasText("This site is the primary; site paris is the secondary.",
                     new LocatorAssertions.HasTextOptions().setTimeout(Console.SLOW_MILLIS));
         }
         assertThat(console.errors()).isEmpty();

@@ -1,14 +1,17 @@
-package io.spillway.dashboard;
+package io.spillway.dashboard.cluster;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-import gg.jte.generated.precompiled.JtenodesGenerated;
+import gg.jte.generated.precompiled.cluster.JtenodesGenerated;
+import gg.jte.generated.precompiled.part.JteinvitationGenerated;
 import io.micronaut.http.HttpRequest;
 import io.micronaut.http.HttpResponse;
 import io.micronaut.http.MediaType;
+import io.micronaut.http.annotation.Body;
 import io.micronaut.http.annotation.Consumes;
 import io.micronaut.http.annotation.Controller;
 import io.micronaut.http.annotation.Get;
@@ -29,6 +32,9 @@ import io.spillway.admin.ServicesAnswer.NodeService;
 import io.spillway.admin.ServicesAnswer.VolumeService;
 import io.spillway.admin.UpgradeAnswer;
 import io.spillway.admin.call.ClusterCalls;
+import io.spillway.dashboard.PageAccess;
+import io.spillway.dashboard.Visit;
+import io.spillway.dashboard.Words;
 
 /** Which machine or disk needs somebody? */
 @Controller("/nodes")
@@ -67,6 +73,22 @@ public class NodePages {
         return Visit.again();
     }
 
+    @Post("/invite")
+    HttpResponse<String> invite(HttpRequest<?> request, @Body Map<String, String> form)
+            throws UnreachableException, RefusedException {
+        String token = PageAccess.visit(request).call(ClusterCalls.invite(Visit.given(form, "address", "replaces")))
+                .token();
+        return Visit.show(out -> JteinvitationGenerated.render(out, null, "Run this on the new machine.",
+                "spillway serve --join " + token));
+    }
+
+    @Post("/remove")
+    HttpResponse<String> remove(HttpRequest<?> request, @Body Map<String, String> form)
+            throws UnreachableException, RefusedException {
+        PageAccess.visit(request).execute(ClusterCalls.removeNode(form.getOrDefault("node", "")));
+        return Visit.again();
+    }
+
     @Post("/upgrade")
     HttpResponse<String> finishUpgrade(HttpRequest<?> request) throws UnreachableException, RefusedException {
         PageAccess.visit(request).execute(ClusterCalls.finishUpgrade());
@@ -76,16 +98,6 @@ public class NodePages {
     /** What the page says. */
     public record Nodes(ClusterAnswer cluster, ServicesAnswer services, List<JobAnswer> jobs, UpgradeAnswer upgrade,
             Optional<RedundancyAnswer> redundancy) {
-        public String headline() {
-            List<String> silent = cluster.nodes().stream().filter(node -> !node.answers()).map(NodeAnswer::node)
-                    .toList();
-            if (!silent.isEmpty()) {
-                return Words.count(silent.size(), "node") + (silent.size() == 1 ? " does" : " do") + " not answer.";
-            }
-            return services.nodes().size() == 1
-                    ? "One node, with " + Words.count(services.volumes().size(), "volume") + "."
-                    : Words.count(services.nodes().size(), "node") + ", and all answer.";
-        }
 
         /** What the loss of more nodes would mean. */
         public String outlook() {
@@ -110,14 +122,33 @@ public class NodePages {
                             + " would not survive the loss of a node.");
         }
 
-        public String role(NodeService node) {
-            return cluster.nodes().stream().filter(one -> one.node().equals(node.node())).findFirst()
-                    .map(one -> one.leads() ? "leader, " + node.why() : node.why()).orElse(node.why());
+        public boolean isOnline(NodeService node) {
+            return cluster.nodes().stream().noneMatch(one -> one.node().equals(node.node()) && !one.answers());
+        }
+
+        public boolean isLeader(NodeService node) {
+            return cluster.nodes().stream().anyMatch(one -> one.node().equals(node.node()) && one.leads());
+        }
+
+        public long online() {
+            return services.nodes().stream().filter(this::isOnline).count();
+        }
+
+        /** States what the quorum tolerates once this node has left. */
+        public String without(NodeService node) {
+            int left = services.nodes().size() - 1;
+            long spare = online() - (isOnline(node) ? 1 : 0) - (left / 2 + 1);
+            return "The cluster then has " + Words.count(left, "node")
+                    + (spare > 0
+                            ? ", and its quorum tolerates " + Words.count(spare, "more failure") + "."
+                            : spare == 0
+                                    ? ": one more failure stops all reads and writes."
+                                    : " and no quorum: all reads and writes stop.");
         }
 
         public String address(NodeService node) {
             return cluster.nodes().stream().filter(one -> one.node().equals(node.node())).findFirst()
-                    .map(NodeAnswer::address).orElse("");
+                    .map(NodeAnswer::address).orElse("This node");
         }
 
         public List<VolumeService> volumes(NodeService node) {

@@ -1,0 +1,66 @@
+package io.spillway.dashboard.alerts;
+
+import java.util.HashMap;
+import java.util.Map;
+
+import gg.jte.generated.precompiled.alerts.JtealertsGenerated;
+import gg.jte.generated.precompiled.part.JtesuccessGenerated;
+import io.micronaut.http.HttpRequest;
+import io.micronaut.http.HttpResponse;
+import io.micronaut.http.MediaType;
+import io.micronaut.http.annotation.Body;
+import io.micronaut.http.annotation.Consumes;
+import io.micronaut.http.annotation.Controller;
+import io.micronaut.http.annotation.Get;
+import io.micronaut.http.annotation.PathVariable;
+import io.micronaut.http.annotation.Post;
+import io.micronaut.http.annotation.Produces;
+import io.micronaut.scheduling.TaskExecutors;
+import io.micronaut.scheduling.annotation.ExecuteOn;
+import io.spillway.admin.AdminClient.RefusedException;
+import io.spillway.admin.AdminClient.UnreachableException;
+import io.spillway.admin.AlertChannelAnswer;
+import io.spillway.admin.StatusAnswer;
+import io.spillway.admin.call.AlertCalls;
+import io.spillway.admin.call.ClusterCalls;
+import io.spillway.dashboard.PageAccess;
+import io.spillway.dashboard.Visit;
+/** Active alarms, the channels that receive them, and recent deliveries. */
+@Controller("/alerts")
+@ExecuteOn(TaskExecutors.BLOCKING)
+@Produces(Visit.HTML)
+@Consumes(MediaType.APPLICATION_FORM_URLENCODED)
+public class AlertPages {
+    @Get
+    HttpResponse<String> alerts(HttpRequest<?> request) throws UnreachableException, RefusedException {
+        Visit visit = PageAccess.visit(request);
+        StatusAnswer status = visit.call(ClusterCalls.status());
+        AlertChannelAnswer[] channels = visit.call(AlertCalls.list());
+        return Visit.show(out -> JtealertsGenerated.render(out, null, visit, status, channels));
+    }
+
+    @Post
+    HttpResponse<String> add(HttpRequest<?> request, @Body Map<String, String> form)
+            throws UnreachableException, RefusedException {
+        Map<String, Object> channel = new HashMap<>(Visit.given(form, "name", "url", "from", "to", "user", "password"));
+        channel.putIfAbsent("url", form.get("scheme") + "://" + form.getOrDefault("server", "").strip());
+        channel.put("inside", form.containsKey("inside"));
+        PageAccess.visit(request).execute(AlertCalls.add(channel));
+        return Visit.again();
+    }
+
+    @Post("/{name}/test")
+    HttpResponse<String> test(HttpRequest<?> request, @PathVariable String name)
+            throws UnreachableException, RefusedException {
+        PageAccess.visit(request).execute(AlertCalls.test(name));
+        return Visit
+                .show(out -> JtesuccessGenerated.render(out, null, "Channel " + name + " accepted a test message."));
+    }
+
+    @Post("/{name}/remove")
+    HttpResponse<String> remove(HttpRequest<?> request, @PathVariable String name)
+            throws UnreachableException, RefusedException {
+        PageAccess.visit(request).execute(AlertCalls.remove(name));
+        return Visit.again();
+    }
+}

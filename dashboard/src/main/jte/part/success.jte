@@ -1,0 +1,2 @@
+@param String message
+<p class="notice good" role="status">${message}</p>

@@ -1,0 +1,174 @@
+package io.spillway.notifications.alert;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Executors;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.registry.KeptTexts;
+import io.spillway.cluster.registry.SealedWebhooks.Webhook;
+import io.spillway.notifications.WebhookClient;
+import io.spillway.notifications.alert.DeliveryLog.Delivery;
+import io.spillway.tier.alarm.Alarm;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+/**
+ * Sends each channel the difference between the current alarms and those it has been sent. There is no queue: a failed message
+ * is composed again a minute later.
+ */
+public final class Alerts {
+    public static final Duration CHECK_INTERVAL = Duration.ofSeconds(5);
+    private static final Logger LOG = LoggerFactory.getLogger(Alerts.class);
+    private static final Duration MIN_GAP = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofSeconds(15);
+    /** Keeps a channel's state within one log entry. */
+    private static final int MAX_REPORTED = 100;
+    private static final String UNREADABLE = "the master key does not open this channel; add it again";
+
+    private final ChannelStore channels;
+    private final Source source;
+    private final String origin;
+    private final InstantSource clock;
+    private final Feed alarms;
+    /** In memory, since nothing can be stored without a quorum. */
+    private final Feed quorum = new Feed(new KeptTexts.InMemoryTexts());
+
+    /** This node's view of the cluster. */
+    public interface Source {
+        /** Empty unless this node is the leader. */
+        Optional<List<Alarm>> alarms() throws ObjectStoreException;
+
+        /** Present if the quorum is lost and this node is the one to report it. */
+        Optional<Alarm> lostQuorum();
+    }
+
+    /** A channel without its secrets. The problem is empty if the last attempt succeeded. */
+    public record ChannelStatus(String name, String type, String destination, String problem,
+            List<Delivery> deliveries) {}
+
+    public Alerts(ChannelStore channels, KeptTexts texts, Source source, String origin, InstantSource clock) {
+        this.channels = channels;
+        this.source = source;
+        this.origin = origin;
+        this.clock = clock;
+        this.alarms = new Feed(texts);
+    }
+
+    public List<ChannelStatus> list() {
+        return channels.names().stream().map(this::status).toList();
+    }
+
+    private ChannelStatus status(String name) {
+        List<Delivery> deliveries = Stream.of(alarms, quorum).flatMap(feed -> feed.log.of(name).deliveries().stream())
+                .sorted(Comparator.comparingLong(Delivery::epochMillis).reversed()).toList();
+        return channels.find(name)
+                .map(channel -> new ChannelStatus(name, channel.isMail() ? "email" : "webhook", channel.destination(),
+                        deliveries.isEmpty() ? "" : deliveries.getFirst().error(), deliveries))
+                .orElseGet(() -> new ChannelStatus(name, "unknown", "unknown", UNREADABLE, deliveries));
+    }
+
+    /** Adds or replaces a channel, or throws {@link IllegalArgumentException} if it is invalid. */
+    public void put(AlertChannel channel) throws ObjectStoreException {
+        channel.validate();
+        channels.put(channel);
+    }
+
+    public void remove(String name) throws ObjectStoreException {
+        channels.remove(name);
+        alarms.log.remove(name);
+        quorum.log.remove(name);
+    }
+
+    /** Sends a test message, and returns the error if there is one. */
+    public Optional<String> test(String name) {
+        var message = new AlertMessage("[Spillway] Test message",
+                "Channel " + name + " receives alerts from " + origin + ".");
+        String error = channels.find(name).map(channel -> alarms.deliver(channel, message, List.of(), List.of()))
+                .orElse(UNREADABLE);
+        alarms.log.flush();
+        return Optional.of(error).filter(text -> !text.isEmpty());
+    }
+
+    /** Sends what is due. Calls must not overlap. */
+    public void check() throws ObjectStoreException {
+        List<AlertChannel> open = channels.names().stream().flatMap(name -> channels.find(name).stream()).toList();
+        if (open.isEmpty()) {
+            alarms.causes.reset();
+            return;
+        }
+        quorum.update(open, source.lostQuorum().stream().toList());
+        source.alarms().ifPresentOrElse(current -> alarms.update(open, current), () -> {
+            alarms.causes.reset();
+            alarms.log.discardUnsaved();
+        });
+    }
+
+    private static Optional<String> send(AlertChannel channel, AlertMessage message) throws IOException {
+        if (channel.isMail()) {
+            return MailSender.send(channel, message);
+        }
+        var webhook = new Webhook(channel.name(), Optional.empty(), channel.uri(), channel.inside(), Optional.empty());
+        try (var client = new WebhookClient(webhook, 1, TIMEOUT)) {
+            client.post(AlertJson.write(message.forSlack()).getBytes(StandardCharsets.UTF_8));
+            return Optional.empty();
+        }
+    }
+
+    /** One source of alarms, and what the channels have been sent of it. */
+    private final class Feed {
+        private final Causes causes = new Causes();
+        private final DeliveryLog log;
+
+        Feed(KeptTexts texts) {
+            log = new DeliveryLog(texts);
+        }
+
+        void update(List<AlertChannel> open, List<Alarm> current) {
+            causes.observe(current, open.stream().flatMap(channel -> log.of(channel.name()).reported().stream())
+                    .collect(Collectors.toSet()), clock.instant());
+            try (var senders = Executors.newVirtualThreadPerTaskExecutor()) {
+                open.forEach(channel -> senders.execute(() -> sendChanges(channel)));
+            }
+            log.flush();
+        }
+
+        private void sendChanges(AlertChannel channel) {
+            DeliveryLog.Entry sent = log.of(channel.name());
+            List<Alarm> raised = causes.raised(sent.reported()).stream()
+                    .limit(MAX_REPORTED - (long) sent.reported().size()).toList();
+            List<String> resolved = causes.resolved(sent.reported());
+            if (raised.isEmpty() && resolved.isEmpty() || sent.deliveries().stream()
+                    .anyMatch(last -> Math.abs(clock.millis() - last.epochMillis()) < MIN_GAP.toMillis())) {
+                return;
+            }
+            String error = deliver(channel, AlertMessage.of(origin, raised, resolved),
+                    raised.stream().map(Causes::of).toList(), resolved);
+            if (!error.isEmpty()) {
+                LOG.warn("Delivery to {} failed: {}", channel, error);
+            }
+        }
+
+        String deliver(AlertChannel channel, AlertMessage message, List<String> raised, List<String> resolved) {
+            String error;
+            boolean accepted = false;
+            try {
+                error = send(channel, message).orElse("");
+                accepted = true;
+            } catch (IOException e) {
+                error = Objects.requireNonNullElse(e.getMessage(), e.toString());
+            }
+            var delivery = new Delivery(clock.millis(), message.subject(),
+                    AlertMessage.line(channel.redact(error), 300));
+            log.add(channel.name(), delivery, accepted ? raised : List.of(), accepted ? resolved : List.of());
+            return delivery.error();
+        }
+    }
+}

@@ -1,0 +1,67 @@
+package io.spillway.notifications.alert;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+import io.spillway.tier.alarm.Alarm;
+/** Groups alarms by cause, and delays their start and end so that flapping is one incident. */
+final class Causes {
+    /** Longer than an election or a quick restart. */
+    private static final Duration RAISE_AFTER = Duration.ofSeconds(30);
+    private static final Duration RESOLVE_AFTER = Duration.ofMinutes(5);
+    /** Alarms live in memory, so a new leader needs time to find them again. */
+    private static final Duration REDISCOVERY = Duration.ofMinutes(15);
+
+    private final Map<String, Seen> seen = new LinkedHashMap<>();
+    private final Set<String> ended = new HashSet<>();
+    private Instant started = Instant.MAX;
+    private Instant now = Instant.EPOCH;
+
+    private record Seen(Alarm alarm, Instant first, Instant last) {}
+
+    /** Damage hits objects by the thousand, and their alarms change subject as they are grouped. */
+    static String of(Alarm alarm) {
+        return alarm.subject().startsWith("object ") ? "objects" : AlertMessage.line(alarm.subject(), 150);
+    }
+
+    void observe(List<Alarm> alarms, Set<String> reported, Instant time) {
+        now = time;
+        started = started.isAfter(now) ? now : started;
+        for (Alarm alarm : alarms) {
+            seen.merge(of(alarm), new Seen(alarm, now, now), (old, _) -> new Seen(alarm, old.first(), now));
+        }
+        ended.addAll(seen.keySet());
+        seen.values().removeIf(cause -> !now.isBefore(cause.last().plus(RESOLVE_AFTER)));
+        if (!now.isBefore(started.plus(REDISCOVERY))) {
+            ended.addAll(reported);
+        }
+        ended.retainAll(reported);
+        ended.removeAll(seen.keySet());
+    }
+
+    /** Once one cause is due, younger ones join its message: they are usually its consequences. */
+    List<Alarm> raised(Set<String> reported) {
+        List<Seen> fresh = seen.values().stream().filter(cause -> !reported.contains(of(cause.alarm())))
+                .filter(cause -> isDue(cause) || cause.last().equals(now)).toList();
+        return fresh.stream().anyMatch(Causes::isDue) ? fresh.stream().map(Seen::alarm).toList() : List.of();
+    }
+
+    private static boolean isDue(Seen cause) {
+        return !cause.last().isBefore(cause.first().plus(RAISE_AFTER));
+    }
+
+    List<String> resolved(Set<String> reported) {
+        return reported.stream().filter(ended::contains).sorted().toList();
+    }
+
+    void reset() {
+        seen.clear();
+        ended.clear();
+        started = Instant.MAX;
+    }
+}

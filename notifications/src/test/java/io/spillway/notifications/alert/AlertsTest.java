@@ -1,0 +1,137 @@
+package io.spillway.notifications.alert;
+
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
+
+import com.sun.net.httpserver.HttpServer;
+import io.spillway.cluster.account.MasterKey;
+import io.spillway.cluster.api.registry.KeptTexts;
+import io.spillway.tier.alarm.Alarm;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+class AlertsTest implements Alerts.Source {
+    private final KeptTexts texts = new KeptTexts.InMemoryTexts();
+    private final List<String> received = new CopyOnWriteArrayList<>();
+    private volatile int status = 200;
+    private Instant now = Instant.EPOCH;
+    private List<Alarm> active = List.of();
+    private HttpServer chat;
+    private ChannelStore store;
+    private Alerts alerts;
+
+    @Override
+    public Optional<List<Alarm>> alarms() {
+        return Optional.of(active);
+    }
+
+    @Override
+    public Optional<Alarm> lostQuorum() {
+        return Optional.empty();
+    }
+
+    @BeforeEach
+    void start(@TempDir Path folder) throws Exception {
+        chat = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        chat.createContext("/", exchange -> {
+            received.add(new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8));
+            exchange.sendResponseHeaders(status, 0);
+            exchange.getResponseBody().write(exchange.getRequestURI().toString().getBytes(StandardCharsets.UTF_8));
+            exchange.close();
+        });
+        chat.start();
+        store = new ChannelStore(texts, MasterKey.load(folder.resolve("master.key"), true, new SecureRandom()));
+        restart();
+        alerts.put(channel(true));
+    }
+
+    @AfterEach
+    void stop() {
+        chat.stop(0);
+    }
+
+    @Test
+    void flappingIsOneIncident() throws Exception {
+        for (int i = 0; i < 20; i++) {
+            pass(20, "node a");
+            pass(100);
+        }
+        assertThat(received).singleElement().asString().contains("ALARM node a");
+        pass(3600);
+        assertThat(received).hasSize(2).last().asString().contains("RESOLVED node a");
+    }
+
+    @Test
+    void aBriefAlarmIsNotSent() throws Exception {
+        pass(20, "node a");
+        pass(3600);
+        assertThat(received).isEmpty();
+    }
+
+    @Test
+    void consequencesShareAMessageAndARestartRepeatsNothing() throws Exception {
+        pass(15, "node a");
+        pass(600, "node a", "object x");
+        restart();
+        pass(600);
+        pass(600, "node a", "object y and 7 more");
+        assertThat(received).singleElement().asString().contains("node a", "object x");
+        restart();
+        pass(1000);
+        assertThat(received).hasSize(2).last().asString().contains("RESOLVED node a", "RESOLVED objects");
+    }
+
+    @Test
+    void aFailureIsRetriedAndShowsNoSecret() throws Exception {
+        status = 503;
+        pass(120, "node a");
+        assertThat(alerts.list().getFirst().problem()).contains("503");
+        assertThat(alerts.list() + " " + texts.all("")).doesNotContain("secret-path");
+        status = 200;
+        pass(600, "node a");
+        assertThat(received).hasSize(3);
+        assertThat(alerts.list().getFirst().problem()).isEmpty();
+    }
+
+    @Test
+    void namesStayText() throws Exception {
+        pass(60, "object ```<!channel>\r\nBcc: x");
+        assertThat(received.getFirst()).contains("Alarm: object '''&lt;!channel&gt; Bcc: x").doesNotContain("<");
+    }
+
+    @Test
+    void privateAddressesAreRefusedWhenAddingAndWhenSending() throws Exception {
+        assertThatThrownBy(() -> alerts.put(channel(false))).hasMessageContaining("inside the network");
+        store.put(new AlertChannel("mail", "smtp://127.0.0.1:" + chat.getAddress().getPort(), false, "a@example.com",
+                "b@example.com", "", ""));
+        assertThat(alerts.test("mail").orElseThrow()).contains("inside the network");
+    }
+
+    private AlertChannel channel(boolean inside) {
+        return new AlertChannel("chat", "http://127.0.0.1:" + chat.getAddress().getPort() + "/secret-path", inside, "",
+                "", "", "");
+    }
+
+    private void restart() {
+        alerts = new Alerts(store, texts, this, "a test", () -> now);
+    }
+
+    private void pass(int seconds, String... subjects) throws Exception {
+        active = Stream.of(subjects).map(subject -> new Alarm(subject, "has failed", now, 1)).toList();
+        for (Instant end = now.plusSeconds(seconds); now.isBefore(end); now = now.plus(Alerts.CHECK_INTERVAL)) {
+            alerts.check();
+        }
+    }
+}

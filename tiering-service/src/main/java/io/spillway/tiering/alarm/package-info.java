@@ -1,0 +1,5 @@
+/** Collects the alarms of all services. */
+@NullMarked
+package io.spillway.tiering.alarm;
+
+import org.jspecify.annotations.NullMarked;
