@@ -57,8 +57,11 @@
 </section>
 <section>
 <div class="title"><h2>Buckets</h2>@if(sites.isWriting())<button data-dialog="replicate">Add buckets</button>@endif</div>
+@if(!sites.site().patterns().isEmpty())
+<p>Selected: <code>${String.join(", ", sites.site().patterns())}</code></p>
+@endif
 @if(sites.site().buckets().isEmpty())
-<p>No bucket is replicated. Choose some with <code>spillway site replicate --buckets 'raw-*'</code>, or write <code>replicate: ${sites.site().name()}</code> at the top of their policy.</p>
+<p>No bucket is replicated. Select some on the primary, or write <code>replicate: ${sites.site().name()}</code> at the top of their policy.</p>
 @else
 <table>
 <thead><tr><th scope="col">Bucket</th><th scope="col">State</th><th scope="col" class="n">Late objects</th></tr></thead>

@@ -26,7 +26,7 @@
 <div class="empty">@template.part.icon(name = "alert")<h2>Nobody is notified yet</h2><p>Add an e-mail or webhook channel. It gets one message when an alarm starts, and one when it is resolved.</p></div>
 @else
 <h2>Channels</h2>
-<table class="stack" data-plain>
+<table class="stack deliveries" data-plain>
 <thead><tr><th scope="col">Name</th><th scope="col">Destination</th><th scope="col">State</th><th scope="col"><span class="unseen">Actions</span></th></tr></thead>
 <tbody>
 @for(var channel : channels)
@@ -41,7 +41,7 @@
 @if(!AlertChannelAnswer.history(channels).isEmpty())
 <section>
 <h2>Recent deliveries</h2>
-<table class="stack" data-plain>
+<table class="stack deliveries" data-plain>
 <thead><tr><th scope="col">Time</th><th scope="col">Channel</th><th scope="col">Message</th><th scope="col">Result</th></tr></thead>
 <tbody>
 @for(var sent : AlertChannelAnswer.history(channels))

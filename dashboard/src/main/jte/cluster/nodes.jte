@@ -18,6 +18,7 @@
 @for(var redundancy : nodes.redundancy().stream().toList())
 <div><dt>Fault tolerance</dt><dd>${Words.count(redundancy.volumes(), "disk")}</dd><dd class="muted">or ${Words.count(redundancy.nodes(), "node")}</dd></div>
 <div><dt>Degraded chunks</dt><dd>${Words.count(redundancy.degraded())}</dd><dd class="muted">${Words.count(redundancy.misplaced())} misplaced</dd></div>
+<div><dt>Storage overhead</dt><dd>${String.format(java.util.Locale.ROOT, "%.2fx", (double) redundancy.storedBytes() / redundancy.objectBytes())}</dd></div>
 @endfor
 </dl>
 @if(nodes.upgrade().state() != UpgradeAnswer.State.FINISHED)

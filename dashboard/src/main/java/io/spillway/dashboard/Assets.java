@@ -39,6 +39,7 @@ public class Assets {
             charts.css
             editor.css
             system.css
+            system.js
             pages.js
             tables.js
             editor.js

@@ -138,12 +138,13 @@ public class IamController {
         return Parameter.read(text -> text, field);
     }
 
+    /** Bodies are public so that the audit log can read their names. */
     @Serdeable
-    record NewUser(@Nullable String name) {}
+    public record NewUser(@Nullable String name) {}
 
     @Serdeable
-    record Attachment(@Nullable String arn) {}
+    public record Attachment(@Nullable String arn) {}
 
     @Serdeable
-    record PolicyDocument(@Nullable String name, @Nullable String document) {}
+    public record PolicyDocument(@Nullable String name, @Nullable String document) {}
 }

@@ -66,6 +66,21 @@ class ClusterPagesIT {
     }
 
     @Test
+    void aDeadNodeIsRemoved() throws Exception {
+        try (var first = ApplianceProcess.start(node("a"))) {
+            console.logIn(first);
+            try (var _ = join("b"); var third = join("c")) {
+                third.kill();
+                console.go("/nodes");
+                page.locator(".offline").getByText("Remove…").click();
+                assertThat(page.locator("dialog[open]")).containsText("one more failure stops all reads and writes");
+                console.press("Remove permanently");
+                assertThat(page.locator(".node")).hasCount(2);
+            }
+        }
+    }
+
+    @Test
     void twoSitesArePaired() throws Exception {
         try (var paris = ApplianceProcess.start(node("paris")); var lyon = ApplianceProcess.start(node("lyon"))) {
             console.logIn(lyon);
