@@ -41,6 +41,8 @@ public class Assets {
             editor.css
             insights.css
             setup.css
+            system.css
+            system.js
             pages.js
             tables.js
             charts.js
