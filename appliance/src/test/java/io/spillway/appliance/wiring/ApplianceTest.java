@@ -39,7 +39,8 @@ class ApplianceTest {
                     "imports and exports", "webhooks", "backup scheduler", "cost estimates", "policy plans",
                     "policy scheduler", "mount monitor", "service alarms", "tiering engine", "move counters", "targets",
                     "target budgets",
-                    "usage counter", "object store", "cluster port", "logs", "data directory", "context");
+                    "usage counter", "object store", "cluster port", "Vault client", "logs", "data directory",
+                    "context");
         }
     }
 
