@@ -45,16 +45,7 @@
 <dl class="facts"><div><dt>Recovery point</dt><dd>${sites.isFollowing() ? "now" : Words.second(sites.site().complete())}</dd></div><div><dt>Last contact</dt><dd>${Words.second(sites.site().heard())}</dd></div></dl>
 </section>
 </div>
-<section>
-<div class="title"><h2>Replication lag</h2>@if(sites.lag().isKnown())<p>${sites.lag().sentence()}</p>@endif</div>
-@if(sites.lag().isKnown())
-<p class="scale">${sites.lag().scale()}</p>
-<svg class="lag" viewbox="0 0 1000 120" preserveaspectratio="none" role="img" aria-label="${sites.lag().sentence()}"><polyline points="${sites.lag().line()}"></polyline></svg>
-<p class="ends"><span>@template.part.time(at = sites.lag().from())</span><span>now</span></p>
-@else
-<p class="muted">This is known in a few seconds.</p>
-@endif
-</section>
+@template.part.chart(chart = sites.lag())
 <section>
 <div class="title"><h2>Buckets</h2>@if(sites.isWriting())<button data-dialog="replicate">Add buckets</button>@endif</div>
 @if(!sites.site().patterns().isEmpty())

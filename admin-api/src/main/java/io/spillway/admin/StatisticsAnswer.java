@@ -1,11 +1,12 @@
 package io.spillway.admin;
 
-import org.jspecify.annotations.Nullable;
-import java.util.Map;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
+
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.micronaut.serde.annotation.Serdeable;
+import org.jspecify.annotations.Nullable;
 /**
  * Traffic, capacity and replication lag of the whole cluster over time.
  *
@@ -29,7 +30,8 @@ public record StatisticsAnswer(String range, long stepSeconds, List<Point> point
     @JsonInclude(JsonInclude.Include.ALWAYS)
     public record Point(Instant at, double reads, double writes, double clientErrors, double serverErrors,
             double receivedBytes, double sentBytes, @Nullable Double p50Seconds, @Nullable Double p99Seconds,
-            @Nullable Long localBytes, Map<String, Long> targetBytes, @Nullable Double monthlyCost, @Nullable Double lagSeconds) {}
+            @Nullable Long localBytes, Map<String, Long> targetBytes, @Nullable Double monthlyCost,
+            @Nullable Double lagSeconds) {}
 
     /**
      * Storage in targets, without requests and downloads.

@@ -65,7 +65,7 @@ public record Forecast(BillAnswer bill, Places places) {
         long now = bytes(0, Forecast::all);
         long half = Math.max(1, Math.ceilDiv(most > 0 && now > most * TORN ? most : Math.max(most, now), 2));
         long unit = 1L << (Long.SIZE - 1 - Long.numberOfLeadingZeros(half)) / 10 * 10;
-        long step = half / unit >= 100 ? 50 * unit : half / unit >= 10 ? 5 * unit : Math.max(1, unit / 2);
+        long step = half / unit >= 128 ? 64 * unit : half / unit >= 10 ? 5 * unit : Math.max(1, unit / 2);
         return 2 * step * Math.ceilDiv(half, step);
     }
 

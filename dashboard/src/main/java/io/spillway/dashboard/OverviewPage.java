@@ -1,9 +1,5 @@
 package io.spillway.dashboard;
 
-import io.spillway.admin.call.AccountCalls;
-import io.micronaut.http.annotation.QueryValue;
-import io.spillway.admin.StatisticsAnswer;
-import io.spillway.admin.UsageAnswer;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -17,12 +13,16 @@ import io.micronaut.http.HttpResponse;
 import io.micronaut.http.annotation.Controller;
 import io.micronaut.http.annotation.Get;
 import io.micronaut.http.annotation.Produces;
+import io.micronaut.http.annotation.QueryValue;
 import io.micronaut.scheduling.TaskExecutors;
 import io.micronaut.scheduling.annotation.ExecuteOn;
 import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.admin.AdminClient.UnreachableException;
 import io.spillway.admin.PolicyAnswer;
+import io.spillway.admin.StatisticsAnswer;
 import io.spillway.admin.StatusAnswer;
+import io.spillway.admin.UsageAnswer;
+import io.spillway.admin.call.AccountCalls;
 import io.spillway.admin.call.ClusterCalls;
 import io.spillway.admin.call.PolicyCalls;
 
@@ -32,7 +32,8 @@ import io.spillway.admin.call.PolicyCalls;
 @Produces(Visit.HTML)
 public class OverviewPage {
     @Get
-    HttpResponse<String> overview(HttpRequest<?> request, @QueryValue(defaultValue = "hour") String range) throws UnreachableException, RefusedException {
+    HttpResponse<String> overview(HttpRequest<?> request, @QueryValue(defaultValue = "hour") String range)
+            throws UnreachableException, RefusedException {
         Visit visit = PageAccess.visit(request);
         Overview overview = new Overview(visit.call(ClusterCalls.status()),
                 List.of(visit.call(PolicyCalls.list())),
@@ -59,7 +60,8 @@ public class OverviewPage {
     }
 
     /** What the page says. */
-    public record Overview(StatusAnswer status, List<PolicyAnswer> policies, List<UsageAnswer> buckets, StatisticsAnswer history) {
+    public record Overview(StatusAnswer status, List<PolicyAnswer> policies, List<UsageAnswer> buckets,
+            StatisticsAnswer history) {
         private static final int LARGEST = 5;
 
         /** One step from an empty appliance to its first move. */
@@ -71,8 +73,10 @@ public class OverviewPage {
             List<Step> steps = List.of(
                     new Step("Create a bucket", "S3 clients can create them too.", "/objects", !buckets.isEmpty()),
                     new Step("Import data", "From a file share or another S3 service.", "/transfers", !isEmpty()),
-                    new Step("Add a target", "AWS S3, Backblaze B2 or a folder.", "/targets/new", !status.targets().isEmpty()),
-                    new Step("Choose a policy", "You see the bill before anything moves.", "/policies", !policies.isEmpty()));
+                    new Step("Add a target", "AWS S3, Backblaze B2 or a folder.", "/targets/new",
+                            !status.targets().isEmpty()),
+                    new Step("Choose a policy", "You see the bill before anything moves.", "/policies",
+                            !policies.isEmpty()));
             return moved || steps.stream().allMatch(Step::done) ? List.of() : steps;
         }
 
@@ -105,7 +109,11 @@ public class OverviewPage {
         /** What the headline stands on. */
         public String checked() {
             String disks = Words.count(status.volumes().size(), "disk");
-            return "Checked " + disks + " just now" + (status.targets().isEmpty() ? "." : ", and " + Words.count(status.targets().size(), "target") + " in the last 5 minutes. " + backups());
+            return "Checked " + disks + " just now"
+                    + (status.targets().isEmpty()
+                            ? "."
+                            : ", and " + Words.count(status.targets().size(), "target") + " in the last 5 minutes. "
+                                    + backups());
         }
 
         private String backups() {
@@ -118,8 +126,6 @@ public class OverviewPage {
                             .map(StatusAnswer.Target::nextBackup).min(Comparator.naturalOrder()).map(Words::when)
                             .orElse("an unknown time") + ".";
         }
-
-        
 
         public Places places() {
             return new Places(status.targets().stream().map(StatusAnswer.Target::target).toList());
@@ -134,7 +140,8 @@ public class OverviewPage {
         }
 
         public List<UsagePage.Held> largest() {
-            return buckets.stream().map(UsagePage.Held::new).sorted(Comparator.comparingLong(UsagePage.Held::bytes).reversed()).limit(LARGEST).toList();
+            return buckets.stream().map(UsagePage.Held::new)
+                    .sorted(Comparator.comparingLong(UsagePage.Held::bytes).reversed()).limit(LARGEST).toList();
         }
 
         /** Soonest first; paused ones last. */

@@ -2,7 +2,6 @@ package io.spillway.dashboard;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -32,7 +31,7 @@ import io.spillway.admin.SiteAnswer.LateAnswer;
 import io.spillway.admin.SiteAnswer.ProofAnswer;
 import io.spillway.admin.SiteAnswer.ProvenAnswer;
 import io.spillway.admin.SiteHistoryAnswer;
-import io.spillway.admin.SiteHistoryAnswer.LagAnswer;
+import io.spillway.admin.call.ClusterCalls;
 import io.spillway.admin.call.SiteCalls;
 
 /** If one site burns down, what does the other one have? */
@@ -46,7 +45,8 @@ public class SitePages {
     HttpResponse<String> sites(HttpRequest<?> request) throws UnreachableException, RefusedException {
         Visit visit = PageAccess.visit(request);
         Sites sites = new Sites(visit.call(SiteCalls.status()),
-                visit.call(SiteCalls.history()), Instant.now());
+                visit.call(SiteCalls.history()), TimeChart.lag(visit.call(ClusterCalls.statistics("hour"))),
+                Instant.now());
         return Visit.show(out -> JtesitesGenerated.render(out, null, visit, sites));
     }
 
@@ -107,7 +107,7 @@ public class SitePages {
     }
 
     /** What the page says. */
-    public record Sites(SiteAnswer site, SiteHistoryAnswer history, Instant now) {
+    public record Sites(SiteAnswer site, SiteHistoryAnswer history, TimeChart lag, Instant now) {
         private static final int LATE_SHOWN = 200;
 
         public boolean isAlone() {
@@ -164,9 +164,6 @@ public class SitePages {
             return site.buckets().stream().mapToLong(BucketAnswer::late).sum();
         }
 
-        public LagLine lag() {
-            return new LagLine(history.lag(), now);
-        }
     }
 
     /** An object whose bytes are missing at the site that follows. */
@@ -206,58 +203,6 @@ public class SitePages {
 
     public static long read(DrillAnswer drill) {
         return drill.buckets().stream().mapToLong(DrilledAnswer::read).sum();
-    }
-
-    /** How far behind the site that follows was over time, as a line. */
-    public record LagLine(List<LagAnswer> points, Instant now) {
-        /** Of the picture, which is stretched to the width of the page. */
-        private static final int WIDTH = 1000;
-        private static final int HEIGHT = 120;
-        /** The line of a pair that is well lies low. */
-        private static final long LEAST_MILLIS = 10_000;
-
-        public boolean isKnown() {
-            return points.size() > 1;
-        }
-
-        private long most() {
-            return points.stream().mapToLong(LagAnswer::behindMillis).max().orElse(0);
-        }
-
-        private long top() {
-            return Math.max(LEAST_MILLIS, most());
-        }
-
-        /** What the upper edge stands for. */
-        public String scale() {
-            return Words.duration(Duration.ofMillis(top()));
-        }
-
-        /** The points of the line, as SVG has them. */
-        public String line() {
-            Instant first = points.getFirst().at();
-            double length = Math.max(1, Duration.between(first, points.getLast().at()).toMillis());
-            List<String> drawn = new ArrayList<>();
-            for (LagAnswer point : points) {
-                drawn.add(round(WIDTH * Duration.between(first, point.at()).toMillis() / length) + ","
-                        + round(HEIGHT - (HEIGHT - 2.0) * point.behindMillis() / top()));
-            }
-            return String.join(" ", drawn);
-        }
-
-        private static String round(double length) {
-            return Double.toString(Math.round(length * 10) / 10.0);
-        }
-
-        public Instant from() {
-            return points.getFirst().at();
-        }
-
-        /** What the picture shows, in a sentence. */
-        public String sentence() {
-            return "In the last " + Words.duration(Duration.between(from(), now)) + ", it was at most "
-                    + Words.duration(Duration.ofMillis(most())) + " behind.";
-        }
     }
 
     /**

@@ -1,12 +1,13 @@
 package io.spillway.dashboard;
 
 import java.util.ArrayList;
-import org.jspecify.annotations.Nullable;
-import java.util.function.Function;
 import java.util.List;
-import io.spillway.admin.StatisticsAnswer;
 import java.util.StringJoiner;
+import java.util.function.Function;
+
+import io.spillway.admin.StatisticsAnswer;
 import io.spillway.admin.StatisticsAnswer.Point;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A chart of the cluster's history, which charts.js draws.

@@ -145,7 +145,9 @@ public class UsagePage {
         }
 
         public String objects() {
-            return Words.count(usage.objects(), "object") + (usage.oldVersions() == 0 ? "" : " and " + Words.count(usage.oldVersions(), "noncurrent version"));
+            return Words.count(usage.objects(), "object") + (usage.oldVersions() == 0
+                    ? ""
+                    : " and " + Words.count(usage.oldVersions(), "noncurrent version"));
         }
 
         /** Of all versions. */

@@ -7,8 +7,7 @@ import gg.jte.generated.precompiled.JtesitesGenerated;
 import io.spillway.admin.SiteAnswer;
 import io.spillway.admin.SiteAnswer.BucketAnswer;
 import io.spillway.admin.SiteHistoryAnswer;
-import io.spillway.admin.SiteHistoryAnswer.LagAnswer;
-import io.spillway.dashboard.SitePages.LagLine;
+import io.spillway.admin.StatisticsAnswer;
 import io.spillway.dashboard.SitePages.Promotion;
 import io.spillway.dashboard.SitePages.Sites;
 import org.junit.jupiter.api.Test;
@@ -18,26 +17,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** What the page of the sites says in words. */
 class SitePagesTest {
     private static final Instant NOW = Instant.parse("2026-12-22T12:00:00Z");
-
-    @Test
-    void theLineIsAsHighAsTheWorstAndEndsAtItsRightEdge() {
-        LagLine line = new LagLine(List.of(new LagAnswer(NOW.minusSeconds(300), 0, 0),
-                new LagAnswer(NOW.minusSeconds(150), 60_000, 0), new LagAnswer(NOW, 30_000, 1)), NOW);
-
-        assertThat(line.line()).isEqualTo("0.0,120.0 500.0,2.0 1000.0,61.0");
-        assertThat(line.scale()).isEqualTo("60 s");
-        assertThat(line.sentence()).isEqualTo("In the last 5 min, it was at most 60 s behind.");
-    }
-
-    /** Otherwise each second of a pair that is well would fill the picture. */
-    @Test
-    void theLineOfAPairThatIsWellLiesLow() {
-        LagLine line = new LagLine(List.of(new LagAnswer(NOW.minusSeconds(5), 100, 0), new LagAnswer(NOW, 200, 0)),
-                NOW);
-
-        assertThat(line.scale()).isEqualTo("10 s");
-        assertThat(line.line()).isEqualTo("0.0,118.8 1000.0,117.6");
-    }
 
     @Test
     void whoeverTakesTheWritesOfALostSiteIsToldWhatIsMissing() {
@@ -57,7 +36,8 @@ class SitePagesTest {
             SiteAnswer site = new SiteAnswer("WRITES", "paris", null, 2, List.of("*"), NOW, NOW, List.of(), List.of(),
                     List.of(), null, left);
             String page = HostileNamesTest.page(out -> JtesitesGenerated.render(out, null, HostileNamesTest.VISIT,
-                    new Sites(site, new SiteHistoryAnswer(List.of(), List.of(), List.of()), NOW)));
+                    new Sites(site, new SiteHistoryAnswer(List.of(), List.of(), List.of()),
+                            TimeChart.lag(new StatisticsAnswer("hour", 10, List.of(), null, true, null, 300)), NOW)));
             assertThat(page.contains("3 changes of the former primary did not replicate before the failover"))
                     .isEqualTo(left == 3);
         }

@@ -1,6 +1,5 @@
 package io.spillway.admin.call;
 
-import io.spillway.admin.StatisticsAnswer;
 import java.util.Map;
 
 import io.spillway.admin.AuditAnswer;
@@ -9,6 +8,7 @@ import io.spillway.admin.ClusterAnswer;
 import io.spillway.admin.ConfigurationAnswer;
 import io.spillway.admin.JobAnswer;
 import io.spillway.admin.ServicesAnswer;
+import io.spillway.admin.StatisticsAnswer;
 import io.spillway.admin.StatusAnswer;
 import io.spillway.admin.UpgradeAnswer;
 

@@ -124,7 +124,7 @@ class AccessTest {
 
         assertThat(send("POST", "/v1/keys", token, "{\"account\":\"research\"}").body()).contains("secretAccessKey");
         assertThat(send("POST", "/v1/targets", token, """
-                {"name":"cold","type":"s3","settings":{"bucket":"b"},
+                {"name":"cold","type":"s3","settings":{"bucket":"b","endpoint":"not a URL"},
                  "credentials":{"aws_access_key_id":"SECRET-ID","aws_secret_access_key":"SECRET-KEY"}}""").statusCode())
                 .isEqualTo(400);
         assertThat(send("POST", "/v1/admin-keys", token, "{\"name\":\"alice\",\"role\":\"viewer\"}").body())

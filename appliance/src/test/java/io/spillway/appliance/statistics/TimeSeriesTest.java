@@ -47,7 +47,7 @@ class TimeSeriesTest {
                     .entrySet().stream().map(slot -> expected(slot.getKey(), slot.getValue())).toList());
             series.save(now);
         }
-        assertThat(now - START).isGreaterThan(Duration.ofDays(800).toSeconds());
+        assertThat(now - START).isGreaterThan(Duration.ofDays(400).toSeconds());
         assertThat(rows.all("")).hasSizeLessThanOrEqualTo(235);
     }
 

@@ -1,6 +1,5 @@
 package io.spillway.membership;
 
-import java.util.function.Supplier;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -19,6 +18,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 
 import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.account.MasterKeySource;
@@ -51,7 +51,7 @@ public final class ClusterMembership implements AutoCloseable {
     private static final String CHANGED = "/files/changed";
     private static final String ADMIN = "/administration";
     private static final String SITE = "/site";
-private static final String TRAFFIC = "/traffic";
+    private static final String TRAFFIC = "/traffic";
     private static final Logger LOG = LoggerFactory.getLogger(ClusterMembership.class);
     private static final Duration LOOK_EVERY = Duration.ofSeconds(2);
     /** It is asked for once an hour. */
@@ -85,7 +85,7 @@ private static final String TRAFFIC = "/traffic";
         throw new RefusedCall(RefusedCall.BUSY, "this node starts");
     };
     private volatile Supplier<String> traffic = () -> "";
-private volatile OfSite site = _ -> {
+    private volatile OfSite site = _ -> {
         throw new RefusedCall(RefusedCall.BUSY, "this node starts");
     };
     private volatile NodeCall.Service admission = _ -> {
@@ -226,7 +226,7 @@ private volatile OfSite site = _ -> {
                 case Upgrade.SUPPORTED -> call.answer(200, Upgrade.supportedHere());
                 case CHANGED -> merge(body(call));
                 case TRAFFIC -> call.answer(200, traffic.get().getBytes(StandardCharsets.UTF_8));
-case SITE -> call.answer(200, answerSite(body(call)));
+                case SITE -> call.answer(200, answerSite(body(call)));
                 case ADMIN -> call.answer(200,
                         administration.answer(AdminRequestHandler.Request.decode(body(call))).encode());
                 default -> ofNode.serve(call);

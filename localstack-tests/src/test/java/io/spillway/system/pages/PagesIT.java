@@ -134,7 +134,6 @@ class PagesIT {
         assertThat(page.locator("#bill")).containsText("plus ");
         Locator apply = page.locator("#plan button.main");
         assertThat(apply).containsText("move 3 objects now");
-        console.picture("editor");
         apply.click();
         assertThat(page.locator("h1")).hasText("archive");
 
@@ -272,7 +271,7 @@ class PagesIT {
     @Order(4)
     void everyPageIsReadableByAllInBothThemesAndTwoWidths() throws Exception {
         fileContracts();
-        spillway("webhook", "add", "indexer", "https://hooks.example.com/spillway");
+        spillway("webhook", "add", "indexer", "http://127.0.0.1:9/spillway", "--inside");
         console.readable(PAGES);
         page.navigate(appliance.admin().resolve("/usage").toString());
         assertThat(page.locator("td[data-name='Quota']").first()).isVisible();
@@ -343,10 +342,10 @@ class PagesIT {
             assertThat(page.locator("main")).containsText("the same at both");
             console.press("Run a drill now");
             assertThat(page.locator("td[data-name='Result']").last()).hasText("ready for failover");
-            assertThat(page.locator(".lag"))
+            assertThat(page.locator(".chart canvas"))
                     .isVisible(new LocatorAssertions.IsVisibleOptions().setTimeout(Console.SLOW_MILLIS));
             console.readable(Map.of("sites", "/sites"));
-            console.picture("sites");
+            
 
             console.logIn(lyon);
             page.navigate(lyon.admin().resolve("/sites").toString());
