@@ -43,11 +43,11 @@ aws --endpoint-url ${Shell.quote(overview.status().s3())} s3 cp holiday.jpg s3:/
 <dl class="stats">
 <div><dt>Stored</dt><dd>${Words.size(held.bytes())}</dd><dd class="muted" id="objects">${held.objects()}</dd></div>
 <div><dt>Free on local disks</dt><dd>${Words.size(overview.free())}</dd><dd class="muted">${Words.percent(used, overview.capacity())} of ${Words.size(overview.capacity())} used <progress class="${used > overview.capacity() * 0.9 ? "bad" : ""}" value="${used}" max="${overview.capacity()}" aria-label="Used disk space"></progress></dd></div>
-<div><dt>Cloud storage this month</dt>
+<div><dt>Cost this month</dt>
 @if(cost == null)
 <dd class="muted">${overview.status().targets().isEmpty() ? "None" : "Unknown"}</dd><dd class="muted">@if(overview.status().targets().isEmpty())There is no target.@else Set <code>prices.contract</code> for these targets.@endif</dd>
 @else
-<dd>${Words.money(cost.thisMonth(), cost.currency(), cost.complete())}</dd><dd class="muted">Projected; ${Words.money(cost.soFar(), cost.currency(), cost.complete())} since @template.part.time(at = cost.since())</dd>
+<dd>${Words.money(cost.thisMonth(), cost.currency(), cost.complete())}</dd><dd class="muted">Projected for storage; ${Words.money(cost.soFar(), cost.currency(), cost.complete())} since @template.part.time(at = cost.since())</dd>
 @endif
 </div>
 @if(cost != null && cost.monthlySaving() != null)

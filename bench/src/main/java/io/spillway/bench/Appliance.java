@@ -93,10 +93,10 @@ final class Appliance implements AutoCloseable {
     }
 
     URI admin() {
-return admin;
-}
+        return admin;
+    }
 
-URI endpoint() {
+    URI endpoint() {
         return endpoint;
     }
 

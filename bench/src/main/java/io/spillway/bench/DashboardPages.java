@@ -1,22 +1,24 @@
 package io.spillway.bench;
 
-import java.util.OptionalLong;
-import java.nio.file.Files;
-import io.spillway.bench.Measurement.Figure;
-import java.nio.file.Path;
 import java.io.IOException;
-import java.time.Duration;
-import java.util.List;
 import java.net.CookieManager;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.OptionalLong;
+
+import io.spillway.bench.Measurement.Figure;
 
 /** The time of each dashboard page over one large bucket with a policy, and the memory that the pages add to a restarted node. */
 record DashboardPages(Bed bed, long objects) implements Scenario {
     private static final String BUCKET = "many";
     private static final List<String> PAGES = List.of("/", "/?range=year", "/objects", "/objects/many",
-            "/objects/many/object?key=object-0000000001", "/insights", "/usage", "/policies", "/editor", "/targets", "/work",
+            "/objects/many/object?key=object-0000000001", "/insights", "/usage", "/policies", "/editor", "/targets",
+            "/work",
             "/nodes", "/alerts", "/settings");
     private static final int TURNS = 11;
     /** For the start's chores, and for the scans that the first visit begins. */
@@ -30,12 +32,14 @@ record DashboardPages(Bed bed, long objects) implements Scenario {
                 fill(appliance, folder);
             }
             try (Appliance appliance = bed.start(data);
-                    HttpClient browser = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).cookieHandler(new CookieManager()).build()) {
+                    HttpClient browser = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1)
+                            .cookieHandler(new CookieManager()).build()) {
                 Thread.sleep(SETTLE);
                 report.add(memory(appliance, "before the login"));
                 browser.send(HttpRequest.newBuilder(appliance.admin().resolve("/login"))
                         .header("Content-Type", "application/x-www-form-urlencoded")
-                        .POST(HttpRequest.BodyPublishers.ofString("token=" + Files.readString(data.resolve("admin-token")).strip()))
+                        .POST(HttpRequest.BodyPublishers
+                                .ofString("token=" + Files.readString(data.resolve("admin-token")).strip()))
                         .build(), HttpResponse.BodyHandlers.discarding());
                 for (String page : PAGES) {
                     report.add(new Figure("first visit of a page", "ms", millis(browser, appliance, page)));
@@ -57,15 +61,18 @@ record DashboardPages(Bed bed, long objects) implements Scenario {
         s3.createBucket();
         Tier.of(bed.launcher(), appliance.data(), folder).planEverything(BUCKET);
         Body body = new Body(64);
-        Measurement puts = new Load("fill", 64, objects, Duration.ofMinutes(30), OptionalLong.empty()).run(() -> s3.puts(body));
+        Measurement puts = new Load("fill", 64, objects, Duration.ofMinutes(30), OptionalLong.empty())
+                .run(() -> s3.puts(body));
         if (puts.operations() != objects) {
             throw new IOException("only " + puts.operations() + " of " + objects + " objects were stored");
         }
     }
 
-    private static double millis(HttpClient browser, Appliance appliance, String page) throws IOException, InterruptedException {
+    private static double millis(HttpClient browser, Appliance appliance, String page)
+            throws IOException, InterruptedException {
         long begin = System.nanoTime();
-        int status = browser.send(HttpRequest.newBuilder(appliance.admin().resolve(page)).build(), HttpResponse.BodyHandlers.discarding()).statusCode();
+        int status = browser.send(HttpRequest.newBuilder(appliance.admin().resolve(page)).build(),
+                HttpResponse.BodyHandlers.discarding()).statusCode();
         if (status != 200) {
             throw new IOException("page " + page + " returned " + status);
         }

@@ -147,7 +147,7 @@ final class MeasureCommand implements Callable<Integer> {
             case SIZES -> new Sizes(bed, Duration.ofSeconds(seconds));
             case EARLIER -> new EarlierBuild(bed, Launcher.normal(earlier.orElseThrow(), javaOptions));
             case PAGES -> new DashboardPages(bed, objects.orElse(1_000_000L));
-case MANY -> new OneContainer(bed, objects.orElse(100_000L));
+            case MANY -> new OneContainer(bed, objects.orElse(100_000L));
             case LARGE -> new LargeObject(bed, large);
             case IDLE -> new Idle(bed);
             case CODEC -> new Codec();

@@ -24,6 +24,7 @@ import io.spillway.admin.ListingAnswer;
 import io.spillway.admin.PlacementAnswer;
 import io.spillway.admin.SiteAnswer;
 import io.spillway.admin.SiteHistoryAnswer;
+import io.spillway.admin.StatisticsAnswer;
 import io.spillway.admin.WebhookAnswer;
 import io.spillway.dashboard.Sessions.Session;
 import io.spillway.dashboard.Visit.Template;
@@ -100,6 +101,7 @@ class HostileNamesTest {
                 new SiteHistoryAnswer(List.of(), List.of(new SiteAnswer.ProofAnswer(now, name, true, name, List.of())),
                         List.of(new SiteAnswer.DrillAnswer(now, false, now, 1, 1, List
                                 .of(new SiteAnswer.DrilledAnswer(name, true, 1, 1, List.of(name)))))),
+                TimeChart.lag(new StatisticsAnswer("hour", 10, List.of(), null, true, null, 300)),
                 now)));
         String promotion = page(out -> JtepromotionGenerated.render(out, null, VISIT, new SitePages.Promotion(site,
                 now)));

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 /** The alarms about the other site, since nobody looks at a status all day. */
 final class SiteAlarms {
     private static final Logger LOG = LoggerFactory.getLogger(SiteAlarms.class);
-    
+
     /** Nobody waits for it, and where something is left behind it asks the other site. */
     private static final Duration TIDYING = Duration.ofMinutes(1);
 

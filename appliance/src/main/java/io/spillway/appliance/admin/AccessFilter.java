@@ -5,6 +5,7 @@ import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
+import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
 import java.time.Duration;
 import java.util.Locale;
@@ -198,7 +199,10 @@ public final class AccessFilter implements Ordered {
         for (RecordComponent component : body.getClass().getRecordComponents()) {
             if (NAMES.contains(component.getName())) {
                 try {
-                    Object value = component.getAccessor().invoke(body);
+                    // Controllers of other packages have private bodies.
+                    Method accessor = component.getAccessor();
+                    accessor.setAccessible(true);
+                    Object value = accessor.invoke(body);
                     if (value instanceof Record) {
                         name(value, subject);
                     } else if (value != null) {

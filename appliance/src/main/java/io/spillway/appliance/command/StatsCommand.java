@@ -1,17 +1,18 @@
 package io.spillway.appliance.command;
 
+import java.io.PrintWriter;
 import java.util.Locale;
-import io.spillway.policy.price.Money;
-import io.spillway.cluster.api.text.DataSize;
-import io.spillway.appliance.text.TextTable;
-import io.spillway.admin.call.ClusterCalls;
+import java.util.concurrent.Callable;
+
 import io.spillway.admin.AdminClient;
+import io.spillway.admin.StatisticsAnswer;
+import io.spillway.admin.call.ClusterCalls;
+import io.spillway.appliance.text.TextTable;
+import io.spillway.cluster.api.text.DataSize;
+import io.spillway.policy.price.Money;
+import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import io.spillway.admin.StatisticsAnswer;
-import java.io.PrintWriter;
-import picocli.CommandLine.Command;
-import java.util.concurrent.Callable;
 @Command(name = "stats", description = "Shows requests, throughput, latency, errors and stored data over time, and this month's storage cost.", footer = {
         "%nExamples:", "  spillway stats", "  spillway stats --range month --json"})
 final class StatsCommand implements Callable<Integer> {
@@ -42,13 +43,17 @@ final class StatsCommand implements Callable<Integer> {
                     new DataSize((long) point.receivedBytes()), new DataSize((long) point.sentBytes()),
                     point.p99Seconds() == null ? "-" : decimal(point.p99Seconds() * 1000),
                     point.localBytes() == null ? "-" : new DataSize(point.localBytes()),
-                    point.localBytes() == null ? "-" : new DataSize(point.targetBytes().values().stream().mapToLong(Long::longValue).sum()));
+                    point.localBytes() == null
+                            ? "-"
+                            : new DataSize(point.targetBytes().values().stream().mapToLong(Long::longValue).sum()));
         }
         StatisticsAnswer.Cost cost = statistics.cost();
         return (statistics.points().isEmpty() ? "no samples yet; one is taken every 10 seconds\n" : table.toString())
-                + (cost == null ? "" : "storage in targets: %s since %s, %s by the end of the month%n".formatted(
-                        new Money(cost.soFar(), cost.complete()).text(cost.currency()), cost.since(),
-                        new Money(cost.thisMonth(), cost.complete()).text(cost.currency())));
+                + (cost == null
+                        ? ""
+                        : "storage in targets: %s since %s, %s by the end of the month%n".formatted(
+                                new Money(cost.soFar(), cost.complete()).text(cost.currency()), cost.since(),
+                                new Money(cost.thisMonth(), cost.complete()).text(cost.currency())));
     }
 
     private static String decimal(double value) {

@@ -106,7 +106,8 @@ final class StatusCommand implements Callable<Integer> {
         List<Account> largest = status.accounts().stream().sorted(Comparator.comparingLong(Account::bytes).reversed())
                 .limit(MOST_ACCOUNTS).toList();
         for (Account account : largest) {
-            accounts.add(account.account(), account.containers(), account.objects() - account.noncurrent(), new DataSize(account.bytes()), account.noncurrent());
+            accounts.add(account.account(), account.containers(), account.objects() - account.noncurrent(),
+                    new DataSize(account.bytes()), account.noncurrent());
         }
         int more = status.accounts().size() - largest.size();
         return text.append(volumes).append('\n').append(accounts)

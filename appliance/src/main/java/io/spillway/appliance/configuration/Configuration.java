@@ -1,7 +1,7 @@
 package io.spillway.appliance.configuration;
 
-import java.time.Duration;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -111,7 +111,8 @@ public record Configuration(NodeConfiguration node, StoreConfiguration store, En
                         EncryptionConfiguration.from(all),
                         TierConfiguration.from(all), S3Configuration.from(all), AdminConfiguration.from(all),
                         SsoKeys.read(all),
-                        LogConfiguration.from(all), TransferConfiguration.from(all), BootstrapConfiguration.from(all), all.get(Keys.SITE_RPO),
+                        LogConfiguration.from(all), TransferConfiguration.from(all), BootstrapConfiguration.from(all),
+                        all.get(Keys.SITE_RPO),
                         all.all());
             } catch (IllegalArgumentException e) {
                 throw new ConfigurationException("invalid configuration: " + e.getMessage(), e);

@@ -1,9 +1,9 @@
 package io.spillway.appliance.statistics;
 
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 /**
  * Named values of one interval. The first character of a name tells how intervals combine: {@code +} adds, {@code ^} keeps the
  * maximum, and {@code @} the later value. The names are stored; see docs/formats/statistics.md.

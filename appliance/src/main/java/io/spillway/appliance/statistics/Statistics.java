@@ -1,27 +1,28 @@
 package io.spillway.appliance.statistics;
 
-import java.util.TreeMap;
+import java.time.Clock;
+import java.time.Duration;
 import java.time.Instant;
-import io.spillway.cluster.api.account.AccountUsage;
 import java.util.HashMap;
-import org.slf4j.LoggerFactory;
-import io.spillway.admin.StatisticsAnswer;
-import io.spillway.cluster.api.object.ObjectStoreException;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+import io.spillway.admin.StatisticsAnswer;
+import io.spillway.appliance.statistics.TimeSeries.Range;
+import io.spillway.cluster.api.account.AccountUsage;
+import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.KeptTexts;
 import io.spillway.cluster.api.schedule.PeriodicTask;
-import java.time.Clock;
+import io.spillway.cluster.api.view.ClusterView;
 import io.spillway.replication.status.ReplicationLag;
-import java.util.Optional;
 import io.spillway.tiering.cost.price.PriceCatalog;
 import io.spillway.tiering.status.TierStatistics;
-import io.spillway.cluster.api.view.ClusterView;
-import java.util.List;
-import java.util.function.Supplier;
-import java.util.function.BooleanSupplier;
-import java.time.Duration;
 import org.slf4j.Logger;
-import io.spillway.appliance.statistics.TimeSeries.Range;
+import org.slf4j.LoggerFactory;
 /** Samples the cluster while this node is the leader, and reads the history. */
 public final class Statistics implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Statistics.class);
@@ -32,12 +33,12 @@ public final class Statistics implements AutoCloseable {
     private static final Duration LAST_SAVE = Duration.ofSeconds(1);
 
     private final BooleanSupplier leader;
-private final Supplier<List<String>> nodes;
+    private final Supplier<List<String>> nodes;
     private final ClusterView view;
     private final TierStatistics census;
     private final PriceCatalog prices;
     private final Supplier<Optional<ReplicationLag>> site;
-private final Duration rpo;
+    private final Duration rpo;
     private final Clock clock;
     private final TimeSeries series;
     private final List<PeriodicTask> tasks;
@@ -45,10 +46,11 @@ private final Duration rpo;
     private long sampled = System.nanoTime();
 
     /** @param nodes collects the {@link Traffic} of each node */
-public Statistics(KeptTexts rows, BooleanSupplier leader, Supplier<List<String>> nodes, ClusterView view, TierStatistics census, PriceCatalog prices,
+    public Statistics(KeptTexts rows, BooleanSupplier leader, Supplier<List<String>> nodes, ClusterView view,
+            TierStatistics census, PriceCatalog prices,
             Supplier<Optional<ReplicationLag>> site, Duration rpo, Clock clock) {
-this.leader = leader;
-this.rpo = rpo;
+        this.leader = leader;
+        this.rpo = rpo;
         this.nodes = nodes;
         this.view = view;
         this.census = census;
@@ -63,7 +65,9 @@ this.rpo = rpo;
 
     private void count() throws InterruptedException {
         try {
-            tiered = leader.getAsBoolean() && !prices.places().isEmpty() ? Optional.of(census.recent(tiered)) : Optional.empty();
+            tiered = leader.getAsBoolean() && !prices.places().isEmpty()
+                    ? Optional.of(census.recent(tiered))
+                    : Optional.empty();
         } catch (ObjectStoreException e) {
             LOG.debug("the objects in targets cannot be counted now", e);
         }
@@ -78,7 +82,8 @@ this.rpo = rpo;
         }
         try {
             Sample traffic = nodes.get().stream().map(Sample::parse).reduce(
-                    new Sample(clock.instant().getEpochSecond(), Map.of(Sample.SECONDS, (sampled - before) / 1e9)), Sample::then);
+                    new Sample(clock.instant().getEpochSecond(), Map.of(Sample.SECONDS, (sampled - before) / 1e9)),
+                    Sample::then);
             if (series.add(traffic.then(new Sample(0, levels())))) {
                 save();
             }
@@ -99,7 +104,8 @@ this.rpo = rpo;
                 + count.map(TierStatistics.Count::lostBytes).orElse(0L);
         // Until the first count, the tiered objects would appear to be local.
         if (count.isPresent() || prices.places().isEmpty()) {
-            values.put(Sample.LOCAL, Math.max(0, view.status().accounts().stream().mapToLong(AccountUsage::bytes).sum() - away));
+            values.put(Sample.LOCAL,
+                    Math.max(0, view.status().accounts().stream().mapToLong(AccountUsage::bytes).sum() - away));
         }
         count.flatMap(counted -> StorageCost.of(counted, prices))
                 .ifPresent(cost -> values.put(Sample.COST, cost.monthly().amount()));

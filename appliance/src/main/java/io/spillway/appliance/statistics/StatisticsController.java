@@ -1,16 +1,17 @@
 package io.spillway.appliance.statistics;
 
-import io.micronaut.http.HttpStatus;
-import io.micronaut.http.exceptions.HttpStatusException;
 import java.util.stream.Stream;
+
+import io.micronaut.http.HttpStatus;
+import io.micronaut.http.annotation.Controller;
 import io.micronaut.http.annotation.Get;
 import io.micronaut.http.annotation.QueryValue;
+import io.micronaut.http.exceptions.HttpStatusException;
 import io.micronaut.scheduling.TaskExecutors;
-import io.spillway.admin.StatisticsAnswer;
 import io.micronaut.scheduling.annotation.ExecuteOn;
-import io.micronaut.http.annotation.Controller;
-import io.spillway.appliance.credentials.AdminKeys.Role;
+import io.spillway.admin.StatisticsAnswer;
 import io.spillway.appliance.admin.AccessFilter.Needs;
+import io.spillway.appliance.credentials.AdminKeys.Role;
 import io.spillway.appliance.statistics.TimeSeries.Range;
 /** Serves the cluster's history. */
 @Controller("/v1/statistics")

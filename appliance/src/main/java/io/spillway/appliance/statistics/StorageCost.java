@@ -1,17 +1,18 @@
 package io.spillway.appliance.statistics;
 
-import java.time.ZoneOffset;
-import java.time.temporal.ChronoUnit;
-import java.time.ZonedDateTime;
-import io.spillway.policy.bill.MovePrice;
-import java.util.TreeSet;
-import io.spillway.admin.StatisticsAnswer;
 import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
+
+import io.spillway.admin.StatisticsAnswer;
+import io.spillway.policy.bill.MovePrice;
+import io.spillway.policy.price.Money;
 import io.spillway.tiering.cost.price.PriceCatalog;
 import io.spillway.tiering.status.TierStatistics;
-import java.util.Optional;
-import io.spillway.policy.price.Money;
 /** What the objects in targets cost per month, in the currency of the first target that has prices. */
 record StorageCost(String currency, Money monthly, Optional<Double> saving) {
     private static final double TIB = 1L << 40;
@@ -31,8 +32,11 @@ record StorageCost(String currency, Money monthly, Optional<Double> saving) {
         }
         Money total = monthly;
         long freed = count.targets().values().stream().mapToLong(TierStatistics.InTarget::bytesOnlyThere).sum();
-        return currency.isEmpty() ? Optional.empty() : Optional.of(new StorageCost(currency, total, prices.disks()
-                .filter(_ -> total.complete()).map(perTib -> Double.parseDouble(perTib) * freed / TIB - total.amount())));
+        return currency.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new StorageCost(currency, total, prices.disks()
+                        .filter(_ -> total.complete())
+                        .map(perTib -> Double.parseDouble(perTib) * freed / TIB - total.amount())));
     }
 
     /** @param history each sample's cost holds until the next, also across an outage */

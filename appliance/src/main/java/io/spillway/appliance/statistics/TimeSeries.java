@@ -1,16 +1,17 @@
 package io.spillway.appliance.statistics;
 
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.SortedSet;
-import java.util.stream.Stream;
-import java.util.Locale;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.Collection;
-import java.util.NavigableMap;
+import java.util.stream.Stream;
+
 import io.spillway.cluster.api.object.ObjectStoreException;
-import java.util.List;
 import io.spillway.cluster.api.registry.KeptTexts;
 /**
  * Samples in four resolutions, each a ring of replicated rows. A closed interval is summed up from the next finer ring; an open one

@@ -1,15 +1,16 @@
 package io.spillway.appliance.statistics;
 
-import java.util.HashMap;
-import io.spillway.gateway.s3.operation.S3Operation;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.IntStream;
-import java.util.Optional;
-import java.util.concurrent.atomic.LongAdder;
-import java.util.Map;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.IntStream;
+
 import io.spillway.gateway.s3.http.RequestObserver;
+import io.spillway.gateway.s3.operation.S3Operation;
 /** Counts this node's S3 requests until the leader collects them. */
 public final class Traffic implements RequestObserver {
     static final String READS = "+reads";

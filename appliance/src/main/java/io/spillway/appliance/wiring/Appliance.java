@@ -1,6 +1,5 @@
 package io.spillway.appliance.wiring;
 
-import io.spillway.appliance.statistics.Statistics;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -21,6 +20,7 @@ import io.spillway.appliance.doctor.Doctor;
 import io.spillway.appliance.log.Logs;
 import io.spillway.appliance.node.Bootstrap;
 import io.spillway.appliance.node.StartException;
+import io.spillway.appliance.statistics.Statistics;
 import io.spillway.appliance.transfer.TransferRequests;
 import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.account.SealedAccessKeys;

@@ -1,6 +1,5 @@
 package io.spillway.appliance.wiring;
 
-import io.spillway.appliance.statistics.Traffic;
 import java.io.IOException;
 import java.security.cert.CertificateException;
 import java.time.Clock;
@@ -14,6 +13,7 @@ import io.spillway.appliance.configuration.S3Configuration;
 import io.spillway.appliance.log.RequestLog;
 import io.spillway.appliance.metrics.Metrics;
 import io.spillway.appliance.node.StartException;
+import io.spillway.appliance.statistics.Traffic;
 import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.api.account.AccessKeys;
 import io.spillway.cluster.api.account.IamApi;
@@ -48,14 +48,15 @@ final class GatewayFactory {
     @Singleton
     S3Gateway gateway(ClusterNode cluster, Authenticator keys, IamApi iam, PolicyRegistry policies,
             TieringEngine engine,
-            Recalls recalls, SitePair pair, Metrics metrics, Traffic traffic, AccessLogs accessLogs) throws StartException {
+            Recalls recalls, SitePair pair, Metrics metrics, Traffic traffic, AccessLogs accessLogs)
+            throws StartException {
         RequestLog requestLog = new RequestLog();
         ClientLatency latency = new ClientLatency(engine.clients());
         var classes = new TargetClasses(policies, engine, recalls, cluster.directory().levels());
         S3Gateway gateway = shutdown.add("S3 port",
                 startGateway(cluster.store(), keys, classes, door(pair), iam, request -> {
                     metrics.ended(request);
-traffic.ended(request);
+                    traffic.ended(request);
                     requestLog.ended(request);
                     latency.ended(request);
                     accessLogs.ended(request);

@@ -1,9 +1,5 @@
 package io.spillway.appliance.wiring;
 
-import io.spillway.appliance.statistics.Statistics;
-import io.spillway.tiering.cost.price.PriceCatalog;
-import io.spillway.appliance.statistics.Traffic;
-import io.spillway.membership.ClusterMembership;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.Map;
@@ -15,15 +11,19 @@ import io.spillway.appliance.log.Logs;
 import io.spillway.appliance.metrics.Metrics;
 import io.spillway.appliance.metrics.StateMetrics;
 import io.spillway.appliance.node.NodeFolders;
+import io.spillway.appliance.statistics.Statistics;
+import io.spillway.appliance.statistics.Traffic;
 import io.spillway.appliance.transfer.TransferRequests;
 import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.api.view.ClusterView;
 import io.spillway.cluster.directory.engine.DirectoryEngine;
+import io.spillway.membership.ClusterMembership;
 import io.spillway.notifications.Webhooks;
 import io.spillway.notifications.alert.Alerts;
 import io.spillway.replication.SitePair;
 import io.spillway.tier.engine.TieringEngine;
 import io.spillway.tiering.backup.BackupScheduler;
+import io.spillway.tiering.cost.price.PriceCatalog;
 import io.spillway.tiering.policy.PolicyRegistry;
 import io.spillway.tiering.status.MeteredTransitions;
 import io.spillway.tiering.status.TierStatistics;
@@ -68,8 +68,10 @@ final class MetricsFactory {
     }
 
     @Singleton
-    Statistics statistics(ClusterMembership membership, ClusterView view, TierStatistics census, PriceCatalog prices, SitePair pair) {
-        return shutdown.add("statistics", new Statistics(directory.texts(), directory::leads, membership::collectTraffic, view, census, prices, pair::lag, configuration.rpo(), clock));
+    Statistics statistics(ClusterMembership membership, ClusterView view, TierStatistics census, PriceCatalog prices,
+            SitePair pair) {
+        return shutdown.add("statistics", new Statistics(directory.texts(), directory::leads,
+                membership::collectTraffic, view, census, prices, pair::lag, configuration.rpo(), clock));
     }
 
     private Map<String, Path> certificates() {

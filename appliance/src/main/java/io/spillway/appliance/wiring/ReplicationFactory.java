@@ -1,10 +1,10 @@
 package io.spillway.appliance.wiring;
 
-import io.spillway.appliance.configuration.Configuration;
 import java.security.SecureRandom;
 import java.time.Clock;
 
 import io.micronaut.context.annotation.Factory;
+import io.spillway.appliance.configuration.Configuration;
 import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.account.SealedAccessKeys;
 import io.spillway.cluster.account.SealedIdentities;
@@ -58,7 +58,7 @@ final class ReplicationFactory {
     SitePair sitePair(SealedSites sites, SealedAccessKeys keys, SealedIdentities identities, LocalTargets targets,
             PolicyRegistry policies,
             AlarmBook alarms, ClusterMembership membership, BackReferences above, Configuration configuration) {
-var pair = shutdown.add("site replication",
+        var pair = shutdown.add("site replication",
                 new SitePair(
                         new SiteContext(cluster, cluster.reader(above.clientReads()), sites, keys, identities, targets,
                                 identity.cluster(), chosenBy(policies), alarms(alarms), membership::askForSite, clock,

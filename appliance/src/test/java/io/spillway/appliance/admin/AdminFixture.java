@@ -1,11 +1,10 @@
 package io.spillway.appliance.admin;
 
-import java.util.Optional;
-import io.spillway.appliance.statistics.Statistics;
 import java.security.cert.CertificateException;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 import io.micronaut.context.ApplicationContext;
 import io.micronaut.context.env.PropertySource;
@@ -13,6 +12,7 @@ import io.spillway.appliance.configuration.AdminConfiguration;
 import io.spillway.appliance.credentials.AccessKeyGenerator;
 import io.spillway.appliance.credentials.AdminKeys;
 import io.spillway.appliance.metrics.Metrics;
+import io.spillway.appliance.statistics.Statistics;
 import io.spillway.appliance.wiring.PartialContext;
 import io.spillway.appliance.wiring.TierOnDisk;
 import io.spillway.cluster.account.Quotas;
@@ -38,7 +38,8 @@ public final class AdminFixture {
         context.getEnvironment()
                 .addPropertySource(PropertySource.of("test", AdminServer.properties(configuration.address())));
         TierOnDisk.Tier tier = ports.tier();
-        try (var idle = new Statistics(new KeptTexts.InMemoryTexts(), () -> false, List::of, ports.view(), tier.census(), tier.bills().prices(), Optional::empty, Duration.ofMinutes(5), ports.clock())) {
+        try (var idle = new Statistics(new KeptTexts.InMemoryTexts(), () -> false, List::of, ports.view(),
+                tier.census(), tier.bills().prices(), Optional::empty, Duration.ofMinutes(5), ports.clock())) {
             context.registerSingleton(idle);
         }
         List.of(new SiteHistory(new KeptTexts.InMemoryTexts(), facts.dataDirectory(), ports.clock()), ports.view(),
@@ -48,7 +49,8 @@ public final class AdminFixture {
                 tier.credentials(), tier.identities(), tier.providers(), tier.targets(), tier.evacuations(),
                 tier.policies(), tier.records(), tier.plans(), tier.runs(),
                 tier.backups(), tier.recalls(), tier.history(), tier.engine(), tier.moves(), tier.census(),
-                tier.bills(), tier.insights(), tier.keys(), tier.encryption(), tier.webhooks(), tier.alerts(), tier.transfers())
+                tier.bills(), tier.insights(), tier.keys(), tier.encryption(), tier.webhooks(), tier.alerts(),
+                tier.transfers())
                 .forEach(context::registerSingleton);
         return AdminServer.start(context.start(), configuration);
     }

@@ -166,7 +166,7 @@ class ConfigurationTest {
         assertThat(configuration.store().keptChanges()).isEqualTo(5000);
         assertThat(configuration.store().longestRetention()).isEqualTo(Duration.ofDays(365));
         assertThat(configuration.rpo()).hasMinutes(15);
-assertThat(configuration.tier()).isEqualTo(new TierConfiguration(Duration.ofHours(2), Duration.ofDays(14),
+        assertThat(configuration.tier()).isEqualTo(new TierConfiguration(Duration.ofHours(2), Duration.ofDays(14),
                 Duration.ofDays(2), Duration.ofDays(60), 8, Optional.of(new DataSize(1 << 30)), Duration.ofSeconds(10),
                 Duration.ofHours(12), new AuditSettings(Duration.ofDays(7), 500, 1 << 30, Duration.ofDays(60)),
                 Optional.of(Path.of("/etc/prices.yaml")), Optional.of("12.50")));

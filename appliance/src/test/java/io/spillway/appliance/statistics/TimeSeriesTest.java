@@ -1,23 +1,24 @@
 package io.spillway.appliance.statistics;
 
-import java.util.Optional;
-import io.spillway.policy.price.Money;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import java.util.Map;
-import java.util.ArrayList;
-import java.util.Random;
-import java.time.Instant;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.util.List;
-import io.spillway.cluster.api.registry.KeptTexts;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.within;
 
 import io.spillway.appliance.statistics.TimeSeries.Range;
+import io.spillway.cluster.api.registry.KeptTexts;
+import io.spillway.policy.price.Money;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 
 class TimeSeriesTest {
     private static final long START = Instant.parse("2027-04-01T00:00:00Z").getEpochSecond();
@@ -43,7 +44,8 @@ class TimeSeriesTest {
             Range range = Range.values()[run % 4];
             long since = range.oldest(now);
             assertThat(series.read(range, since, now)).isEqualTo(raw.stream().filter(sample -> sample.at() >= since)
-                    .collect(Collectors.groupingBy(sample -> range.floor(sample.at()), TreeMap::new, Collectors.toList()))
+                    .collect(Collectors.groupingBy(sample -> range.floor(sample.at()), TreeMap::new,
+                            Collectors.toList()))
                     .entrySet().stream().map(slot -> expected(slot.getKey(), slot.getValue())).toList());
             series.save(now);
         }
@@ -64,14 +66,16 @@ class TimeSeriesTest {
             series.add(new Sample(now, Map.of(Traffic.READS, 1.0)));
             series.save(now);
         }
-        assertThat(series.read(Range.YEAR, 0, START + 90_000)).extracting(Sample::at).containsExactly(START, START + 86_400);
+        assertThat(series.read(Range.YEAR, 0, START + 90_000)).extracting(Sample::at).containsExactly(START,
+                START + 86_400);
     }
 
     @Test
     void theMonthAccruesWhatWasStoredOnEachDay() {
         var cost = new StorageCost("USD", Money.of(60), Optional.empty()).inMonth(
                 List.of(new Sample(START - 86_400, Map.of(Sample.COST, 30.0)),
-                        new Sample(START + 864_000, Map.of(Sample.COST, 60.0))), Instant.parse("2027-04-16T00:00:00Z"));
+                        new Sample(START + 864_000, Map.of(Sample.COST, 60.0))),
+                Instant.parse("2027-04-16T00:00:00Z"));
         assertThat(cost.soFar()).isEqualTo(20);
         assertThat(cost.thisMonth()).isEqualTo(50);
     }

@@ -35,7 +35,8 @@ class ApplianceTest {
     void portsCloseFirstAndTheDataDirectoryIsUnlockedLast() throws Exception {
         try (Appliance appliance = start(0)) {
             assertThat(appliance.stopOrder()).containsExactly("run file", "admin port", "admin certificate",
-                    "calls of the peer site", "S3 port", "bucket reports", "metrics", "statistics", "lag history", "site replication",
+                    "calls of the peer site", "S3 port", "bucket reports", "metrics", "statistics", "lag history",
+                    "site replication",
                     "imports and exports", "alerts", "webhooks", "backup scheduler", "cost estimates", "policy plans",
                     "policy scheduler", "mount monitor", "service alarms", "tiering engine", "move counters", "targets",
                     "target budgets",

@@ -1,13 +1,14 @@
 package io.spillway.system.cluster;
 
-import org.junit.jupiter.api.Tag;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.regex.Pattern;
+
 import io.spillway.system.appliance.Bucket;
+import io.spillway.system.appliance.Poll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import io.spillway.system.appliance.Poll;
 
 @Tag("faults")
 class StatisticsIT {

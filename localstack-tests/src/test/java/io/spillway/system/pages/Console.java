@@ -116,7 +116,7 @@ final class Console implements AutoCloseable {
                     problems.add(name + ": " + rule.getId() + ", " + rule.getNodes().getFirst().getHtml());
                 }
                 screenshot(name);
-                
+
                 page.setViewportSize(390, 844);
                 if ((int) page.evaluate("document.documentElement.scrollWidth") > 390) {
                     problems.add(name + " is wider than a telephone");

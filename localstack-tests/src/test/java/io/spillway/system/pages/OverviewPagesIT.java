@@ -1,23 +1,25 @@
 package io.spillway.system.pages;
 
-import java.util.stream.Stream;
-import java.util.Random;
-import com.microsoft.playwright.options.ColorScheme;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
+import com.microsoft.playwright.options.ColorScheme;
 import io.spillway.system.appliance.ApplianceCredentials;
 import io.spillway.system.appliance.ApplianceProcess;
 import io.spillway.system.appliance.Bucket;
 import io.spillway.system.command.CommandProcess;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -28,18 +30,19 @@ class OverviewPagesIT {
 
     @Test
     void chartsShowRealTrafficAndSurviveARestart() throws Exception {
-        var launch = ApplianceProcess.Launch.on(folder.resolve("data")).with("tier.release-grace=0s", "tier.interval=500ms",
+        var launch = ApplianceProcess.Launch.on(folder.resolve("data")).with("tier.release-grace=0s",
+                "tier.interval=500ms",
                 "prices.disks=819200", "prices.contract=" + Files.writeString(folder.resolve("prices.yaml"), """
-                apiVersion: spillway/v1
-                prices: own
-                currency: USD
-                source: test prices
-                date: 2026-12-01
-                regions:
-                  targets:
-                    download: { free: 0, price: [{ price: 90 }] }
-                    classes: { cold: { storage: 160, put: 50, get: 10, retrieval: 30 } }
-                """));
+                        apiVersion: spillway/v1
+                        prices: own
+                        currency: USD
+                        source: test prices
+                        date: 2026-12-01
+                        regions:
+                          targets:
+                            download: { free: 0, price: [{ price: 90 }] }
+                            classes: { cold: { storage: 160, put: 50, get: 10, retrieval: 30 } }
+                        """));
         JsonNode first;
         try (ApplianceProcess appliance = ApplianceProcess.start(launch); Console console = Console.open()) {
             Page page = console.page();
@@ -102,7 +105,8 @@ class OverviewPagesIT {
     }
 
     private String spillway(Object... words) {
-        CommandProcess run = CommandProcess.within(Stream.concat(Stream.of(words), Stream.of("--data", folder.resolve("data"))).toArray());
+        CommandProcess run = CommandProcess
+                .within(Stream.concat(Stream.of(words), Stream.of("--data", folder.resolve("data"))).toArray());
         return run.out() + run.err();
     }
 }

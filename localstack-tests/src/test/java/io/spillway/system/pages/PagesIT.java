@@ -345,7 +345,6 @@ class PagesIT {
             assertThat(page.locator(".chart canvas"))
                     .isVisible(new LocatorAssertions.IsVisibleOptions().setTimeout(Console.SLOW_MILLIS));
             console.readable(Map.of("sites", "/sites"));
-            
 
             console.logIn(lyon);
             page.navigate(lyon.admin().resolve("/sites").toString());

@@ -1,8 +1,8 @@
 package io.spillway.replication.site;
 
-import java.time.Duration;
 import java.security.SecureRandom;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.List;
 
 import io.spillway.cluster.ClusterNode;

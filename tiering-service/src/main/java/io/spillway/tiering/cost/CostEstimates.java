@@ -95,10 +95,10 @@ public final class CostEstimates implements AutoCloseable {
     }
 
     public PriceCatalog prices() {
-return prices;
-}
+        return prices;
+    }
 
-/** Ends a bill that nobody waits for any more. */
+    /** Ends a bill that nobody waits for any more. */
     public void forget(String id) {
         reads.forget(id);
     }

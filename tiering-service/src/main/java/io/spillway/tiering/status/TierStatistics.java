@@ -58,8 +58,8 @@ public final class TierStatistics {
     private static final int REST = 100;
     private static final Duration FRESH = Duration.ofSeconds(2);
     /** Sampling runs unasked, so it may take only a thousandth of the time. */
-private static final int SAMPLING_REST = 1000;
-private static final Duration UNHURRIED = Duration.ofSeconds(1);
+    private static final int SAMPLING_REST = 1000;
+    private static final Duration UNHURRIED = Duration.ofSeconds(1);
 
     private final Candidates candidates;
     private final Transitions transitions;
@@ -156,7 +156,9 @@ private static final Duration UNHURRIED = Duration.ofSeconds(1);
             known = Stream.concat(previous.stream(), Stream.ofNullable(latest)).max(Comparator.comparing(Count::at));
         }
         return known.filter(count -> Duration.between(count.at(), clock.instant()).abs()
-                .compareTo(count.took().multipliedBy(SAMPLING_REST).plusMinutes(1)) < 0).isPresent() ? known.get() : count();
+                .compareTo(count.took().multipliedBy(SAMPLING_REST).plusMinutes(1)) < 0).isPresent()
+                        ? known.get()
+                        : count();
     }
 
     private synchronized CompletableFuture<Void> begin() {
