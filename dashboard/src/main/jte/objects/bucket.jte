@@ -53,6 +53,7 @@
 </dialog>
 <dialog id="delete" aria-label="Delete the selection">
 <h2>Delete <span id="selected">the selection</span>?</h2>
+<ul id="selected-names" class="key"></ul>
 @if(folder.showsVersions())
 <p>The selected versions, and all versions in the selected folders, are deleted <b>permanently</b>. Deleting a delete marker restores the version behind it.</p>
 @else

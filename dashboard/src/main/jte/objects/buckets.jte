@@ -23,7 +23,7 @@
 </form>
 @if(!list.rows().isEmpty())
 <table data-plain>
-<thead><tr><th scope="col">Bucket</th>@if(!visit.isTenant())<th scope="col" class="wide">Account</th><th scope="col" class="n">Objects</th><th scope="col" class="n">Size</th><th scope="col" class="n wide">Noncurrent versions</th><th scope="col" class="n wide">Quota</th>@endif</tr></thead>
+<thead><tr><th scope="col">Bucket</th>@if(!visit.isTenant())<th scope="col" class="wide">Account</th><th scope="col" class="n">Objects</th><th scope="col" class="n">Size</th><th scope="col" class="n wide">Of which noncurrent</th><th scope="col" class="n wide">Quota</th>@endif</tr></thead>
 <tbody>
 @for(var row : list.rows())
 <tr><td class="key">@template.part.icon(name = "bucket")<a href="${Folder.at(row.name(), list.endpoint().prefix()).link()}">${row.name()}</a></td>
@@ -34,7 +34,7 @@
 @elseif(row.usage() == null)
 <td colspan="4" class="n muted">not counted yet</td>
 @else
-<td class="n">${Words.count(row.usage().objects())}</td><td class="n">${Words.size(row.usage().bytes())}</td><td class="n wide">${Words.size(row.usage().oldBytes())}</td>
+<td class="n">${Words.count(row.usage().objects())}</td><td class="n">${Words.size(row.usage().bytes() + row.usage().oldBytes())}</td><td class="n wide">${Words.size(row.usage().oldBytes())}</td>
 <td class="n wide">${row.bucket().mostBytes() != null ? Words.size(row.bucket().mostBytes()) : row.bucket().mostObjects() != null ? Words.count(row.bucket().mostObjects(), "object") : "none"}</td>
 @endif
 @endif

@@ -2,14 +2,13 @@
 @import io.spillway.admin.PlacementAnswer
 @import io.spillway.dashboard.Visit
 @import io.spillway.dashboard.Words
-@import io.spillway.dashboard.objects.Folder
 @import io.spillway.dashboard.objects.ObjectLink
 @param Visit visit
 @param ObjectLink link
 @param List<PlacementAnswer.Version> versions
 @if(versions.size() > 1)
 <section id="versions">
-<div class="title"><h2>Versions</h2><p><a href="${Folder.at(link.bucket(), link.key()).as("versions").link()}">List and delete versions</a></p></div>
+<h2>Versions</h2>
 <table data-plain>
 <thead><tr><th scope="col">Modified</th><th scope="col" class="n">Size</th><th scope="col" class="wide">Version</th><th scope="col"><span class="unseen">Actions</span></th></tr></thead>
 <tbody>
@@ -24,6 +23,9 @@
 <button class="quiet" hx-post="${link.to("undelete")}" hx-target="next .answer">Undelete</button>
 @elseif(visit.mayUseS3() && version.size() != null)
 <button class="quiet" hx-post="${link.at(version.id()).to("revert")}" hx-target="next .answer" hx-disabled-elt="this" hx-confirm="Copy this version over the current one?">Restore</button>
+@endif
+@if(visit.mayUseS3() && version.size() != null)
+<button class="quiet danger" hx-post="${link.at(version.id()).to("delete")}" hx-target="next .answer" hx-confirm="Permanently delete the version of ${Words.when(version.modified())}?">Remove</button>
 @endif
 </td></tr>
 @endfor

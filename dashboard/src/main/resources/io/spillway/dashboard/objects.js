@@ -10,6 +10,9 @@ const showSelection = () => {
     const count = chosen.filter(box => box.name.startsWith(kind)).length;
     return count ? [`${count} ${kind}${count === 1 ? '' : 's'}`] : [];
   }).join(' and '));
+  const names = chosen.slice(0, 8).map(box => box.ariaLabel.replace('Select ', ''));
+  document.getElementById('selected-names')?.replaceChildren(
+    ...[...names, ...chosen.length > names.length ? [`and ${chosen.length - names.length} more`] : []].map(textContent => make('li', { textContent })));
 };
 
 document.getElementById('keys')?.addEventListener('change', ({ target }) => {

@@ -54,7 +54,8 @@ public final class AccessFilter implements Ordered {
             "method", "query", "seconds", "versions", "deleted",
             "target", "type", "policy", "rule", "version", "next", "remove", "run", "backup", "recall", "dryRun",
             "arn", "transfer", "source", "destination", "folder", "rate");
-    private static final int LONGEST = 200;
+    /** Holds any object key whole. */
+    private static final int LONGEST = 1024;
     private static final Logger LOG = LoggerFactory.getLogger(AccessFilter.class);
     private static final long TELL_NANOS = Duration.ofMinutes(1).toNanos();
 

@@ -73,6 +73,10 @@ public class ChangePages {
     HttpResponse<String> deleteSelection(HttpRequest<?> request, @PathVariable String bucket,
             @Body Map<String, String> form) throws UnreachableException, RefusedException {
         Visit visit = PageAccess.visit(request);
+        if (selected(bucket, form, "object-").isEmpty() && selected(bucket, form, "folder-").isEmpty()) {
+            throw new RefusedException("Nothing is selected, perhaps because the list was refreshed. Select again.",
+                    400);
+        }
         long deleted = 0;
         try {
             for (ObjectLink object : selected(bucket, form, "object-")) {

@@ -364,4 +364,23 @@ class ObjectPagesIT {
         assertThat(curl.waitFor()).as(output).isZero();
         return output;
     }
+
+    @Test
+    @Tag("faults")
+    void removingAVersionLeavesTheOthersAndSimilarKeys() throws Exception {
+        console.go("/objects");
+        ui.button("Create bucket").first().click();
+        page.locator("dialog[open] input[required]").first().fill("drafts");
+        page.check("[name=versioning]");
+        ui.submit(page.locator("dialog[open] button.main"));
+        try (Bucket bucket = bucket("drafts")) {
+            bucket.put("report", new byte[]{1});
+            bucket.put("report", new byte[]{2});
+            bucket.put("report.bak", new byte[]{3});
+            console.go("/objects/drafts/object?key=report");
+            ui.submit(page.locator("#versions .danger").first());
+            assertThat(bucket.read("report").orElseThrow()).containsExactly(1);
+            assertThat(bucket.read("report.bak")).isPresent();
+        }
+    }
 }

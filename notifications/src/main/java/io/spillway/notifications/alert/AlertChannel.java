@@ -53,6 +53,8 @@ public record AlertChannel(String name, String url, boolean inside, String from,
         }
     }
 
+    private static final int SHORTEST_TOKEN = 8;
+
     URI uri() {
         return URI.create(url);
     }
@@ -72,6 +74,12 @@ public record AlertChannel(String name, String url, boolean inside, String from,
         for (String secret : Arrays.asList(password, uri().getRawPath(), uri().getRawQuery())) {
             if (secret != null && secret.length() > 1) {
                 text = text.replace(secret, "[hidden]");
+            }
+        }
+        // An echo may be escaped or cut short.
+        for (String part : (uri().getRawPath() + "?" + uri().getRawQuery()).split("[^\\w-]+")) {
+            if (part.length() >= SHORTEST_TOKEN) {
+                text = text.replaceAll(part.substring(0, SHORTEST_TOKEN) + "[\\w-]*", "[hidden]");
             }
         }
         return text;

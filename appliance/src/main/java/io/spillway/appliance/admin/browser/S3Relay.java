@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.Comparator;
+import java.util.concurrent.Semaphore;
 
 import io.micronaut.context.annotation.Bean;
 import io.micronaut.http.HttpRequest;
@@ -24,6 +25,7 @@ import io.spillway.admin.AdminClient.UnreachableException;
 import io.spillway.admin.S3Answer;
 import io.spillway.appliance.admin.AdminServer.Facts;
 import io.spillway.appliance.admin.OwnApi;
+import io.spillway.appliance.admin.TenantFilter;
 import io.spillway.cluster.api.account.AccessKeyRegister;
 import io.spillway.cluster.api.account.AccessKeys.AccessKey;
 import io.spillway.cluster.api.name.AccountName;
@@ -47,6 +49,8 @@ final class S3Relay implements AutoCloseable {
     private final Facts facts;
     private final OwnApi api;
     private final Clock clock;
+    /** Leaves most connections of the admin port to administrators. */
+    private final Semaphore tenantRequests = new Semaphore(32);
     private @Nullable HttpClient http;
 
     S3Relay(AccessKeyRegister keys, Facts facts, OwnApi api, Clock clock) {
@@ -90,6 +94,11 @@ final class S3Relay implements AutoCloseable {
         if (!body.isEmpty()) {
             outgoing.header("Content-MD5", md5(body));
         }
+        boolean tenant = TenantFilter.tenant(caller).isPresent();
+        if (tenant && !tenantRequests.tryAcquire()) {
+            throw new HttpStatusException(HttpStatus.TOO_MANY_REQUESTS,
+                    "too many requests are running; try again, or use the S3 port");
+        }
         try {
             var response = http().send(outgoing.build(), BodyHandlers.ofString());
             var answer = new S3Answer(key.id(), response.body());
@@ -106,6 +115,10 @@ final class S3Relay implements AutoCloseable {
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw new HttpStatusException(HttpStatus.SERVICE_UNAVAILABLE, "this node is stopping; try again later");
+        } finally {
+            if (tenant) {
+                tenantRequests.release();
+            }
         }
     }
 

@@ -88,11 +88,12 @@ public final class Cors {
 
     /**
      * The dashboard's presigned URLs need no CORS rule. The signature covers the marker, so it cannot be added to another URL, and
-     * a request that claims a signature is never served anonymously.
+     * a request that claims a signature is served anonymously only by a website.
      */
     private static boolean isFromDashboard(RequestHead head) {
         return head.query().get("x-id").equals(Optional.of("SpillwayDashboard")) && head.query().has("X-Amz-Algorithm")
-                && head.query().has("X-Amz-Signature");
+                && head.query().has("X-Amz-Signature")
+                && !head.headers().get("host").orElse("").toLowerCase(Locale.ROOT).contains(".s3-website");
     }
 
     private static Optional<Map<String, String>> match(XmlElement rules, RequestHead head) {
