@@ -16,7 +16,7 @@
 @if(!overview.troubles().isEmpty())
 <ul class="alarms">
 @for(var trouble : overview.troubles())
-<li><strong>${Words.sentence(trouble.subject())}:</strong> ${Words.timed(trouble.message())}. <span class="muted">Since @template.part.time(at = trouble.since())${trouble.times() > 1 ? " (" + Words.count(trouble.times()) + " times)" : ""}</span></li>
+<li><strong>${Words.sentence(trouble.subject())}:</strong> ${Words.timed(trouble.message())}. <span class="muted">Since @template.part.time(at = trouble.since())${trouble.times() > 1 ? " (" + Words.count(trouble.times()) + " times)" : ""}</span>@if(trouble.subject().equals("recovery key")) <a href="/targets/recovery-key">Create or confirm it here</a>@endif</li>
 @endfor
 </ul>
 @endif
@@ -26,7 +26,7 @@
 @if(!overview.steps().isEmpty())
 <section>
 <h2>Set up tiering</h2>
-<ol class="setup">
+<ol class="checklist">
 @for(var step : overview.steps())
 <li class="${step.done() ? "good" : ""}"><a href="${step.link()}">${step.label()}</a> @if(step.done())<span class="badge good">Done</span>@endif<small>${step.hint()}</small></li>
 @endfor
@@ -71,6 +71,10 @@ aws --endpoint-url ${Shell.quote(overview.status().s3())} s3 cp holiday.jpg s3:/
 <p class="muted">The objects in targets are still being counted.</p>
 @else
 @template.part.band(band = overview.places().band(held.parts()))
+!{long both = overview.status().targets().stream().mapToLong(target -> target.releasing()).sum();}
+@if(both > 0)
+<p><small>Objects count as local until their local copy is released, after <code>tier.release-grace</code> or the rule's <code>keep.local</code>. Waiting for that: ${Words.count(both, "completed move")}.</small></p>
+@endif
 @endif
 </section>
 @endif

@@ -75,7 +75,7 @@
 </section>
 <section>
 <h2>Recount</h2>
-<p>These figures are updated with each write, and are about a second old. Quotas count noncurrent versions and the parts of open uploads too.</p>
+<p>These figures are updated with each write, and are about a second old. Noncurrent versions include delete markers. Quotas count noncurrent versions and the parts of open uploads too.</p>
 <form class="deeds" hx-post="/usage/recount" hx-target="next .answer" hx-disabled-elt="find button">
 @template.part.deed(visit = visit, needs = "operator", label = "Recount all objects")
 </form>

@@ -44,6 +44,7 @@
 <form hx-post="/targets/${name}/full-probe" hx-target="next .answer" hx-disabled-elt="find button">@template.part.deed(visit = visit, needs = "operator", label = "Full probe")</form>
 <form hx-post="/targets/${name}/backup" hx-target="next .answer" hx-disabled-elt="find button">@template.part.deed(visit = visit, needs = "operator", label = "Back up metadata")</form>
 <form hx-post="/targets/${name}/audit" hx-target="next .answer" hx-disabled-elt="find button">@template.part.deed(visit = visit, needs = "operator", label = "Audit")</form>
+<form hx-post="/targets/${name}/remove" hx-target="next .answer" hx-confirm="Remove target ${name}? Metadata backups to it stop. This is refused while objects or policies use it.">@template.part.deed(visit = visit, needs = "operator", label = "Remove", look = "danger")</form>
 @if(hasKeys)<button data-dialog="credentials-${name}">Replace credentials</button>@endif
 </div>
 <div class="answer" aria-live="polite"></div>

@@ -97,6 +97,6 @@ class ForecastTest {
                 List.of(rule), List.of(), List.of(), null, List.of(), null), new Places(List.of()));
 
         assertThat(HostileNamesTest.page(out -> JtebillGenerated.render(out, null, HostileNamesTest.VISIT, forecast)))
-                .contains("7 objects (1 GiB)</strong> would be deleted", "0 objects (0 B)</strong> move");
+                .contains("Deleted</dt><dd>1 GiB<", ">7 objects<", "Moved</dt><dd>0 B<");
     }
 }

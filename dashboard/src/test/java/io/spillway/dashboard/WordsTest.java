@@ -64,9 +64,9 @@ class WordsTest {
         Places places = new Places(List.of("cold", "b2"));
         var band = places.band(List.of(new Part(null, 1L << 40), new Part("b2", 0), new Part("cold", 1)));
 
-        assertThat(band.stripes()).extracting(stripe -> stripe.part().name()).containsExactly("here", "cold");
+        assertThat(band.stripes()).extracting(stripe -> stripe.part().name()).containsExactly("Local", "cold");
         assertThat(band.stripes().getLast().width()).isEqualTo("0.4%");
-        assertThat(band.words()).isEqualTo("1 TiB here, 0 B b2 and 1 B cold");
+        assertThat(band.words()).isEqualTo("1 TiB Local, 0 B b2 and 1 B cold");
     }
 
     @Test

@@ -37,10 +37,11 @@ final class StatsCommand implements Callable<Integer> {
     }
 
     private static String text(StatisticsAnswer statistics) {
-        TextTable table = new TextTable("TIME", "REQUESTS/S", "5XX/S", "IN/S", "OUT/S", "P99 MS", "LOCAL", "TIERED");
+        TextTable table = new TextTable("UTC", "REQ/S", "5XX/S", "MIB/S", "P99 MS", "LOCAL", "TIERED");
         for (StatisticsAnswer.Point point : statistics.points()) {
-            table.add(point.at(), decimal(point.reads() + point.writes()), decimal(point.serverErrors()),
-                    new DataSize((long) point.receivedBytes()), new DataSize((long) point.sentBytes()),
+            table.add(point.at().toString().substring(5, 19).replace('T', ' '), decimal(point.reads() + point.writes()),
+                    decimal(point.serverErrors()),
+                    decimal((point.receivedBytes() + point.sentBytes()) / (1 << 20)),
                     point.p99Seconds() == null ? "-" : decimal(point.p99Seconds() * 1000),
                     point.localBytes() == null ? "-" : new DataSize(point.localBytes()),
                     point.localBytes() == null

@@ -90,9 +90,11 @@ final class StatusCommand implements Callable<Integer> {
     }
 
     private static String here(StatusAnswer status) {
-        long objects = status.accounts().stream().mapToLong(Account::objects).sum();
+        long old = status.accounts().stream().mapToLong(Account::noncurrent).sum();
+        long objects = status.accounts().stream().mapToLong(Account::objects).sum() - old;
         long bytes = status.accounts().stream().mapToLong(Account::bytes).sum();
-        StringBuilder text = new StringBuilder("%s with %s, of which %s are here%n".formatted(count(objects, "object"),
+        StringBuilder text = new StringBuilder("%s with %s, of which %s are here%n".formatted(
+                count(objects, "object") + (old == 0 ? "" : " and " + count(old, "old version")),
                 new DataSize(bytes), new DataSize(status.bytesHere())));
         if (status.redundancy() != null) {
             status.redundancy().summary().forEach(line -> text.append(line).append('\n'));

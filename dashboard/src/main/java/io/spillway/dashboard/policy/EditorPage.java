@@ -221,10 +221,10 @@ public class EditorPage {
         if (deletes(plan)) {
             effects.add(deleted == 0
                     ? "delete objects as they become due"
-                    : "delete " + Words.count(deleted, "object") + " now");
+                    : "delete " + Words.count(deleted, "object") + " at the next run");
         }
         if (moved > 0) {
-            effects.add("move " + Words.count(moved, "object") + " now");
+            effects.add("move " + Words.count(moved, "object") + " at the next run");
         }
         if (!price.isEmpty()) {
             effects.add("for " + price + " within a year");

@@ -85,6 +85,13 @@ public class TargetPages {
         return Visit.show(out -> JteretentionGapsGenerated.render(out, null, gaps));
     }
 
+    @Post("/{name}/remove")
+    HttpResponse<String> remove(HttpRequest<?> request, @PathVariable String name)
+            throws UnreachableException, RefusedException {
+        PageAccess.visit(request).execute(TargetCalls.remove(name, /* lost= */ false));
+        return Visit.again();
+    }
+
     @Post("/{name}/backup")
     HttpResponse<String> backUp(HttpRequest<?> request, @PathVariable String name)
             throws UnreachableException, RefusedException {

@@ -92,7 +92,7 @@ class FirstMovePagesIT {
         click("Choose a policy");
         click("Tier old objects");
         shows("#bill", "5 objects");
-        click("Apply policy: move 3 objects now");
+        click("Apply policy: move 3 objects at the next run");
         click("Run now");
         page.waitForURL("**/work");
         page.waitForCondition(
@@ -120,7 +120,7 @@ class FirstMovePagesIT {
     void theApplyButtonNamesDeletionsEvenBeforeTheyAreDue() {
         console.go("/policies");
         click("Expire old logs");
-        shows("#plan button.danger", "delete 1 object now");
+        shows("#plan button.danger", "delete 1 object at the next run");
         console.screenshot("editor-deletes");
         fill(Map.of("text", page.locator("textarea").inputValue().replace("365", "3650")));
         shows("#plan button.danger", "delete objects as they become due");

@@ -17,6 +17,7 @@ import io.spillway.system.appliance.ApplianceCredentials;
 import io.spillway.system.appliance.ApplianceProcess;
 import io.spillway.system.appliance.Bucket;
 import io.spillway.system.command.CommandProcess;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -47,7 +48,7 @@ class OverviewPagesIT {
         try (ApplianceProcess appliance = ApplianceProcess.start(launch); Console console = Console.open()) {
             Page page = console.page();
             console.logIn(appliance);
-            assertThat(page.locator(".setup li:not(.good)")).hasCount(4);
+            assertThat(page.locator(".checklist li:not(.good)")).hasCount(4);
             console.readable(Map.of("overview-empty", "/"));
             work(appliance);
             page.setViewportSize(1280, 900);
@@ -69,8 +70,26 @@ class OverviewPagesIT {
         }
         try (ApplianceProcess _ = ApplianceProcess.start(launch)) {
             assertThat(new ObjectMapper().readTree(spillway("stats", "--json")).at("/points/0")).isEqualTo(first);
-            assertThat(spillway("stats", "--range", "year")).contains("REQUESTS/S", "storage in targets");
+            assertThat(spillway("stats", "--range", "year")).contains("REQ/S", "storage in targets");
             assertThat(spillway("stats", "--range", "week")).contains("choose hour, day, month or year");
+        }
+    }
+
+    @Test
+    @Tag("faults")
+    void aFailedProbeRaisesAnAlarmAndAnUnusedTargetCanBeRemoved() throws Exception {
+        try (ApplianceProcess appliance = ApplianceProcess.start(ApplianceProcess.Launch.on(folder.resolve("data")));
+                Console console = Console.open()) {
+            Page page = console.page();
+            spillway("target", "add", "cold", "--type", "directory", "--path", folder.resolve("cold"));
+            console.logIn(appliance);
+            Files.move(folder.resolve("cold"), folder.resolve("away"));
+            spillway("target", "probe", "cold");
+            assertThat(page.locator(".alarms")).containsText("Target cold");
+            Files.move(folder.resolve("away"), folder.resolve("cold"));
+            console.go("/targets");
+            page.locator("button.danger").click();
+            assertThat(page.locator(".empty")).isVisible();
         }
     }
 

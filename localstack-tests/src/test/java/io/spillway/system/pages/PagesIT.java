@@ -133,7 +133,7 @@ class PagesIT {
         assertThat(page.locator("#bill")).containsText("4 objects");
         assertThat(page.locator("#bill")).containsText("plus ");
         Locator apply = page.locator("#plan button.main");
-        assertThat(apply).containsText("move 3 objects now");
+        assertThat(apply).containsText("move 3 objects at the next run");
         apply.click();
         assertThat(page.locator("h1")).hasText("archive");
 

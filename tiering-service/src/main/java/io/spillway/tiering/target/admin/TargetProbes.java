@@ -61,6 +61,8 @@ public final class TargetProbes {
             if (report.usable()) {
                 // Moves that were paused need not wait for the next look.
                 engine.lookAtTargets();
+            } else {
+                engine.lookAtTargetsSoon();
             }
             probe.report().complete(report);
         } catch (Exception e) {
