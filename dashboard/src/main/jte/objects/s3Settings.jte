@@ -19,7 +19,7 @@
 `)
 !{var encryption = settings.get("encryption");}
 !{var algorithm = encryption.text("SSEAlgorithm");}
-@template.objects.card(id = "encryption", title = "Default encryption", help = "Applies to new objects whose request names no encryption.", state = algorithm.isEmpty() ? "None" : algorithm, problem = encryption.problem(), content = @`
+@template.objects.card(id = "encryption", title = "Default encryption", help = "Applies to new objects whose request names no encryption. With none, the setting encryption.always decides.", state = algorithm.isEmpty() ? "None" : algorithm, problem = encryption.problem(), content = @`
 <form class="fields" hx-post="${encryption.action()}">
 <label>Type <select name="algorithm"><option value="" selected="${algorithm.equals("")}">None</option><option value="AES256" selected="${algorithm.equals("AES256")}">SSE-S3</option><option value="aws:kms" selected="${algorithm.equals("aws:kms")}">SSE-KMS</option></select></label>
 <label>Key ID, for SSE-KMS <input name="kmsKey" value="${encryption.text("KMSMasterKeyID")}"></label>

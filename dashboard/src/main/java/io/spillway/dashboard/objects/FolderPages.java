@@ -56,7 +56,7 @@ public class FolderPages {
         /** What the policy will do, in a few words. */
         public String step(ListingAnswer.Entry object) {
             if (object.moving()) {
-                return object.target() != null && object.local() ? "local copy awaits release" : "moving";
+                return object.target() != null && object.here() ? "local copy awaits release" : "moving";
             }
             String due = object.due() == null || object.due().isBefore(Instant.now())
                     ? "due now"

@@ -139,7 +139,7 @@ final class Console implements AutoCloseable {
     void picture(String name) {
         if (Boolean.getBoolean("spillway.regenerate")) {
             page.screenshot(new Page.ScreenshotOptions().setPath(Path.of("..", "docs", "pictures", name + ".png"))
-                    .setFullPage(true));
+                    .setFullPage(true).setClip(0, 0, 1280, 926));
         }
     }
 

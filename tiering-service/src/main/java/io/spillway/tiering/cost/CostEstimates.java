@@ -40,6 +40,9 @@ import io.spillway.tiering.target.OpenTargets;
 public final class CostEstimates implements AutoCloseable {
     /** A bill of what is in force is made again when it is older than this, and somebody asks for it. */
     private static final Duration FRESH = Duration.ofMinutes(15);
+    /** A new appliance changes quickly, and takes no time to scan. */
+    private static final int FEW = 100_000;
+    private static final Duration FRESH_OF_FEW = Duration.ofMinutes(1);
 
     private final PolicyRegistry policies;
     private final TierStatistics census;
@@ -114,7 +117,9 @@ public final class CostEstimates implements AutoCloseable {
                 .toList();
         boolean isOld = latest.isEmpty() || !foreseen.equals(now) || latest.get().state() instanceof State.Failed
                 || Duration.between(latest.get().subject().terms().from(), clock.instant())
-                        .compareTo(FRESH) > 0;
+                        .compareTo(latest.get().state() instanceof State.Done<Bill>(Bill bill) && bill.objects() < FEW
+                                ? FRESH_OF_FEW
+                                : FRESH) > 0;
         if (isOld && latest.filter(made -> made.state() instanceof State.Looking).isEmpty()) {
             Terms terms = terms(new BillRequest(Map.of(), Optional.empty(), 0, new Growth.AsLately(), Optional.empty(),
                     Optional.empty(), 0));
