@@ -18,6 +18,7 @@ import software.amazon.awssdk.core.async.AsyncResponseTransformer;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3AsyncClient;
 import software.amazon.awssdk.services.s3.S3Configuration;
+import software.amazon.awssdk.services.s3.model.NoSuchBucketException;
 import software.amazon.awssdk.services.s3.presigner.S3Presigner;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -112,6 +113,6 @@ class AsyncSdkTest {
     @Test
     void aMissingBucketIsAnError() {
         assertThatThrownBy(() -> s3.putObject(b -> b.bucket("no-such-bucket").key("k"),
-                AsyncRequestBody.fromBytes(bytes(3_000_000))).join()).hasMessageContaining("no-such-bucket");
+                AsyncRequestBody.fromBytes(bytes(3_000_000))).join()).hasCauseInstanceOf(NoSuchBucketException.class);
     }
 }

@@ -210,9 +210,11 @@ class SdkFeaturesTest {
                 .checksumAlgorithm(ChecksumAlgorithm.CRC64_NVME), RequestBody.fromBytes(first));
         var two = s3.uploadPart(b -> b.bucket(bucket).key("big").uploadId(id).partNumber(2)
                 .checksumAlgorithm(ChecksumAlgorithm.CRC64_NVME), RequestBody.fromBytes(second));
-        assertError(() -> s3.completeMultipartUpload(b -> b.bucket(bucket).key("big").uploadId(id)
-                .checksumCRC64NVME("AAAAAAAAAAA=").multipartUpload(m -> m.parts(part(1, one), part(2, two)))), 400,
-                "BadDigest");
+        // A completion that takes two seconds reports its error after a status of 200.
+        assertThatThrownBy(() -> s3.completeMultipartUpload(b -> b.bucket(bucket).key("big").uploadId(id)
+                .checksumCRC64NVME("AAAAAAAAAAA=").multipartUpload(m -> m.parts(part(1, one), part(2, two)))))
+                .isInstanceOfSatisfying(S3Exception.class,
+                        error -> assertThat(error.awsErrorDetails().errorCode()).isEqualTo("BadDigest"));
         byte[] whole = new byte[PART + 4];
         System.arraycopy(first, 0, whole, 0, PART);
         System.arraycopy(second, 0, whole, PART, 4);
