@@ -104,12 +104,12 @@ final class StatusCommand implements Callable<Integer> {
             volumes.add(volume.volume(), volume.score(), new DataSize(volume.freeBytes()),
                     new DataSize(volume.capacityBytes()), volume.state());
         }
-        TextTable accounts = new TextTable("ACCOUNT", "BUCKETS", "OBJECTS", "BYTES", "OLD VERSIONS");
+        TextTable accounts = new TextTable("ACCOUNT", "BUCKETS", "OBJECTS", "BYTES");
         List<Account> largest = status.accounts().stream().sorted(Comparator.comparingLong(Account::bytes).reversed())
                 .limit(MOST_ACCOUNTS).toList();
         for (Account account : largest) {
             accounts.add(account.account(), account.containers(), account.objects() - account.noncurrent(),
-                    new DataSize(account.bytes()), account.noncurrent());
+                    new DataSize(account.bytes()));
         }
         int more = status.accounts().size() - largest.size();
         return text.append(volumes).append('\n').append(accounts)
