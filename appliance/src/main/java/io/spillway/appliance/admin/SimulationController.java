@@ -59,7 +59,7 @@ public class SimulationController {
 
     /**
      * What the policies in force will move and cost, if data comes as it did in the last 28 days. A bill older than a quarter
-     * of an hour is made again in the background.
+     * of an hour, or a minute below 100,000 objects, is made again in the background.
      */
     @Get("/outlook")
     @Needs(Role.VIEWER)
