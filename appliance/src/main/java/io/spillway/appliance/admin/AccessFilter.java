@@ -54,6 +54,7 @@ public final class AccessFilter implements Ordered {
             "method", "query", "seconds", "versions", "deleted",
             "target", "type", "policy", "rule", "version", "next", "remove", "run", "backup", "recall", "dryRun",
             "arn", "transfer", "source", "destination", "folder", "rate");
+    private static final int LONGEST_PATH = 200;
     /** Holds any object key whole. */
     private static final int LONGEST = 1024;
     private static final Logger LOG = LoggerFactory.getLogger(AccessFilter.class);
@@ -172,7 +173,8 @@ public final class AccessFilter implements Ordered {
     }
 
     private static String route(HttpRequest<?> request) {
-        return request.getMethod() + " " + cut(request.getPath());
+        String path = request.getPath();
+        return request.getMethod() + " " + path.substring(0, Math.min(path.length(), LONGEST_PATH));
     }
 
     private static String cut(String text) {
