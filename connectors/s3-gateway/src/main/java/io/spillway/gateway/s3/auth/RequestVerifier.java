@@ -39,6 +39,8 @@ public final class RequestVerifier {
     private final Optional<String> domain;
     private final boolean presignedV2;
     private final SigningKey.Cache signingKeys = new SigningKey.Cache();
+    /** Requests of the same second share their timestamp, and parsing it costs as much as the signature. */
+    private volatile Map.Entry<String, Instant> lastTimestamp = Map.entry("19700101T000000Z", Instant.EPOCH);
 
     /**
      * @param domain under which hosts name buckets
@@ -273,9 +275,14 @@ public final class RequestVerifier {
         }
     }
 
-    private static Instant signedAt(SignatureClaim claim) throws S3Exception {
+    private Instant signedAt(SignatureClaim claim) throws S3Exception {
         try {
-            return LocalDateTime.parse(claim.timestamp(), TIMESTAMP).toInstant(ZoneOffset.UTC);
+            Map.Entry<String, Instant> parsed = lastTimestamp;
+            if (!parsed.getKey().equals(claim.timestamp())) {
+                parsed = Map.entry(claim.timestamp(), LocalDateTime.parse(claim.timestamp(), TIMESTAMP).toInstant(ZoneOffset.UTC));
+                lastTimestamp = parsed;
+            }
+            return parsed.getValue();
         } catch (DateTimeException _) {
             throw malformed(claim, "the date must be in the ISO8601 long format yyyyMMdd'T'HHmmss'Z'");
         }

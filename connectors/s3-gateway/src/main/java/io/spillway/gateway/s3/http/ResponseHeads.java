@@ -1,5 +1,6 @@
 package io.spillway.gateway.s3.http;
 
+import java.time.Instant;
 import java.time.Clock;
 import java.util.Map;
 
@@ -20,7 +21,10 @@ final class ResponseHeads {
     /** S3 names the host here; which of ours it was is nobody's business outside. */
     private static final String HOST_ID = "spillway";
 
-    private final SiteDoor site;
+    /** The Date header of the latest second. */
+private static volatile Map.Entry<Long, String> lastDate = Map.entry(Long.MIN_VALUE, "");
+
+private final SiteDoor site;
     private final Clock clock;
     private final Map<String, String> extra;
 
@@ -35,11 +39,21 @@ final class ResponseHeads {
         return headers.isEmpty() ? this : new ResponseHeads(site, clock, headers);
     }
 
-    HttpResponse head(S3Response response, String requestId, boolean keepAlive) {
+    private String date() {
+Instant now = clock.instant();
+Map.Entry<Long, String> date = lastDate;
+if (date.getKey() != now.getEpochSecond()) {
+date = Map.entry(now.getEpochSecond(), HttpDates.header(now));
+lastDate = date;
+}
+return date.getValue();
+}
+
+HttpResponse head(S3Response response, String requestId, boolean keepAlive) {
         HttpResponse head = new DefaultHttpResponse(HttpVersion.HTTP_1_1,
                 HttpResponseStatus.valueOf(response.status()));
         head.headers().set("x-amz-request-id", requestId).set("x-amz-id-2", HOST_ID)
-                .set(HttpHeaderNames.DATE, HttpDates.header(clock.instant())).set(HttpHeaderNames.SERVER, "Spillway");
+                .set(HttpHeaderNames.DATE, date()).set(HttpHeaderNames.SERVER, "Spillway");
         extra.forEach(head.headers()::set);
         site.asOf().ifPresent(time -> head.headers().set("x-spillway-as-of", time));
         for (Map.Entry<String, String> header : response.headers().entrySet()) {

@@ -46,7 +46,7 @@ public final class Headers {
     /** The values joined by commas, which is what HTTP says that repeated headers mean. */
     public Optional<String> get(String name) {
         List<String> all = values.get(name);
-        return all == null ? Optional.empty() : Optional.of(String.join(",", all));
+        return all == null ? Optional.empty() : Optional.of(all.size() == 1 ? all.getFirst() : String.join(",", all));
     }
 
     /** The value of a header that may be given once only. */
@@ -55,6 +55,6 @@ public final class Headers {
         if (all.size() > 1) {
             throw S3Exception.invalidRequest("The header " + name + " may be given once only");
         }
-        return all.stream().findFirst();
+        return all.isEmpty() ? Optional.empty() : Optional.of(all.getFirst());
     }
 }

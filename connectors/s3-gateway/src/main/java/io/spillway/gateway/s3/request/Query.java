@@ -53,13 +53,18 @@ public final class Query {
     }
 
     public boolean has(String name) {
-        return parameters.stream().anyMatch(parameter -> parameter.name().equals(name));
+        return get(name).isPresent();
     }
 
     /** The value; empty text for a parameter without one. */
     public Optional<String> get(String name) {
-        return parameters.stream().filter(parameter -> parameter.name().equals(name)).map(Parameter::value)
-                .findFirst();
+        // Routing asks dozens of times for each request, which is too often for a stream.
+        for (Parameter parameter : parameters) {
+            if (parameter.name().equals(name)) {
+                return Optional.of(parameter.value());
+            }
+        }
+        return Optional.empty();
     }
 
     Query without(Set<String> names) {
@@ -72,6 +77,9 @@ public final class Query {
 
     /** The canonical query string of Signature Version 4, without one parameter. */
     public String canonical(String without) {
+        if (parameters.isEmpty()) {
+            return "";
+        }
         return parameters.stream().filter(parameter -> !parameter.name().equals(without))
                 .sorted(Comparator.comparing(Parameter::encodedName).thenComparing(Parameter::encodedValue))
                 .map(parameter -> parameter.encodedName() + "=" + parameter.encodedValue())
