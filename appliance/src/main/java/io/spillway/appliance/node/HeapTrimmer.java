@@ -1,5 +1,9 @@
 package io.spillway.appliance.node;
 
+import com.sun.management.VMOption;
+import com.sun.management.HotSpotDiagnosticMXBean;
+import java.lang.management.GarbageCollectorMXBean;
+import java.util.List;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
 import java.time.Duration;
@@ -13,6 +17,10 @@ public final class HeapTrimmer {
     private static final long LEAST_GARBAGE = 32 << 20;
     private static final Duration INTERVAL = Duration.ofMillis(200);
 
+    /** A node that has not filled its young generation for this long is idle. */
+    private static final Duration IDLE = Duration.ofSeconds(10);
+    private static final long LEAST_SHRINK = 16 << 20;
+
     private HeapTrimmer() {}
 
     /** Runs until the process ends. Does nothing under other collectors. */
@@ -22,12 +30,36 @@ public final class HeapTrimmer {
     }
 
     private static void watch(MemoryPoolMXBean old) {
-        while (true) {
+        long committed = old.getUsage().getCommitted();
+long collections = 0;
+long collectedAt = System.nanoTime();
+while (true) {
             LockSupport.parkNanos(INTERVAL.toNanos());
             long live = old.getCollectionUsage().getUsed();
             if (old.getUsage().getUsed() - live > Math.max(live * 3 / 4, LEAST_GARBAGE)) {
                 System.gc();
-            }
-        }
-    }
+}
+if (collections != collections()) {
+collections = collections();
+collectedAt = System.nanoTime();
+} else if (System.nanoTime() - collectedAt > IDLE.toNanos() && old.getUsage().getCommitted() - committed > LEAST_SHRINK) {
+shrink();
+committed = old.getUsage().getCommitted();
+}
+}
+}
+
+private static long collections() {
+return ManagementFactory.getGarbageCollectorMXBeans().stream().mapToLong(GarbageCollectorMXBean::getCollectionCount).sum();
+}
+
+/** Returns the heap that a burst of work has left behind to the system. Under load, so little headroom would cost full collections. */
+private static void shrink() {
+HotSpotDiagnosticMXBean vm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
+// In this order, the minimum never exceeds the maximum.
+List<VMOption> ratios = List.of(vm.getVMOption("MinHeapFreeRatio"), vm.getVMOption("MaxHeapFreeRatio"));
+ratios.forEach(ratio -> vm.setVMOption(ratio.getName(), Integer.toString(Math.min(10, Integer.parseInt(ratio.getValue())))));
+System.gc();
+ratios.reversed().forEach(ratio -> vm.setVMOption(ratio.getName(), ratio.getValue()));
+}
 }
