@@ -41,7 +41,7 @@ public final class IdentityAdministration {
     public record ManagedPolicy(String arn, String name, boolean builtIn, String document, List<String> attachedTo) {}
 
     /** The account's own policies by name, then the built-in ones. */
-    public List<ManagedPolicy> policies(AccountName name) {
+    public List<ManagedPolicy> policies(AccountName name) throws IamException {
         AccountEntities account = store.account(name);
         return Stream.concat(account.all(EntityKind.POLICY), BuiltInPolicies.ALL.values().stream())
                 .map(policy -> new ManagedPolicy(account.arn(policy), policy.name(),
@@ -64,6 +64,7 @@ public final class IdentityAdministration {
                 }
             }
         }
+        store.requireIntact();
         throw new IamException(Code.NO_SUCH_ENTITY,
                 "there is no user or role " + arn + "; \"spillway identity list\" shows all");
     }

@@ -77,7 +77,7 @@ final class JobsCommand implements Callable<Integer> {
         return (versioned == 0
                 ? ""
                 : Paragraph.of("Unencrypted versions in versioned buckets: " + versioned
-                        + ". Copy each object onto itself, then let its old versions expire."))
+                        + ". Copy each object onto itself with --sse, then let its old versions expire."))
                 + (tiered == 0
                         ? ""
                         : Paragraph.of("Tiered objects without server-side encryption: " + tiered

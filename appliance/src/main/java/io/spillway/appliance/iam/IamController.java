@@ -47,7 +47,7 @@ public class IamController {
     /** The account's managed policies, and the built-in ones. */
     @Get("/policies")
     @Needs(Role.VIEWER)
-    List<IamPolicy> managedPolicies(@PathVariable String account) {
+    List<IamPolicy> managedPolicies(@PathVariable String account) throws IamException {
         return identities.policies(Parameter.read(AccountName::new, account)).stream()
                 .map(policy -> new IamPolicy(policy.arn(), policy.name(), policy.builtIn(), policy.document(),
                         policy.attachedTo()))

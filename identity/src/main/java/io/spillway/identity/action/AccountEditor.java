@@ -100,7 +100,7 @@ public final class AccountEditor {
         }
     }
 
-    private String arn(Entity entity) {
+    private String arn(Entity entity) throws IamException {
         return store.account(account).arn(entity);
     }
 

@@ -143,7 +143,11 @@ public final class Authenticator implements AccessKeys {
     private Optional<Caller> longTerm(String id) throws IamException {
         Optional<EntityStore.OwnedKey> found = store.key(id).filter(owned -> owned.key().active());
         if (found.isEmpty()) {
-            return accountKeys.find(id).map(key -> account(key, accountKeys.end(id)));
+            Optional<AccessKey> own = accountKeys.find(id);
+            if (own.isEmpty() && id.startsWith(KEY_PREFIX)) {
+                store.requireIntact();
+            }
+            return own.map(key -> account(key, accountKeys.end(id)));
         }
         AccountEntities account = found.get().account();
         Entity owner = found.get().owner();

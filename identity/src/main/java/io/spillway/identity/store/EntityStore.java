@@ -3,9 +3,11 @@ package io.spillway.identity.store;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 import io.spillway.cluster.account.SealedIdentities;
@@ -22,12 +24,13 @@ public final class EntityStore {
     private static final int MINOR_GROWTH = 16;
 
     private final SealedIdentities documents;
-    private volatile Snapshot snapshot = new Snapshot(new Object(), Map.of(), Map.of());
+    private volatile Snapshot snapshot = new Snapshot(new Object(), Map.of(), Map.of(), Set.of());
 
     /** An access key and its place. */
     public record OwnedKey(AccountEntities account, Entity owner, Entity.Key key) {}
 
-    private record Snapshot(Object stamp, Map<AccountName, AccountEntities> accounts, Map<String, OwnedKey> keys) {}
+    private record Snapshot(Object stamp, Map<AccountName, AccountEntities> accounts, Map<String, OwnedKey> keys,
+            Set<AccountName> damaged) {}
 
     public EntityStore(SealedIdentities documents) {
         this.documents = documents;
@@ -42,11 +45,29 @@ public final class EntityStore {
         }
     }
 
-    public AccountEntities account(AccountName name) {
-        AccountEntities known = current().accounts.get(name);
+    /** Fails if a row of the account is damaged. */
+    public AccountEntities account(AccountName name) throws IamException {
+        Snapshot now = current();
+        if (now.damaged.contains(name)) {
+            throw damaged();
+        }
+        AccountEntities known = now.accounts.get(name);
         return known == null ? new AccountEntities(name, "", Map.of(), 0) : known;
     }
 
+    /** Call it before reporting that a key or entity does not exist: a damaged account may have it. */
+    public void requireIntact() throws IamException {
+        if (!current().damaged.isEmpty()) {
+            throw damaged();
+        }
+    }
+
+    private static IamException damaged() {
+        return new IamException(Code.UNAVAILABLE,
+                "IAM data that this request needs is damaged on this node; the operator finds the cause with: spillway status");
+    }
+
+    /** Omits damaged accounts. */
     public List<AccountEntities> accounts() {
         return List.copyOf(current().accounts.values());
     }
@@ -111,23 +132,28 @@ public final class EntityStore {
         if (!snapshot.stamp.equals(stamp)) {
             Map<AccountName, AccountEntities> accounts = new HashMap<>();
             Map<String, OwnedKey> keys = new HashMap<>();
+            Set<AccountName> damaged = new HashSet<>();
             documents.revisions().forEach((name, revision) -> {
                 AccountEntities known = snapshot.accounts.get(name);
                 AccountEntities account = known != null && known.revision().equals(revision)
                         ? known
-                        : load(name, revision);
+                        : documents.intactDocuments(name).map(stored -> decode(name, revision, stored.values()))
+                                .orElse(null);
+                if (account == null) {
+                    damaged.add(name);
+                    return;
+                }
                 accounts.put(name, account);
                 for (Entity owner : account.entities().values()) {
                     owner.keys().forEach(key -> keys.put(key.id(), new OwnedKey(account, owner, key)));
                 }
             });
-            snapshot = new Snapshot(stamp, accounts, keys);
+            snapshot = new Snapshot(stamp, accounts, keys, damaged);
         }
         return snapshot;
     }
 
-    private AccountEntities load(AccountName name, String revision) {
-        Collection<String> stored = documents.documents(name).values();
+    private static AccountEntities decode(AccountName name, String revision, Collection<String> stored) {
         return new AccountEntities(name, revision,
                 stored.stream().map(json -> StoredJson.decode(json, Entity.class))
                         .collect(Collectors.toMap(Entity::id, entity -> entity)),

@@ -1,6 +1,7 @@
 package io.spillway.system.identity;
 
 import java.nio.file.Path;
+import java.sql.DriverManager;
 import java.time.Duration;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -73,6 +74,24 @@ class IamIT {
                     () -> CommandProcess.within("identity", "list", "--data", there).out()
                             .contains("keyless:user/erin"));
             assertThat(CommandProcess.within("site", "status", "--data", data).out()).doesNotContain("IAM");
+        }
+    }
+
+    @Test
+    @Tag("faults")
+    void aDamagedRowLocksOutOnlyTheIdentitiesOfItsAccount() throws Exception {
+        Path data = folder.resolve("data");
+        try (ApplianceProcess node = ApplianceProcess.start(ApplianceProcess.Launch.on(data))) {
+            IdentityScripts.run("damaged.py", node, data);
+        }
+        try (var connection = DriverManager.getConnection("jdbc:sqlite:" + data.resolve("directory/directory.db"));
+                var statement = connection.createStatement()) {
+            assertThat(statement.executeUpdate("UPDATE setting SET crc=crc+1 WHERE name IN ('iam/revision/revision',"
+                    + " (SELECT min(name) FROM setting WHERE name GLOB 'iam/document/document/*'))")).isEqualTo(2);
+        }
+        try (ApplianceProcess node = ApplianceProcess.start(ApplianceProcess.Launch.on(data))) {
+            IdentityScripts.run("damaged.py", node, data);
+            assertThat(CommandProcess.within("status", "--data", data).out()).contains("damaged");
         }
     }
 }

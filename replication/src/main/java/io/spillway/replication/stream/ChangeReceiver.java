@@ -251,6 +251,10 @@ public final class ChangeReceiver {
 
     /** Takes over a version that a container waits for which clients write to here. */
     void take(ContainerRef container, Item.Version version, Lender lender) throws IOException, ObjectStoreException {
+        if (missingKey(version).isPresent()) {
+            // It stays late, because only a backfill brings keys from the former primary.
+            return;
+        }
         List<Arrived> arrived = new ArrayList<>();
         if (version.body().isEmpty() && version.metachunks() > 0) {
             long offset = 0;

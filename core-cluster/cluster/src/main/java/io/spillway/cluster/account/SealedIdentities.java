@@ -25,6 +25,7 @@ import io.spillway.cluster.directory.SealedSecret;
 import io.spillway.cluster.directory.SealedSite;
 import io.spillway.cluster.directory.engine.DirectoryEngine;
 import io.spillway.cluster.directory.namespace.IdentityRows;
+import io.spillway.cluster.directory.sqlite.DamagedRowException;
 /**
  * The IAM documents of each account, sealed in the directory, which does not interpret them. Any node may write: a change names the
  * account's revision that it was computed from, and is refused if another change came first.
@@ -34,6 +35,10 @@ public final class SealedIdentities {
     public static final int MAX_DOCUMENT_BYTES = 96 << 10;
     private static final int MAX_BATCH_CHARACTERS = 160 << 10;
     private static final int ATTEMPTS = 10;
+    /** Stands for a revision that cannot be read. */
+    private static final String DAMAGED = "damaged";
+    /** Shared in place of damaged documents, so that the standby keeps its copy. No stored document is empty. */
+    private static final Map<String, String> WITHHELD = Map.of(DAMAGED, "");
 
     private final DirectoryEngine directory;
     private final MasterKey master;
@@ -56,9 +61,31 @@ public final class SealedIdentities {
     /** Of all accounts that have had documents; that of the others is the empty text. Read it before the documents. */
     public Map<AccountName, String> revisions() {
         Map<AccountName, String> revisions = new TreeMap<>();
-        directory.texts().all(IdentityRows.REVISIONS).forEach((name, revision) -> revisions
-                .put(new AccountName(name.substring(IdentityRows.REVISIONS.length())), revision));
+        try {
+            directory.texts().all(IdentityRows.REVISIONS).forEach((name, revision) -> revisions
+                    .put(new AccountName(name.substring(IdentityRows.REVISIONS.length())), revision));
+        } catch (DamagedRowException _) {
+            directory.accounts()
+                    .forEach(account -> revision(account).ifPresent(revision -> revisions.put(account, revision)));
+        }
         return revisions;
+    }
+
+    private Optional<String> revision(AccountName account) {
+        try {
+            return directory.texts().find(IdentityRows.REVISIONS + account);
+        } catch (DamagedRowException _) {
+            return Optional.of(DAMAGED);
+        }
+    }
+
+    /** Empty if any row of the account is damaged, since that row may hold a Deny. The directory reports the damage. */
+    public Optional<Map<String, String>> intactDocuments(AccountName account) {
+        try {
+            return revision(account).equals(Optional.of(DAMAGED)) ? Optional.empty() : Optional.of(documents(account));
+        } catch (DamagedRowException _) {
+            return Optional.empty();
+        }
     }
 
     /** Decrypted, by ID. */
@@ -125,7 +152,8 @@ public final class SealedIdentities {
     public Optional<Map<String, Map<String, String>>> share(Predicate<AccountName> accounts) {
         return isSupported()
                 ? Optional.of(revisions().keySet().stream().filter(accounts)
-                        .collect(Collectors.toMap(AccountName::value, this::documents)))
+                        .collect(Collectors.toMap(AccountName::value,
+                                account -> intactDocuments(account).orElse(WITHHELD))))
                 : Optional.empty();
     }
 
@@ -135,7 +163,7 @@ public final class SealedIdentities {
         shared.keySet().forEach(account -> known.add(new AccountName(account)));
         for (AccountName account : known) {
             Map<String, String> wanted = shared.getOrDefault(account.value(), Map.of());
-            if (isSupported() && accounts.test(account)) {
+            if (isSupported() && accounts.test(account) && !wanted.equals(WITHHELD) && repair(account, wanted)) {
                 update(account, stored -> {
                     Map<String, String> changes = new HashMap<>(wanted);
                     stored.keySet().forEach(id -> changes.putIfAbsent(id, ""));
@@ -143,6 +171,21 @@ public final class SealedIdentities {
                     return changes;
                 });
             }
+        }
+    }
+
+    /** Overwrites a damaged account's documents with the primary's. Returns whether the account is intact. */
+    private boolean repair(AccountName account, Map<String, String> wanted) throws IOException {
+        if (intactDocuments(account).isPresent()) {
+            return true;
+        }
+        String revision = revision(account).orElse("");
+        try {
+            return !revision.equals(DAMAGED) && write(account, revision, wanted)
+                    && intactDocuments(account).isPresent();
+        } catch (ObjectStoreException e) {
+            throw new IOException("the IAM entities of account " + account + " cannot be repaired: " + e.getMessage(),
+                    e);
         }
     }
 

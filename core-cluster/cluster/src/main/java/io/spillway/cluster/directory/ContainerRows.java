@@ -163,4 +163,7 @@ public interface ContainerRows {
         /** Given up; a later commit of it is refused. */
         ABANDONED
     }
+
+    /** Counts the divergent versions that a failover has set aside. They are not listed, but prevent the container's deletion. */
+    long countLeftBehind(ContainerRef container) throws ObjectStoreException;
 }

@@ -88,7 +88,8 @@ abstract class ClusterContainers implements Containers {
 
     /** Aborts one page of uploads, unless the container has versions. Returns whether it aborted any. */
     private boolean abortUploadsIfEmpty(RequestContext context, ContainerEntry container) throws ObjectStoreException {
-        if (!directory.versions(container.ref(), new VersionListRequest("", "", "", Optional.empty(), 1)).entries()
+        if (directory.countLeftBehind(container.ref()) > 0 || !directory
+                .versions(container.ref(), new VersionListRequest("", "", "", Optional.empty(), 1)).entries()
                 .isEmpty()) {
             return false;
         }

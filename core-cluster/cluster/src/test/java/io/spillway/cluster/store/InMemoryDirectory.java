@@ -431,4 +431,9 @@ final class InMemoryDirectory implements Directory {
     public boolean hasAccount(AccountName account) {
         return !containersOf(account).isEmpty();
     }
+
+    @Override
+    public long countLeftBehind(ContainerRef container) {
+        return 0;
+    }
 }

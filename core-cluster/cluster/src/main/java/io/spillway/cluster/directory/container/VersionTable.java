@@ -259,9 +259,14 @@ final class VersionTable {
 
     /** Keeps only the ACL and the checksums, so that a page of versions stays small. */
     static ObjectVersion summary(Database file, VersionRow row) {
-        ObjectHead head = whole(file, row).head();
-        return of(row, new Extras(ObjectAttributes.NONE.withSystem(Acl.NAME, head.attributes().system(Acl.NAME)),
-                head.checksums(), List.of()));
+        try {
+            ObjectHead head = whole(file, row).head();
+            return of(row, new Extras(ObjectAttributes.NONE.withSystem(Acl.NAME, head.attributes().system(Acl.NAME)),
+                    head.checksums(), List.of()));
+        } catch (DamagedRowException _) {
+            // A client needs the listing to reach the other versions. Reading this one reports the damage.
+            return of(row, Extras.NONE);
+        }
     }
 
     static Map<String, String> metadata(Database file, VersionRow row) {

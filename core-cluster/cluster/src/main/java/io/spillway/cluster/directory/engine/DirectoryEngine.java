@@ -762,4 +762,9 @@ public final class DirectoryEngine implements Directory, AutoCloseable {
     public void close() throws IOException {
         group.close();
     }
+
+    @Override
+    public long countLeftBehind(ContainerRef container) throws ObjectStoreException {
+        return stream().countLeftBehind(container);
+    }
 }

@@ -37,6 +37,7 @@ import io.spillway.cluster.directory.ContainerRows.WriteState;
 import io.spillway.cluster.directory.DivergentChange;
 import io.spillway.cluster.directory.ObjectVersion;
 import io.spillway.cluster.directory.Outcome;
+import io.spillway.cluster.directory.Refusal;
 import io.spillway.cluster.directory.Section;
 import io.spillway.cluster.directory.Section.Ask;
 import io.spillway.cluster.directory.Section.Check;
@@ -290,7 +291,13 @@ public final class DirectoryStream {
     }
 
     private Standing stands(ContainerCommand command) throws ObjectStoreException {
-        if (propose(command).applied() instanceof Outcome.Stands(Standing standing)) {
+        Outcome outcome = propose(command);
+        if (outcome instanceof Outcome.Refused(Refusal.TooLarge _) && command instanceof TakeSection take
+                && take.section().settings().isPresent()) {
+            throw new ObjectStoreException.Unavailable("its settings exceed a log entry of the secondary; shorten its"
+                    + " lifecycle or notification rules, or set profile=normal there", Duration.ofSeconds(5));
+        }
+        if (outcome.applied() instanceof Outcome.Stands(Standing standing)) {
             return standing;
         }
         throw new IllegalStateException("the directory answered otherwise to " + command.getClass().getSimpleName());
