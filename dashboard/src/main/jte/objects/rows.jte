@@ -42,7 +42,7 @@
 @for(var object : page.objects())
 !{var link = new ObjectLink(folder.bucket(), object.key(), object.version());}
 !{var tier = object.tiering();}
-<tr>@if(selects)<td class="pick"><input type="checkbox" name="object-${row++}" value="${link.selection()}" aria-label="Select ${object.key()}"></td>@endif
+<tr>@if(selects)<td class="pick"><input type="checkbox" name="object-${row++}" value="${link.matching(object.etag()).selection()}" aria-label="Select ${object.key()}"></td>@endif
 <td class="key">@template.part.icon(name = "file")<a href="${(object.latest() || object.size() == null ? link.at("") : link).to("object")}">${folder.relative(object.key())}</a></td>
 <td class="n">${object.size() == null ? "" : Words.size(object.size())}</td><td class="wide">@template.part.time(at = object.modified())</td>
 @if(folder.showsVersions())

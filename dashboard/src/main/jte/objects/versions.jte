@@ -25,7 +25,7 @@
 <button class="quiet" hx-post="${link.at(version.id()).to("revert")}" hx-target="next .answer" hx-disabled-elt="this" hx-confirm="Copy this version over the current one?">Restore</button>
 @endif
 @if(visit.mayUseS3() && version.size() != null)
-<button class="quiet danger" hx-post="${link.at(version.id()).to("delete")}" hx-target="next .answer" hx-confirm="Permanently delete the version of ${Words.when(version.modified())}?">Remove</button>
+<button class="quiet danger" hx-post="${link.at(version.id()).matching(version.etag()).to("delete")}" hx-target="next .answer" hx-confirm="Permanently delete the version of ${Words.when(version.modified())}?">Remove</button>
 @endif
 </td></tr>
 @endfor

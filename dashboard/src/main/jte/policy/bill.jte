@@ -1,5 +1,6 @@
 @import io.spillway.admin.BillAnswer
 @import io.spillway.dashboard.Forecast
+@import io.spillway.dashboard.Remedies
 @import io.spillway.dashboard.Visit
 @import io.spillway.dashboard.Words
 @param Visit visit
@@ -18,8 +19,8 @@
 <p>Nothing within a year: no rule moves or deletes any of ${Words.count(bill.objects(), "object")}.</p>
 @else
 <dl class="stats">
-<div><dt>Moved</dt><dd>${Words.size(bill.moved().bytes())}</dd><dd class="muted">${Words.count(bill.moved().objects(), "object")}</dd></div>
-<div class="${bill.deleted().objects() > 0 ? "alarm" : null}"><dt>Deleted</dt><dd>${Words.size(bill.deleted().bytes())}</dd><dd class="muted">${Words.count(bill.deleted().objects(), "object")}</dd></div>
+<div><dt>Moved</dt><dd>${Words.size(bill.moved().bytes())}</dd><dd class="muted">${Words.count(bill.moved().objects(), "object")}</dd><dd class="muted">${forecast.schedule(false)}</dd></div>
+<div class="${bill.deleted().objects() > 0 ? "alarm" : null}"><dt>Deleted</dt><dd>${Words.size(bill.deleted().bytes())}</dd><dd class="muted">${Words.count(bill.deleted().objects(), "object")}</dd><dd class="muted">${forecast.schedule(true)}</dd></div>
 @if(forecast.hasPrices())
 <div><dt>Cost per month</dt><dd>${Words.money(bill.total().months().getLast(), bill.currency(), bill.total().complete())}</dd><dd class="muted">plus ${Words.money(bill.total().oneOff(), bill.currency(), bill.total().complete())} once</dd></div>
 @elseif(bill.moved().objects() > 0)
@@ -35,12 +36,13 @@
 @endfor
 </tbody>
 </table>
+@if(bill.rules().size() > 1)<p><small>An object counts once for each rule that acts on it within the year.</small></p>@endif
 @endif
 @if(!bill.warnings().isEmpty())
 <h3>${Words.count(bill.warnings().size(), "warning")}</h3>
 <ul>
 @for(var warning : bill.warnings())
-<li>${Words.sentence(warning)}.</li>
+<li>${Remedies.forPage(Words.sentence(warning))}.</li>
 @endfor
 </ul>
 @endif

@@ -6,6 +6,7 @@
 @template.settings.menu(visit = visit, here = "administrators")
 <p>These keys give access to the dashboard and the admin API. The token in the data directory also works.</p>
 <div class="answer" id="answer" aria-live="polite"></div>
+<div id="administrators" hx-get="/settings/administrators" hx-trigger="keys-changed from:body" hx-select="#administrators" hx-swap="outerHTML" hx-disinherit="*">
 @if(administrators.keys().isEmpty())
 <p>There is none yet. Make one for each person, so that the audit log names them.</p>
 @else
@@ -18,6 +19,7 @@
 </tbody>
 </table>
 @endif
+</div>
 <section>
 <h2>Create a key</h2>
 <form class="fields" hx-post="/settings/administrators" hx-target="#answer" hx-disabled-elt="find button">

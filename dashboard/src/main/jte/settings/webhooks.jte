@@ -57,7 +57,7 @@
 <label>Address <input name="url" type="url" required autocomplete="off" placeholder="https://hooks.example.com/events" size="36"></label>
 <label>For buckets of account <input name="account" autocomplete="off" placeholder="default, or * for all"></label>
 <label>Token <input name="token" type="password" autocomplete="new-password" placeholder="none"></label>
-<label class="check"><input type="checkbox" name="inside" value="yes"> The address may be inside the network</label>
+<label class="check"><input type="checkbox" name="inside" value="yes"> Allow a private or loopback address</label>
 <div>@template.part.deed(visit = visit, needs = "operator", label = "Add the webhook", look = "main")</div>
 </form>
 <p class="muted"><small>Each event carries the token as <code>Authorization: Bearer</code>. A name that is there already gets the new address and token.</small></p>

@@ -1,5 +1,6 @@
 @import java.time.Duration
 @import io.spillway.dashboard.transfer.TransferPages
+@import io.spillway.dashboard.Remedies
 @import io.spillway.dashboard.Visit
 @import io.spillway.dashboard.Words
 @param Visit visit
@@ -11,7 +12,7 @@
 <h1>${Words.sentence(job.kind())}</h1>
 <p class="key">@template.transfer.state(job = job) From <code>${job.source()}</code> to <code>${job.destination()}</code></p>
 @if(job.problem() != null)
-<p class="notice bad">${Words.sentence(job.problem())}.</p>
+<p class="notice bad">${Remedies.forPage(Words.sentence(job.problem()))}.</p>
 @endif
 @if(job.state().equals("running") || job.state().equals("paused"))
 <p><progress value="${job.progress().done().bytes()}" max="${Math.max(1, plan.bytes())}" aria-label="Bytes done"></progress> ${Words.count(job.progress().done().objects())} of ${Words.count(plan.objects(), "object")}; @if(job.report() != null)comparing the copy with its source.@else about ${Words.duration(Duration.ofSeconds(job.progress().secondsLeft()))} left.@endif</p>

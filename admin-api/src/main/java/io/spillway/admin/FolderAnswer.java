@@ -19,9 +19,10 @@ public record FolderAnswer(String account, @Nullable String storagePolicy, List<
      *
      * @param version empty unless versions were requested
      * @param size null for a delete marker
+     * @param etag null for a delete marker
      * @param tiering null for tenants, for versions and for pages of more than 100 rows
      */
     @Serdeable
     public record FolderEntry(String key, String version, boolean latest, @Nullable Long size, Instant modified,
-            String storageClass, ListingAnswer.@Nullable Entry tiering) {}
+            String storageClass, @Nullable String etag, ListingAnswer.@Nullable Entry tiering) {}
 }

@@ -26,7 +26,7 @@ public record InsightsAnswer(String state, long scanned, @Nullable Instant asOf,
     public record InsightBar(String label, @Nullable String bucket, String condition, long objects, long bytes,
             List<InsightShare> places) {}
 
-    /** The part of a bar in one target; {@code target} is null for objects that are not tiered. */
+    /** The part of a bar in one target; {@code target} is null for objects that still have a local copy. */
     @Serdeable
     @JsonInclude(JsonInclude.Include.ALWAYS)
     public record InsightShare(@Nullable String target, long objects, long bytes) {}

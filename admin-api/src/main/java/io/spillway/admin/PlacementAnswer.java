@@ -22,7 +22,8 @@ public record PlacementAnswer(String bucket, String key, String version, String 
 
     /** A version of the object as S3 clients know it, the latest first; a delete marker has no size. A {@code lock} says until when it cannot be removed. */
     @Serdeable
-    public record Version(String id, Instant modified, @Nullable Long size, @Nullable String lock) {}
+    public record Version(String id, Instant modified, @Nullable Long size, @Nullable String lock,
+            @Nullable String etag) {}
 
     /** An address that reads the object until {@code until}, for whoever has it. */
     @Serdeable

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 import io.micronaut.serde.annotation.Serdeable;
+import org.jspecify.annotations.Nullable;
 /** The body of a successful S3 response, and the key that signed the request. */
 @Serdeable
 public record S3Answer(String accessKeyId, String body) {
@@ -34,15 +35,16 @@ public record S3Answer(String accessKeyId, String body) {
      * This node's S3 endpoint.
      *
      * @param prefix to which the caller's access key is limited; empty for none
+     * @param account the tenant's; empty for an administrator
      */
     @Serdeable
-    public record S3Endpoint(String url, String prefix, List<String> storagePolicies) {}
+    public record S3Endpoint(String url, String prefix, List<String> storagePolicies, String account) {}
 
     /** A presigned URL. Disabling or deleting the access key revokes it. */
     @Serdeable
     public record PresignedUrl(String url, Instant expires, String accessKeyId) {}
 
-    /** One batch of a deletion by prefix. {@code cursor} continues it, and is empty at the end. */
+    /** One batch of a deletion by prefix. {@code cursor} continues it, and is empty at the end or after an {@code error}. */
     @Serdeable
-    public record DeletedBatch(int deleted, String cursor) {}
+    public record DeletedBatch(int deleted, String cursor, @Nullable String error) {}
 }

@@ -243,4 +243,15 @@ public record Forecast(BillAnswer bill, Places places) {
                 ? "The disks are full on " + day(room.staying()) + " at the current growth rate."
                 : "Without moves the disks are full on " + day(room.staying()) + "; with them " + moving + ".";
     }
+
+    /** Splits the year's moves or deletions into those that are due now, which a plan counts, and the rest. */
+    public String schedule(boolean deletions) {
+        long all = (deletions ? bill.deleted() : bill.moved()).objects();
+        long now = bill.weeks().stream()
+                .filter(week -> week.week() == 0 && BillAnswer.deletes(week.action()) == deletions)
+                .mapToLong(BillAnswer.Week::objects).sum();
+        return all == 0
+                ? ""
+                : Words.count(now) + " due now" + (all > now ? ", " + Words.count(all - now) + " later" : "");
+    }
 }

@@ -103,8 +103,9 @@ class LoginPages {
             return tooMany(wait, "keys");
         }
         String token = S3Answer.TENANT_TOKEN + id + ":" + secret;
+        String account;
         try {
-            api.client(token, client).execute(S3Calls.endpoint(""));
+            account = api.client(token, client).call(S3Calls.endpoint("")).account();
         } catch (RefusedException e) {
             if (e.status() != HttpStatus.UNAUTHORIZED.getCode()) {
                 throw e;
@@ -115,7 +116,7 @@ class LoginPages {
         }
         // Success does not reset the brake, or any tenant could guess an administrator's password at full speed.
         LOG.info("{} logged in to the dashboard from {}", id, client.getHostAddress());
-        return toPages().cookie(access.cookie(sessions.open(token, id, Session.TENANT).id()));
+        return toPages().cookie(access.cookie(sessions.open(token, id, Session.TENANT, account).id()));
     }
 
     private HttpResponse<?> tooMany(Duration wait, String what) {

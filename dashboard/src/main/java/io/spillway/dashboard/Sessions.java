@@ -7,10 +7,12 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 import jakarta.inject.Singleton;
 import org.jspecify.annotations.Nullable;
@@ -57,24 +59,32 @@ public final class Sessions {
         }
     }
 
-    private record Open(Session session, Instant seen) {}
+    private record Open(Session session, String owner, Instant seen) {}
 
     private record Link(String code, String token, Instant end) {}
 
-    synchronized Session open(String token, String user, String role) {
+    Session open(String token, String user, String role) {
+        return open(token, user, role, user);
+    }
+
+    /** @param owner a tenant's account. At the limit, the owner with the most sessions loses one. */
+    synchronized Session open(String token, String user, String role, String owner) {
         Session session = new Session(code(), code(), token, user, role);
         List<String> own = open.values().stream().map(Open::session).filter(one -> one.user().equals(user))
                 .map(Session::id).toList();
         if (own.size() >= MOST_OF_ONE) {
             open.remove(own.getFirst());
         }
+        open.put(session.id(), new Open(session, owner, clock.instant()));
         // Tenants and administrators are counted apart, so that tenants cannot log an administrator out.
-        List<String> peers = open.values().stream().map(Open::session)
-                .filter(one -> one.isTenant() == session.isTenant()).map(Session::id).toList();
-        if (peers.size() >= MOST) {
-            open.remove(peers.getFirst());
+        List<Open> peers = open.values().stream().filter(one -> one.session().isTenant() == session.isTenant())
+                .toList();
+        if (peers.size() > MOST) {
+            Map<String, Long> held = peers.stream().collect(Collectors.groupingBy(Open::owner, Collectors.counting()));
+            long most = Collections.max(held.values());
+            peers.stream().filter(one -> held.getOrDefault(one.owner(), 0L) == most).findFirst()
+                    .ifPresent(idlest -> open.remove(idlest.session().id()));
         }
-        open.put(session.id(), new Open(session, clock.instant()));
         return session;
     }
 
@@ -90,7 +100,7 @@ public final class Sessions {
         }
         if (person) {
             open.remove(id);
-            open.put(id, new Open(known.session(), clock.instant()));
+            open.put(id, new Open(known.session(), known.owner(), clock.instant()));
         }
         return Optional.of(known.session());
     }

@@ -96,7 +96,7 @@ public class SettingsPages {
         NewAdminKeyAnswer key = PageAccess.visit(request)
                 .call(AccessCalls.createAdminKey(Visit.given(form, "name", "role")));
         return Visit.show(out -> JtesecretGenerated.render(out, null, "Key " + key.name() + ", " + key.role(), "Token",
-                key.token()));
+                key.token())).header("HX-Trigger", "keys-changed");
     }
 
     @Post("/administrators/{name}/delete")

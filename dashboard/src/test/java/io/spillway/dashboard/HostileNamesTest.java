@@ -65,14 +65,14 @@ class HostileNamesTest {
         String listing = page(out -> JtebucketGenerated.render(out, null, VISIT, new Listing(
                 new Folder("photos", name, "name", name, name),
                 new FolderAnswer("default", name, List.of(name + "/"), List.of(new FolderAnswer.FolderEntry(name, "",
-                        true, 5L, now, name,
+                        true, 5L, now, name, name,
                         new ListingAnswer.Entry(name, 5, now, null, "cold", true, false, "tier to cold", now, name))),
                         name),
                 PLACES, "")));
         String object = page(out -> JteobjectGenerated.render(out, null, VISIT, new Explained(
                 new PlacementAnswer("photos", name, "v", "default", 5, name, now, Map.of(name, name), "single", name,
-                        name, name, List.of(new PlacementAnswer.Version(name, now, null, name),
-                                new PlacementAnswer.Version(name, now, 5L, name)),
+                        name, name, List.of(new PlacementAnswer.Version(name, now, null, name, null),
+                                new PlacementAnswer.Version(name, now, 5L, name, name)),
                         List.of()),
                 new HistoryAnswer(
                         new HistoryAnswer.Transition("i", "tier to cold", "abandoned", "p", 1L, name, now, now,

@@ -96,4 +96,15 @@ class SessionsTest {
         }
         assertThat(sessions.find(anna.id(), true)).isPresent();
     }
+
+    @Test
+    void anAccountWithManyKeysEvictsOnlyItsOwnSessions() {
+        Session other = sessions.open("token", "other", Session.TENANT, "sales");
+        Session first = sessions.open("token", "first", Session.TENANT, "lab");
+        for (int i = 0; i < Sessions.MOST; i++) {
+            sessions.open("token", "key" + i, Session.TENANT, "lab");
+        }
+        assertThat(sessions.find(other.id(), true)).isPresent();
+        assertThat(sessions.find(first.id(), true)).isEmpty();
+    }
 }

@@ -78,4 +78,14 @@ class WordsTest {
         assertThat(places.look("e")).isEqualTo("striped");
         assertThat(places.pattern("e")).isEqualTo("url(#stripes-1)");
     }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            give them with --target a=P:R:C --target b=P:R:C, or permanently in the file | give them in the file
+            it is elsewhere; add --region eu-west-1 | it is elsewhere; enter the region eu-west-1
+            run: spillway target add cold --region x | run: spillway target add cold --region x
+            """)
+    void remediesNameFieldsInsteadOfOptions(String message, String shown) {
+        assertThat(Remedies.forPage(message)).isEqualTo(shown);
+    }
 }

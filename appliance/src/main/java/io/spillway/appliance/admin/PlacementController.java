@@ -136,9 +136,9 @@ public class PlacementController {
     private PlacementAnswer.Version answer(VersionListing.Entry entry) {
         return switch (entry) {
             case VersionListing.Version version -> new PlacementAnswer.Version(version.id().toString(),
-                    version.stat().modified(), version.stat().size(), lock(version.stat()));
+                    version.stat().modified(), version.stat().size(), lock(version.stat()), version.stat().etag());
             case VersionListing.Marker marker -> new PlacementAnswer.Version(marker.id().toString(),
-                    marker.marker().modified(), null, null);
+                    marker.marker().modified(), null, null, null);
         };
     }
 

@@ -18,6 +18,8 @@ import io.spillway.cluster.api.account.IamException;
 import io.spillway.cluster.api.account.Secret;
 import io.spillway.identity.credential.Authenticator;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 /**
  * Authenticates tenants, whose bearer token is an S3 key. Only the object browser's routes come here: on all others,
  * {@link AccessFilter} treats such a token as a wrong one.
@@ -27,11 +29,15 @@ public final class TenantFilter implements Ordered {
     public static final String ROUTES = "/v1/s3";
     private static final String SCHEME = "Bearer " + S3Answer.TENANT_TOKEN;
     private static final String KEY = "spillway.tenant";
+    private static final Logger LOG = LoggerFactory.getLogger(TenantFilter.class);
 
     private final Authenticator credentials;
     private final Connections connections;
+    private final OwnApi own;
+    private final Refusals refusals = new Refusals();
 
-    TenantFilter(Authenticator credentials, Connections connections) {
+    TenantFilter(Authenticator credentials, Connections connections, OwnApi own) {
+        this.own = own;
         this.credentials = credentials;
         this.connections = connections;
     }
@@ -65,6 +71,13 @@ public final class TenantFilter implements Ordered {
                             && found.secret().equals(new Secret(parts[1])));
             connections.showed(request.getRemoteAddress(), key.isPresent());
             key.ifPresent(found -> request.setAttribute(KEY, found));
+            long refused = key.isPresent() ? 0 : refusals.add();
+            if (refused > 0) {
+                // The key ID is left out: it may be a secret in the wrong field.
+                LOG.warn(
+                        "refused a request without a valid access key: {} {} from {}, answered 401; refused since the last such line: {}",
+                        request.getMethod(), request.getPath(), own.person(request), refused);
+            }
             return key.isPresent()
                     ? null
                     : HttpResponse.unauthorized().header("WWW-Authenticate", "Bearer").body(new ErrorAnswer(

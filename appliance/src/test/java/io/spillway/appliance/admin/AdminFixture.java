@@ -39,7 +39,7 @@ public final class AdminFixture {
                 .addPropertySource(PropertySource.of("test", AdminServer.properties(configuration.address())));
         TierOnDisk.Tier tier = ports.tier();
         try (var idle = new Statistics(new KeptTexts.InMemoryTexts(), () -> false, List::of, ports.view(),
-                tier.census(), tier.bills().prices(), Optional::empty, Duration.ofMinutes(5), ports.clock())) {
+                tier.census(), tier.prices(), Optional::empty, Duration.ofMinutes(5), ports.clock())) {
             context.registerSingleton(idle);
         }
         List.of(new SiteHistory(new KeptTexts.InMemoryTexts(), facts.dataDirectory(), ports.clock()), ports.view(),

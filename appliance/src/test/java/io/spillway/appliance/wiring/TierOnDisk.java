@@ -78,6 +78,7 @@ import io.spillway.replication.status.ReplicationLag;
 import io.spillway.tier.engine.TieringEngine;
 import io.spillway.tiering.backup.BackupScheduler;
 import io.spillway.tiering.cost.CostEstimates;
+import io.spillway.tiering.cost.price.PriceCatalog;
 import io.spillway.tiering.insights.Insights;
 import io.spillway.tiering.keys.AccountKeys;
 import io.spillway.tiering.keys.MasterKeyRotation;
@@ -207,7 +208,8 @@ public final class TierOnDisk implements AutoCloseable {
                 beans.getBean(PolicyPlans.class), beans.getBean(PolicyScheduler.class),
                 beans.getBean(BackupScheduler.class), beans.getBean(Recalls.class), beans.getBean(ObjectHistory.class),
                 beans.getBean(TieringEngine.class), beans.getBean(MeteredTransitions.class),
-                beans.getBean(TierStatistics.class), beans.getBean(CostEstimates.class), beans.getBean(Insights.class),
+                beans.getBean(TierStatistics.class), beans.getBean(CostEstimates.class),
+                beans.getBean(PriceCatalog.class), beans.getBean(Insights.class),
                 beans.getBean(AccountKeys.class), beans.getBean(KeyRotation.class), beans.getBean(Webhooks.class),
                 beans.getBean(Alerts.class),
                 beans.getBean(TransferRequests.class));
@@ -219,7 +221,8 @@ public final class TierOnDisk implements AutoCloseable {
             PolicyRecords records,
             PolicyPlans plans, PolicyScheduler runs, BackupScheduler backups,
             Recalls recalls, ObjectHistory history, TieringEngine engine, MeteredTransitions moves,
-            TierStatistics census, CostEstimates bills, Insights insights, AccountKeys keys, KeyRotation encryption,
+            TierStatistics census, CostEstimates bills, PriceCatalog prices, Insights insights, AccountKeys keys,
+            KeyRotation encryption,
             Webhooks webhooks, Alerts alerts, TransferRequests transfers) {}
 
     /** The cluster as it is, for tests that need more than a view that is made up. */

@@ -80,7 +80,7 @@ public record Charts(InsightsAnswer answer, String bucket, boolean byObjects, Pl
     }
 
     public static String name(InsightShare share) {
-        return Objects.requireNonNullElse(share.target(), "Local only");
+        return Objects.requireNonNullElse(share.target(), "Local");
     }
 
     public static String breakdown(InsightBar bar) {

@@ -38,7 +38,7 @@ public class ChangePages {
     HttpResponse<String> delete(HttpRequest<?> request, @PathVariable String bucket)
             throws UnreachableException, RefusedException {
         ObjectLink object = ObjectLink.of(request, bucket);
-        PageAccess.visit(request).execute(object.deletion());
+        object.delete(PageAccess.visit(request));
         return Visit.go(object.folder().link());
     }
 
@@ -51,7 +51,7 @@ public class ChangePages {
         ObjectLink object = ObjectLink.of(request, bucket);
         for (var latest : visit.call(Folder.at(bucket, object.key()).as("versions").listing(1)).objects()) {
             if (latest.key().equals(object.key()) && latest.size() == null) {
-                visit.execute(object.at(latest.version()).deletion());
+                object.at(latest.version()).matching(latest.etag()).delete(visit);
             }
         }
         return Visit.again();
@@ -80,7 +80,7 @@ public class ChangePages {
         long deleted = 0;
         try {
             for (ObjectLink object : selected(bucket, form, "object-")) {
-                visit.execute(object.deletion());
+                object.delete(visit);
                 deleted++;
             }
             for (ObjectLink folder : selected(bucket, form, "folder-")) {
@@ -89,6 +89,9 @@ public class ChangePages {
                     var batch = visit.call(S3Calls.deletePrefix(bucket, folder.key(),
                             Folder.of(request, bucket).showsVersions(), cursor));
                     deleted += batch.deleted();
+                    if (batch.error() != null) {
+                        throw new RefusedException(batch.error(), 409);
+                    }
                     cursor = batch.cursor();
                 } while (!cursor.isEmpty());
             }

@@ -78,6 +78,13 @@ record BrowserPages(Console console) {
         submit("Delete selection");
     }
 
+    void failToDeleteAll(String reason) {
+        console.page().check("#select-all");
+        button("Delete…").click();
+        button("Delete selection").click();
+        shows(reason);
+    }
+
     void logIn(ApplianceProcess node, Path data) throws IOException {
         openLogin(node);
         console.page().fill("#token", Files.readString(data.resolve("admin-token")).strip());

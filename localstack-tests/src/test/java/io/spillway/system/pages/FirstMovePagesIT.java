@@ -86,12 +86,15 @@ class FirstMovePagesIT {
         shows("#recovery", "Confirmed");
         assertThat(page.content()).doesNotContain(key);
 
+        assertThat(page.request().get(appliance.admin().resolve("/targets").toString()).text()).contains(">0 failed<");
         click("Import data");
         fill(Map.of("source", folder.resolve("share").toString(), "bucket", "media"));
         runImport();
         click("Choose a policy");
         click("Tier old objects");
         shows("#bill", "5 objects");
+        shows("#bill", "3 due now, 2 later");
+        shows("#bill", "give them in the file of prices.contract");
         click("Apply policy: move 3 objects at the next run");
         click("Run now");
         page.waitForURL("**/work");
@@ -149,10 +152,13 @@ class FirstMovePagesIT {
             assertThat(page.content()).doesNotContain(root.secretAccessKey());
 
             click("Show targets");
+            assertThat(page.locator(".target").last().textContent()).contains("vault");
+            PlaywrightAssertions.assertThat(page.locator(".target").last().getByText("failed")).hasText("0 failed");
             click("Replace credentials");
             fill(Map.of("aws_access_key_id", root.accessKeyId(), "aws_secret_access_key", "mistyped-secret"));
             click("Save credentials");
             refused();
+            shows("dialog", "vault was not changed");
             console.screenshot("target-credentials");
             assertThat(page.content()).doesNotContain("mistyped-secret");
             fill(keys);

@@ -150,6 +150,7 @@ class ObjectPagesIT {
         iam(owner, "DeleteAccessKey&AccessKeyId=" + userId);
         page.reload();
         assertThat(page.url()).endsWith("/login");
+        assertThat(appliance.output()).contains("without a valid access key").doesNotContain(userSecret);
     }
 
     @Test
@@ -261,10 +262,7 @@ class ObjectPagesIT {
                     "/objects/deeds?prefix=a/&view=versions", "object-versions", object));
         }
         console.go("/objects/deeds?view=versions");
-        page.check("#select-all");
-        ui.button("Delete…").click();
-        ui.button("Delete selection").click();
-        ui.shows("AccessDenied a/lease.txt");
+        ui.failToDeleteAll("AccessDenied a/lease.txt");
     }
 
     @Test

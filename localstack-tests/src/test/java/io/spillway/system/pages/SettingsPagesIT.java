@@ -52,6 +52,11 @@ class SettingsPagesIT {
             console.logIn(appliance);
             setUpMail(data);
             manageUser(appliance);
+            console.go("/settings/administrators");
+            page.fill("[name=name]", "anna");
+            page.getByText("Make the key").click();
+            page.locator("#administrators table").waitFor();
+            assertThat(page.locator("main").textContent()).contains("Copy the secret now").doesNotContain("none yet");
         }
     }
 
@@ -63,12 +68,17 @@ class SettingsPagesIT {
                 "store", "password", "mail-secret")
                 .forEach((name, value) -> page.fill("#email [name=" + name + "]", value));
         page.selectOption("[name=scheme]", "smtps");
+        page.getByText("Save e-mail channel").click();
+        assertThat(page.locator("#email [role=alert]").textContent()).contains("Allow a private")
+                .doesNotContain("--inside");
+        console.errors().clear();
         page.check("#email [name=inside]");
         console.press("Save e-mail channel");
         var renewal = CommandProcess.within("master-key", "renew", "--data", data);
         assertThat(renewal.code()).as(renewal.err()).isZero();
         page.getByText("Test on-call").click();
         assertThat(page.locator("#answer > p").textContent()).contains("accepted a test message");
+        page.getByText("Working").waitFor();
         assertThat(mail.getReceivedMessages()[0].getSubject()).isEqualTo("[Spillway] Test message");
 
         Path wrong = Files.writeString(folder.resolve("password"), "wrong-secret");

@@ -1,6 +1,7 @@
 package io.spillway.tier.alarm;
 
 import java.time.Clock;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -29,6 +30,8 @@ public final class AlarmBook {
     private final Map<String, Alarm> standing = new LinkedHashMap<>();
     /** Of the alarms about versions of objects, by subject. */
     private final Map<String, Version> versions = new HashMap<>();
+    /** By subject, for {@link #sinceFirstSeen}. */
+    private final Map<String, Instant> firstSeen = new HashMap<>();
 
     /** A version of an object that has an alarm. */
     public record Version(ContainerRef container, Generation generation) {
@@ -45,6 +48,13 @@ public final class AlarmBook {
         if (stands(subject, message)) {
             LOG.warn("{}: {}", subject, message);
         }
+    }
+
+    /** Takes all alarms that the caller derives again at each check, and keeps the start time of each while it lasts. */
+    public synchronized List<Alarm> sinceFirstSeen(List<Alarm> derived) {
+        firstSeen.keySet().retainAll(derived.stream().map(Alarm::subject).toList());
+        return derived.stream().map(alarm -> new Alarm(alarm.subject(), alarm.message(),
+                firstSeen.computeIfAbsent(alarm.subject(), _ -> alarm.since()), alarm.times())).toList();
     }
 
     /** Answers whether it is new. */

@@ -1,6 +1,8 @@
 package io.spillway.tier.alarm;
 
 import java.time.Clock;
+import java.time.Instant;
+import java.util.List;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.ObjectKey;
@@ -46,5 +48,16 @@ class AlarmBookTest {
         }
         assertThat(alarms.standing()).extracting(Alarm::subject)
                 .contains("target cold", "object k0 version null").hasSize(3);
+    }
+
+    @Test
+    void aDerivedAlarmKeepsItsStartUntilItEnds() {
+        var derived = new AlarmBook(Clock.systemUTC());
+        var first = List.of(new Alarm("recovery key", "There is none", Instant.ofEpochSecond(1), 1));
+        var later = List.of(new Alarm("recovery key", "There is none", Instant.ofEpochSecond(2), 1));
+        assertThat(derived.sinceFirstSeen(first)).isEqualTo(first);
+        assertThat(derived.sinceFirstSeen(later)).isEqualTo(first);
+        assertThat(derived.sinceFirstSeen(List.of())).isEmpty();
+        assertThat(derived.sinceFirstSeen(later)).isEqualTo(later);
     }
 }

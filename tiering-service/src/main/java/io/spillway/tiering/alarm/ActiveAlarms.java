@@ -1,7 +1,6 @@
 package io.spillway.tiering.alarm;
 
 import java.time.Clock;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -18,8 +17,10 @@ import io.spillway.tiering.target.admin.TargetAdministration;
 public record ActiveAlarms(TieringEngine engine, TargetAdministration targets, AccountKeys keys, Clock clock) {
     public List<Alarm> list(ClusterStatus status, Optional<TierStatistics.Count> count) {
         ServiceAlarms.look(status, engine.alarmBook());
-        return Stream.of(unconfirmed(count), masterKey(),
-                count.stream().filter(counted -> counted.lostObjects() > 0).map(ActiveAlarms::lost),
+        List<Alarm> derived = Stream.of(unconfirmed(), masterKey(),
+                count.stream().filter(counted -> counted.lostObjects() > 0).map(ActiveAlarms::lost))
+                .flatMap(alarms -> alarms).toList();
+        return Stream.of(engine.alarmBook().sinceFirstSeen(derived).stream(),
                 status.damages().stream()
                         .map(damage -> new Alarm(damage.subject(), damage.message(), damage.since(), damage.times())),
                 engine.alarms().stream()).flatMap(alarms -> alarms).toList();
@@ -35,12 +36,12 @@ public record ActiveAlarms(TieringEngine engine, TargetAdministration targets, A
                 + ": spillway master-key renew", clock.instant(), 1));
     }
 
-    private Stream<Alarm> unconfirmed(Optional<TierStatistics.Count> count) {
+    private Stream<Alarm> unconfirmed() {
         if (keys.dependsOnMasterKey() && !targets.list().isEmpty()) {
             return Stream.of(new Alarm("recovery key",
                     "There is none, so restoring objects with server-side encryption needs a copy of master.key."
                             + " Create a recovery key: spillway recovery renew",
-                    count.map(TierStatistics.Count::at).orElse(Instant.EPOCH), 1));
+                    clock.instant(), 1));
         }
         return keys.recovery().filter(recovery -> recovery.confirmed().isEmpty()).stream()
                 .map(recovery -> new Alarm("recovery key",

@@ -97,10 +97,6 @@ public final class CostEstimates implements AutoCloseable {
         };
     }
 
-    public PriceCatalog prices() {
-        return prices;
-    }
-
     /** Ends a bill that nobody waits for any more. */
     public void forget(String id) {
         reads.forget(id);

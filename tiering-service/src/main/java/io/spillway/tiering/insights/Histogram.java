@@ -13,7 +13,7 @@ public record Histogram(String dimension, List<Bar> bars) {
      *
      * @param bucket the only bucket that the bar covers, if it is narrower than the scan
      * @param condition selects these objects, in the policy language
-     * @param places by target name; the empty name stands for objects that are not tiered
+     * @param places by target name; the empty name stands for objects that still have a local copy
      */
     public record Bar(String label, Optional<String> bucket, String condition, Map<String, Amount> places) {
 
@@ -34,6 +34,6 @@ public record Histogram(String dimension, List<Bar> bars) {
     }
 
     static void count(Map<String, Amount> places, Outline object) {
-        places.merge(object.target().orElse(""), new Amount(1, object.size()), Amount::plus);
+        places.merge(object.local() ? "" : object.target().orElse(""), new Amount(1, object.size()), Amount::plus);
     }
 }

@@ -117,9 +117,9 @@ public final class OpenTargets implements Targets, AutoCloseable {
                 .with(TargetRequest.layout(settings), Optional.of(TargetRequest.packs(settings)));
     }
 
-    /** The store of a target that is none of a pair, for one who does not wait for its pace. */
-    public Optional<CloudStore> withoutRateLimit(String name) {
-        return opened(name).map(Opened::store);
+    /** The store of a target that is none of a pair, without its rate limit. */
+    public Optional<CloudStore> forProbe(String name) {
+        return opened(name).map(target -> target.store().forProbe());
     }
 
     private static boolean isPair(String name) {

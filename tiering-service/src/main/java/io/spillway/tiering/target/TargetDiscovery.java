@@ -30,7 +30,8 @@ public record TargetDiscovery(TargetProviders providers, FormatLevels levels) {
         } catch (InvalidTargetException e) {
             throw new TierException(e);
         } catch (CloudException | ObjectStoreException.UpgradeUnfinished | IllegalArgumentException e) {
-            throw new TierException("target " + request.name() + " was not added: " + e.getMessage(), e);
+            throw new TierException("target " + request.name() + " was not "
+                    + (known.isPresent() ? "changed: " : "added: ") + e.getMessage(), e);
         }
     }
 

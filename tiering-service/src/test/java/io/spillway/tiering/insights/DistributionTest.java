@@ -50,6 +50,17 @@ class DistributionTest {
         }
     }
 
+    @Test
+    void aTieredObjectIsLocalUntilItIsReleased() {
+        Distribution distribution = new Distribution(NOW);
+        for (boolean local : List.of(true, false)) {
+            distribution.add("media", new Outline("a", local ? 1 : 2, NOW, Optional.empty(), Optional.of("cold"), local,
+                    Optional.empty(), Tags.NONE, Instant.MIN, Map.of()));
+        }
+        assertThat(distribution.histograms().getFirst().bars().getFirst().places())
+                .isEqualTo(Map.of("", new Histogram.Amount(1, 1), "cold", new Histogram.Amount(1, 2)));
+    }
+
     private static Histogram.Amount select(String condition, List<Outline> objects) {
         CheckResult result = new PolicyChecker().check("""
                 apiVersion: spillway/v1
@@ -70,6 +81,6 @@ class DistributionTest {
     private static Outline object(String key, long size, long halfDays) {
         return new Outline(key, size, NOW.minus(Duration.ofHours(12 * halfDays)),
                 Optional.of(NOW.minus(Duration.ofHours(halfDays))).filter(_ -> halfDays % 2 == 0), Optional.empty(),
-                Optional.empty(), Tags.NONE, Instant.MIN, Map.of());
+                true, Optional.empty(), Tags.NONE, Instant.MIN, Map.of());
     }
 }

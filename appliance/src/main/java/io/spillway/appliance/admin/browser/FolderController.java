@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.Semaphore;
+import java.util.Optional;
 import java.util.concurrent.TimeoutException;
 
 import io.micronaut.http.HttpRequest;
@@ -53,9 +53,7 @@ public class FolderController {
 
     private final S3Relay relay;
     private final ObjectHistory history;
-    /** A scan occupies a core. Tenants have their own limit, so that they cannot lock administrators out. */
-    private final Semaphore tenantScans = new Semaphore(2);
-    private final Semaphore adminScans = new Semaphore(2);
+    private final ScanSlots scans = new ScanSlots();
 
     FolderController(S3Relay relay, ObjectHistory history) {
         this.relay = relay;
@@ -88,7 +86,8 @@ public class FolderController {
             case "folder" -> index.objects(request);
             case "versions" -> index.versions(request);
             case "name", "largest", "smallest", "newest", "oldest" ->
-                scan(tenant ? tenantScans : adminScans, index, request, requireNonNullElse(search, ""), view);
+                scan(TenantFilter.tenant(caller).map(AccessKey::account), index, request,
+                        requireNonNullElse(search, ""), view);
             default -> throw new IllegalArgumentException(
                     "the view must be folder, versions, name, largest, smallest, newest or oldest");
         };
@@ -96,7 +95,7 @@ public class FolderController {
         for (BucketIndex.Row row : page.rows()) {
             objects.add(new FolderAnswer.FolderEntry(row.key().value(), row.version(), row.latest(),
                     row.stat().map(ObjectStat::size).orElse(null), row.modified(),
-                    row.stat().map(ObjectStat::storageClass).orElse(""),
+                    row.stat().map(ObjectStat::storageClass).orElse(""), row.stat().map(ObjectStat::etag).orElse(null),
                     tenant || versions || limit > PAGE
                             ? null
                             : history.locate(index, row.key()).map(BucketController::answer).orElse(null)));
@@ -106,27 +105,29 @@ public class FolderController {
                 page.cursor());
     }
 
-    private static BucketIndex.Page scan(Semaphore slots, BucketIndex index, ListRequest request, String text,
+    private BucketIndex.Page scan(Optional<AccountName> tenant, BucketIndex index, ListRequest request, String text,
             String order) throws ObjectStoreException {
         // Key order without a filter reads only its own page, so an export never waits for a slot.
-        int permits = text.isEmpty() && order.equals("name") ? 0 : 1;
-        if (!slots.tryAcquire(permits)) {
-            throw new HttpStatusException(HttpStatus.TOO_MANY_REQUESTS,
-                    "two other searches are running; try again shortly");
+        boolean needsSlot = !text.isEmpty() || !order.equals("name");
+        if (needsSlot) {
+            scans.acquire(tenant);
         }
         try {
             return index.search(request, text, BucketIndex.Order.valueOf(order.toUpperCase(Locale.ROOT)));
         } catch (TimeoutException e) {
             throw new HttpStatusException(HttpStatus.SERVICE_UNAVAILABLE, String.valueOf(e.getMessage()));
         } finally {
-            slots.release(permits);
+            if (needsSlot) {
+                scans.release(tenant);
+            }
         }
     }
 
-    /** Deletes the next 250 objects under a prefix. An error names the first that was refused; others may have been deleted. */
+    /** Deletes the next 250 objects under a prefix. If only some are deleted, the status is 207 and {@code error} names the first refusal. */
     @Post("/deletions")
     @Needs(Role.OPERATOR)
-    S3Answer.DeletedBatch delete(HttpRequest<?> caller, @Body PrefixDeletion wanted) throws ObjectStoreException {
+    HttpResponse<S3Answer.DeletedBatch> delete(HttpRequest<?> caller, @Body PrefixDeletion wanted)
+            throws ObjectStoreException {
         if (wanted.prefix() == null || wanted.prefix().isEmpty()) {
             throw new IllegalArgumentException("name the prefix to delete");
         }
@@ -139,22 +140,34 @@ public class FolderController {
                 new Resource.PrefixResource(owner, index.bucket().name(), request.prefix())));
         BucketIndex.Page page = versions ? index.versions(request) : index.objects(request);
         StringBuilder batch = new StringBuilder();
-        for (BucketIndex.Row row : page.rows()) {
-            String name = row.key().value();
-            if (name.chars().anyMatch(c -> Character.isISOControl(c) || c >= 0xfffe)) {
-                // XML cannot carry these characters unchanged.
-                relay.send(caller, key, new Request("DELETE", bucket + "/" + name,
-                        versions ? "versionId=" + row.version() : "", Map.of()), "");
-            } else {
-                batch.append("<Object>").append(S3Answer.element("Key", name))
-                        .append(versions ? S3Answer.element("VersionId", row.version()) : "").append("</Object>");
+        int deleted = 0;
+        try {
+            for (BucketIndex.Row row : page.rows()) {
+                String name = row.key().value();
+                if (name.chars().anyMatch(c -> Character.isISOControl(c) || c >= 0xfffe)) {
+                    // XML cannot carry these characters unchanged.
+                    relay.send(caller, key, new Request("DELETE", bucket + "/" + name,
+                            versions ? "versionId=" + row.version() : "", Map.of()), "");
+                    deleted++;
+                } else {
+                    batch.append("<Object>").append(S3Answer.element("Key", name))
+                            .append(versions ? S3Answer.element("VersionId", row.version()) : "").append("</Object>");
+                }
             }
+            if (!batch.isEmpty()) {
+                S3Answer result = relay.exchange(caller, key, new Request("POST", bucket, "delete", Map.of()),
+                        "<Delete><Quiet>true</Quiet>" + batch + "</Delete>");
+                deleted = page.rows().size() - result.texts("Code").size();
+                S3Relay.requireNoError(result);
+            }
+        } catch (HttpStatusException e) {
+            if (deleted == 0) {
+                throw e;
+            }
+            return HttpResponse.status(HttpStatus.MULTI_STATUS)
+                    .body(new S3Answer.DeletedBatch(deleted, "", e.getMessage()));
         }
-        if (!batch.isEmpty()) {
-            relay.send(caller, key, new Request("POST", bucket, "delete", Map.of()),
-                    "<Delete><Quiet>true</Quiet>" + batch + "</Delete>");
-        }
-        return new S3Answer.DeletedBatch(page.rows().size(), page.cursor());
+        return HttpResponse.ok(new S3Answer.DeletedBatch(deleted, page.cursor(), null));
     }
 
     /** A tenant reads the index only if the gateway allows it the same listing. */

@@ -42,7 +42,7 @@ import static java.util.Objects.requireNonNullElse;
 @Controller(TenantFilter.ROUTES)
 @ExecuteOn(TaskExecutors.BLOCKING)
 public class S3Controller {
-    private static final Set<String> HEADERS = Set.of("content-type", "x-amz-copy-source",
+    private static final Set<String> HEADERS = Set.of("content-type", "if-match", "x-amz-copy-source",
             "x-amz-bucket-object-lock-enabled", "x-spillway-storage-policy");
     private static final Duration MAX_UPLOAD_URL = Duration.ofMinutes(15);
 
@@ -76,7 +76,8 @@ public class S3Controller {
         return new S3Answer.S3Endpoint(facts.s3At(host).toString(),
                 TenantFilter.tenant(caller).map(key -> key.rights().prefix()).orElse(""),
                 facts.configuration().store().storagePolicies().policies().keySet().stream().map(Object::toString)
-                        .sorted().toList());
+                        .sorted().toList(),
+                TenantFilter.tenant(caller).map(key -> key.account().value()).orElse(""));
     }
 
     /** Presigns a GET of one object for up to 7 days, or a PUT for up to 15 minutes. */

@@ -85,6 +85,26 @@ final class S3Relay implements AutoCloseable {
 
     /** Sends a request once. An S3 error becomes an error of the admin API with the same status. */
     S3Answer send(HttpRequest<?> caller, AccessKey key, Request request, String body) {
+        S3Answer answer = exchange(caller, key, request, body);
+        if (!request.method().equals("GET")) {
+            requireNoError(answer);
+        }
+        return answer;
+    }
+
+    /** Copies, completions and batch deletions can fail after a status of 200. */
+    static void requireNoError(S3Answer answer) {
+        if (!answer.text("Code").isEmpty()) {
+            throw new HttpStatusException(HttpStatus.CONFLICT, firstError(answer));
+        }
+    }
+
+    private static String firstError(S3Answer answer) {
+        return answer.text("Message") + " (" + (answer.text("Code") + " " + answer.text("Key")).strip() + ")";
+    }
+
+    /** Sends a request once, and leaves errors in the body of a successful response to the caller. */
+    S3Answer exchange(HttpRequest<?> caller, AccessKey key, Request request, String body) {
         var client = new RelayedClient(InetAddress.ofLiteral(api.person(caller).replaceFirst("%.*", "")),
                 "https".equals(api.address().getScheme()));
         var outgoing = java.net.http.HttpRequest.newBuilder(presign("127.0.0.1", key, request, TIMEOUT))
@@ -102,11 +122,10 @@ final class S3Relay implements AutoCloseable {
         try {
             var response = http().send(outgoing.build(), BodyHandlers.ofString());
             var answer = new S3Answer(key.id(), response.body());
-            // Copies, completions and batch deletions can fail after a status of 200.
-            if (response.statusCode() >= 300 || !request.method().equals("GET") && !answer.text("Code").isEmpty()) {
+            if (response.statusCode() >= 300) {
                 throw new HttpStatusException(
                         response.statusCode() >= 400 ? HttpStatus.valueOf(response.statusCode()) : HttpStatus.CONFLICT,
-                        answer.text("Message") + " (" + (answer.text("Code") + " " + answer.text("Key")).strip() + ")");
+                        firstError(answer));
             }
             return answer;
         } catch (IOException | UnreachableException e) {

@@ -29,9 +29,17 @@ public final class MeteredCloudStore extends ForwardingCloudStore {
     }
 
     private final Map<CloudOperation, Meter> meters = new EnumMap<>(CloudOperation.class);
+    private final CloudStore unmetered;
+    private final boolean probing;
 
     public MeteredCloudStore(CloudStore store) {
+        this(store, /* probing= */ false);
+    }
+
+    private MeteredCloudStore(CloudStore store, boolean probing) {
         super(store);
+        this.unmetered = store;
+        this.probing = probing;
         for (CloudOperation operation : CloudOperation.values()) {
             meters.put(operation, new Meter(new LongAdder(), new LongAdder(), new LongAdder()));
         }
@@ -42,6 +50,13 @@ public final class MeteredCloudStore extends ForwardingCloudStore {
         MeteredCloudStore next = new MeteredCloudStore(store);
         next.meters.putAll(meters);
         return next;
+    }
+
+    /** Shares these counts, but omits the failures that a probe provokes: missing keys, unmet conditions and broken sources. */
+    public CloudStore forProbe() {
+        MeteredCloudStore view = new MeteredCloudStore(unmetered, /* probing= */ true);
+        view.meters.putAll(meters);
+        return view;
     }
 
     /** The counts of now; calls that are under way count as made. */
@@ -59,15 +74,15 @@ public final class MeteredCloudStore extends ForwardingCloudStore {
     private <T, E extends Exception> T count(CloudOperation operation, Call<T, E> call) throws CloudException, E {
         Meter meter = meter(operation);
         meter.made().increment();
-        boolean done = false;
         try {
-            T result = call.make();
-            done = true;
-            return result;
-        } finally {
-            if (!done) {
+            return call.make();
+        } catch (Exception e) {
+            boolean provoked = probing && (e instanceof CloudException.NotFound
+                    || e instanceof CloudException.PreconditionFailed || e instanceof IOException);
+            if (!provoked) {
                 meter.failed().increment();
             }
+            throw e;
         }
     }
 

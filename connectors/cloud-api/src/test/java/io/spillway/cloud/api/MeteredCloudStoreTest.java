@@ -71,4 +71,12 @@ final class MeteredCloudStoreTest {
         assertThatThrownBy(() -> store.stat(CloudRef.newest(KEY))).isInstanceOf(CloudException.NotFound.class);
         assertThat(store.usage().of(CloudOperation.STAT)).isEqualTo(new CloudUsage.Calls(1, 1, 0));
     }
+
+    @Test
+    void aKeyThatAProbeExpectsToBeMissingIsNoFailure() {
+        assertThatThrownBy(() -> store.forProbe().stat(CloudRef.newest(KEY)))
+                .isInstanceOf(CloudException.NotFound.class);
+
+        assertThat(store.usage().of(CloudOperation.STAT)).isEqualTo(new CloudUsage.Calls(1, 0, 0));
+    }
 }

@@ -203,11 +203,11 @@ public final class TargetAdministration {
             open.claimed(record.name(), owner);
             return new Added(described(record), recovery);
         } catch (CloudException e) {
-            throw new TierException("target " + request.name() + " was not added: " + e.getMessage(), e);
+            throw notSaved(request, String.valueOf(e.getMessage()), e);
         } catch (IOException e) {
-            throw new TierException("target " + request.name() + " was not added: " + e, e);
+            throw notSaved(request, e.toString(), e);
         } catch (IllegalArgumentException | IllegalStateException e) {
-            throw new TierException("target " + request.name() + " was not added: " + e.getMessage(), e);
+            throw notSaved(request, String.valueOf(e.getMessage()), e);
         }
     }
 
@@ -233,13 +233,18 @@ public final class TargetAdministration {
         }
     }
 
-    private static String fingerprint(TargetProvider provider, TargetRequest request, Map<String, String> place)
+    private String fingerprint(TargetProvider provider, TargetRequest request, Map<String, String> place)
             throws TierException {
         try (CloudStore store = TargetProviders.open(provider, place, request.credentials())) {
             return store.identity().fingerprint();
         } catch (IllegalArgumentException | IllegalStateException e) {
-            throw new TierException("target " + request.name() + " was not added: " + e.getMessage(), e);
+            throw notSaved(request, String.valueOf(e.getMessage()), e);
         }
+    }
+
+    private TierException notSaved(TargetRequest request, String reason, Exception cause) {
+        return new TierException("target " + request.name() + " was not "
+                + (records.find(request.name()).isPresent() ? "changed: " : "added: ") + reason, cause);
     }
 
     private TierException elsewhere(TargetRecord known) {
@@ -491,7 +496,7 @@ public final class TargetAdministration {
             }
         });
         // What waits for the target's pace would look like a target that hangs.
-        TargetProbe probe = new TargetProbe(open.withoutRateLimit(name).orElseGet(target::store));
+        TargetProbe probe = new TargetProbe(open.forProbe(name).orElseGet(target::store));
         ProbeReport report = open.findReadOnly(name).isPresent() ? probe.runReading(told) : probe.run(depth, told);
         boolean _ = owner.join(OWNER);
         return target.layout() == Layout.NATIVE

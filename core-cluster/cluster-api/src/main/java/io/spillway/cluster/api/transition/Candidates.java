@@ -174,7 +174,7 @@ public interface Candidates {
 
     /** As much of one object version as an estimate needs; each part means what it does in {@link Candidate}. The metadata is empty unless it was asked for. */
     record Outline(String key, long size, Instant created, Optional<Instant> lastRead, Optional<String> target,
-            Optional<Instant> stays, Tags tags, Instant lockedUntil, Map<String, String> metadata) {}
+            boolean local, Optional<Instant> stays, Tags tags, Instant lockedUntil, Map<String, String> metadata) {}
 
     /**
      * What the directory may leave out of a page of candidates. It may always let more through; whoever asks checks each

@@ -83,7 +83,8 @@ public final class OutlinePart {
         }
         return page.stream().map(row -> CandidatePage.candidate(file, row, false))
                 .map(version -> new Outline(version.generation().key().value(), version.generation().length(),
-                        version.created(), version.lastRead(), version.target(), version.stays(), version.tags(),
+                        version.created(), version.lastRead(), version.target(), version.local(), version.stays(),
+                        version.tags(),
                         version.lockedUntil(), version.metadata()))
                 .toList();
     }
@@ -94,11 +95,13 @@ public final class OutlinePart {
         long created = row.number(3);
         // One that is as it was written has not been read, moved or recalled, and has neither tags nor a lock.
         if (created >= 0) {
-            return new Outline(key, size, time(created), Optional.empty(), Optional.empty(), Optional.empty(),
+            return new Outline(key, size, time(created), Optional.empty(), Optional.empty(), /* local= */ true,
+                    Optional.empty(),
                     Tags.NONE, Instant.MIN, Map.of());
         }
         byte[] value = row.bytes(6);
         return new Outline(key, size, time(-1 - created), timeIfAny(row.number(4)), VersionRow.Value.target(value),
+                VersionRow.Value.isLocal(value),
                 timeIfAny(row.number(5)), VersionRow.Value.tags(value), VersionRow.Value.lock(value).terms().until(),
                 Map.of());
     }

@@ -327,6 +327,10 @@ record VersionRow(byte[] utf8, byte[] raw, long size, long created, @Nullable Lo
             return value[PLACEMENT] == 0 ? Optional.empty() : Optional.of(text(behind(value, 2)));
         }
 
+        static boolean isLocal(byte[] value) {
+            return PLACEMENTS.get(value[PLACEMENT]) != Placement.REMOTE;
+        }
+
         static VersionLock lock(byte[] value) {
             return (value[PLACEMENT - 1] & LOCKED) == 0
                     ? VersionLock.NONE

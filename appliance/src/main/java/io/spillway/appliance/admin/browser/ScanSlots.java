@@ -1,0 +1,33 @@
+package io.spillway.appliance.admin.browser;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+import io.micronaut.http.HttpStatus;
+import io.micronaut.http.exceptions.HttpStatusException;
+import io.spillway.cluster.api.name.AccountName;
+
+/** Limits concurrent scans, each of which occupies a core: two for administrators, and two for tenants of different accounts. */
+final class ScanSlots {
+    private static final int SLOTS = 2;
+
+    private final List<Optional<AccountName>> running = new ArrayList<>();
+
+    /** @param tenant empty for an administrator */
+    synchronized void acquire(Optional<AccountName> tenant) {
+        if (tenant.isPresent() && running.contains(tenant)) {
+            throw new HttpStatusException(HttpStatus.TOO_MANY_REQUESTS,
+                    "another search of this account is running; try again shortly");
+        }
+        if (running.stream().filter(other -> other.isPresent() == tenant.isPresent()).count() >= SLOTS) {
+            throw new HttpStatusException(HttpStatus.TOO_MANY_REQUESTS,
+                    "two other searches are running; try again shortly");
+        }
+        running.add(tenant);
+    }
+
+    synchronized void release(Optional<AccountName> tenant) {
+        running.remove(tenant);
+    }
+}
