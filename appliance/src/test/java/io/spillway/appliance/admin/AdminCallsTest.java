@@ -13,6 +13,7 @@ import io.micronaut.context.ApplicationContext;
 import io.micronaut.core.type.Argument;
 import io.micronaut.http.HttpMethod;
 import io.micronaut.http.HttpRequest;
+import io.micronaut.http.HttpResponse;
 import io.micronaut.http.annotation.Body;
 import io.micronaut.web.router.Router;
 import io.micronaut.web.router.UriRouteMatch;
@@ -48,6 +49,9 @@ class AdminCallsTest {
                 .findClosest(HttpRequest.create(HttpMethod.valueOf(call.method().name()), call.path()));
         assertThat(route).as("route of %s", call).isNotNull();
         Argument<?> returned = route.getRouteInfo().getReturnType().asArgument();
+        if (returned.getType() == HttpResponse.class) {
+            returned = returned.getTypeParameters()[0];
+        }
         Class<?> response = Collection.class.isAssignableFrom(returned.getType())
                 ? returned.getTypeParameters()[0].getType().arrayType()
                 : returned.getWrapperType();
