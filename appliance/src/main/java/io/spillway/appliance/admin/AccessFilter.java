@@ -7,7 +7,6 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
-import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -58,7 +57,6 @@ public final class AccessFilter implements Ordered {
     /** Holds any object key whole. */
     private static final int LONGEST = 1024;
     private static final Logger LOG = LoggerFactory.getLogger(AccessFilter.class);
-    private static final long TELL_NANOS = Duration.ofMinutes(1).toNanos();
 
     private final AdminKeys keys;
     private final SingleSignOn logins;
@@ -215,25 +213,6 @@ public final class AccessFilter implements Ordered {
                     throw new IllegalStateException("a record of this package hides " + component, e);
                 }
             }
-        }
-    }
-
-    /** Counts the refused requests of a caller between two lines about them. */
-    private static final class Refusals {
-        private long untold;
-        private long told = System.nanoTime() - TELL_NANOS;
-
-        /** How many to tell of now; 0 if a line was written less than a minute ago. */
-        synchronized long add() {
-            untold++;
-            long now = System.nanoTime();
-            if (now - told < TELL_NANOS) {
-                return 0;
-            }
-            long count = untold;
-            untold = 0;
-            told = now;
-            return count;
         }
     }
 

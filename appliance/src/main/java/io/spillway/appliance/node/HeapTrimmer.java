@@ -1,13 +1,14 @@
 package io.spillway.appliance.node;
 
-import com.sun.management.VMOption;
-import com.sun.management.HotSpotDiagnosticMXBean;
 import java.lang.management.GarbageCollectorMXBean;
-import java.util.List;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.locks.LockSupport;
+
+import com.sun.management.HotSpotDiagnosticMXBean;
+import com.sun.management.VMOption;
 /**
  * Keeps the heap below twice its live data. The serial collector lets the old generation grow to its maximum before it collects it, and
  * has no soft limit, so a large maximum would fill with garbage.
@@ -31,35 +32,38 @@ public final class HeapTrimmer {
 
     private static void watch(MemoryPoolMXBean old) {
         long committed = old.getUsage().getCommitted();
-long collections = 0;
-long collectedAt = System.nanoTime();
-while (true) {
+        long collections = 0;
+        long collectedAt = System.nanoTime();
+        while (true) {
             LockSupport.parkNanos(INTERVAL.toNanos());
             long live = old.getCollectionUsage().getUsed();
             if (old.getUsage().getUsed() - live > Math.max(live * 3 / 4, LEAST_GARBAGE)) {
                 System.gc();
-}
-if (collections != collections()) {
-collections = collections();
-collectedAt = System.nanoTime();
-} else if (System.nanoTime() - collectedAt > IDLE.toNanos() && old.getUsage().getCommitted() - committed > LEAST_SHRINK) {
-shrink();
-committed = old.getUsage().getCommitted();
-}
-}
-}
+            }
+            if (collections != collections()) {
+                collections = collections();
+                collectedAt = System.nanoTime();
+            } else if (System.nanoTime() - collectedAt > IDLE.toNanos()
+                    && old.getUsage().getCommitted() - committed > LEAST_SHRINK) {
+                shrink();
+                committed = old.getUsage().getCommitted();
+            }
+        }
+    }
 
-private static long collections() {
-return ManagementFactory.getGarbageCollectorMXBeans().stream().mapToLong(GarbageCollectorMXBean::getCollectionCount).sum();
-}
+    private static long collections() {
+        return ManagementFactory.getGarbageCollectorMXBeans().stream()
+                .mapToLong(GarbageCollectorMXBean::getCollectionCount).sum();
+    }
 
-/** Returns the heap that a burst of work has left behind to the system. Under load, so little headroom would cost full collections. */
-private static void shrink() {
-HotSpotDiagnosticMXBean vm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
-// In this order, the minimum never exceeds the maximum.
-List<VMOption> ratios = List.of(vm.getVMOption("MinHeapFreeRatio"), vm.getVMOption("MaxHeapFreeRatio"));
-ratios.forEach(ratio -> vm.setVMOption(ratio.getName(), Integer.toString(Math.min(10, Integer.parseInt(ratio.getValue())))));
-System.gc();
-ratios.reversed().forEach(ratio -> vm.setVMOption(ratio.getName(), ratio.getValue()));
-}
+    /** Returns the heap that a burst of work has left behind to the system. Under load, so little headroom would cost full collections. */
+    private static void shrink() {
+        HotSpotDiagnosticMXBean vm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
+        // In this order, the minimum never exceeds the maximum.
+        List<VMOption> ratios = List.of(vm.getVMOption("MinHeapFreeRatio"), vm.getVMOption("MaxHeapFreeRatio"));
+        ratios.forEach(ratio -> vm.setVMOption(ratio.getName(),
+                Integer.toString(Math.min(10, Integer.parseInt(ratio.getValue())))));
+        System.gc();
+        ratios.reversed().forEach(ratio -> vm.setVMOption(ratio.getName(), ratio.getValue()));
+    }
 }

@@ -57,7 +57,8 @@ final class TrainingClient {
                 .followRedirects(HttpClient.Redirect.NORMAL).build()) {
             for (String page : List.of(login.toString(), "/objects", "/objects/" + bucket,
                     "/objects/" + bucket + "/object?key=1.bin", "/policies", "/policies/training",
-                    "/editor?policy=training", "/targets", "/work", "/insights", "/usage", "/nodes", "/alerts", "/settings")) {
+                    "/editor?policy=training", "/targets", "/work", "/insights", "/usage", "/nodes", "/alerts",
+                    "/settings")) {
                 int status = browser
                         .send(HttpRequest.newBuilder(login.resolve(page)).build(), BodyHandlers.discarding())
                         .statusCode();

@@ -279,7 +279,8 @@ public final class RequestVerifier {
         try {
             Map.Entry<String, Instant> parsed = lastTimestamp;
             if (!parsed.getKey().equals(claim.timestamp())) {
-                parsed = Map.entry(claim.timestamp(), LocalDateTime.parse(claim.timestamp(), TIMESTAMP).toInstant(ZoneOffset.UTC));
+                parsed = Map.entry(claim.timestamp(),
+                        LocalDateTime.parse(claim.timestamp(), TIMESTAMP).toInstant(ZoneOffset.UTC));
                 lastTimestamp = parsed;
             }
             return parsed.getValue();

@@ -1,7 +1,7 @@
 package io.spillway.gateway.s3.http;
 
-import java.time.Instant;
 import java.time.Clock;
+import java.time.Instant;
 import java.util.Map;
 
 import io.netty.handler.codec.http.DefaultHttpResponse;
@@ -22,9 +22,9 @@ final class ResponseHeads {
     private static final String HOST_ID = "spillway";
 
     /** The Date header of the latest second. */
-private static volatile Map.Entry<Long, String> lastDate = Map.entry(Long.MIN_VALUE, "");
+    private static volatile Map.Entry<Long, String> lastDate = Map.entry(Long.MIN_VALUE, "");
 
-private final SiteDoor site;
+    private final SiteDoor site;
     private final Clock clock;
     private final Map<String, String> extra;
 
@@ -40,16 +40,16 @@ private final SiteDoor site;
     }
 
     private String date() {
-Instant now = clock.instant();
-Map.Entry<Long, String> date = lastDate;
-if (date.getKey() != now.getEpochSecond()) {
-date = Map.entry(now.getEpochSecond(), HttpDates.header(now));
-lastDate = date;
-}
-return date.getValue();
-}
+        Instant now = clock.instant();
+        Map.Entry<Long, String> date = lastDate;
+        if (date.getKey() != now.getEpochSecond()) {
+            date = Map.entry(now.getEpochSecond(), HttpDates.header(now));
+            lastDate = date;
+        }
+        return date.getValue();
+    }
 
-HttpResponse head(S3Response response, String requestId, boolean keepAlive) {
+    HttpResponse head(S3Response response, String requestId, boolean keepAlive) {
         HttpResponse head = new DefaultHttpResponse(HttpVersion.HTTP_1_1,
                 HttpResponseStatus.valueOf(response.status()));
         head.headers().set("x-amz-request-id", requestId).set("x-amz-id-2", HOST_ID)
