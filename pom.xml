@@ -24,6 +24,7 @@
     <module>replication</module>
     <module>tiering-service</module>
     <module>notifications</module>
+    <module>functions</module>
     <module>identity</module>
     <module>admin-api</module>
     <module>dashboard</module>
@@ -128,6 +129,7 @@
       <dependency><groupId>io.spillway</groupId><artifactId>replication</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.spillway</groupId><artifactId>membership</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.spillway</groupId><artifactId>notifications</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.spillway</groupId><artifactId>functions</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.spillway</groupId><artifactId>identity</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.spillway</groupId><artifactId>tiering-service</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.spillway</groupId><artifactId>admin-api</artifactId><version>${project.version}</version></dependency>

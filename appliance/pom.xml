@@ -25,6 +25,7 @@
     <dependency><groupId>io.spillway</groupId><artifactId>replication</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>membership</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>notifications</artifactId></dependency>
+    <dependency><groupId>io.spillway</groupId><artifactId>functions</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>tiering-service</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>cluster</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>format1-migration</artifactId></dependency>
