@@ -55,6 +55,8 @@
     <jazzer.version>0.30.0</jazzer.version>
     <lz4-java.version>1.14.1</lz4-java.version>
     <!-- The versions that the AWS SDK uses. -->
+    <chicory.version>1.7.5</chicory.version>
+    <asm.version>9.9.1</asm.version>
     <httpclient5.version>5.5</httpclient5.version>
     <httpcore5.version>5.4.3</httpcore5.version>
     <httpclient4.version>4.5.14</httpclient4.version>
@@ -183,6 +185,12 @@
         <exclusions><exclusion><groupId>commons-logging</groupId><artifactId>commons-logging</artifactId></exclusion></exclusions>
       </dependency>
       <dependency><groupId>org.apache.httpcomponents</groupId><artifactId>httpcore</artifactId><version>${httpcore4.version}</version></dependency>
+      <dependency><groupId>com.dylibso.chicory</groupId><artifactId>wasm</artifactId><version>${chicory.version}</version></dependency>
+      <dependency><groupId>com.dylibso.chicory</groupId><artifactId>runtime</artifactId><version>${chicory.version}</version></dependency>
+      <dependency><groupId>com.dylibso.chicory</groupId><artifactId>compiler</artifactId><version>${chicory.version}</version></dependency>
+      <dependency><groupId>com.dylibso.chicory</groupId><artifactId>wabt</artifactId><version>${chicory.version}</version></dependency>
+      <dependency><groupId>org.ow2.asm</groupId><artifactId>asm</artifactId><version>${asm.version}</version></dependency>
+      <dependency><groupId>org.ow2.asm</groupId><artifactId>asm-commons</artifactId><version>${asm.version}</version></dependency>
       <dependency><groupId>org.apache.httpcomponents.client5</groupId><artifactId>httpclient5</artifactId><version>${httpclient5.version}</version></dependency>
       <dependency><groupId>org.apache.httpcomponents.core5</groupId><artifactId>httpcore5</artifactId><version>${httpcore5.version}</version></dependency>
       <dependency>

@@ -10,6 +10,17 @@
   <artifactId>functions</artifactId>
   <name>Spillway: functions</name>
   <dependencies>
+    <dependency><groupId>com.dylibso.chicory</groupId><artifactId>wasm</artifactId></dependency>
+    <dependency><groupId>com.dylibso.chicory</groupId><artifactId>runtime</artifactId></dependency>
+    <dependency><groupId>com.dylibso.chicory</groupId><artifactId>compiler</artifactId></dependency>
+    <dependency><groupId>org.ow2.asm</groupId><artifactId>asm</artifactId></dependency>
+    <dependency><groupId>org.ow2.asm</groupId><artifactId>asm-commons</artifactId></dependency>
+    <dependency><groupId>com.github.ben-manes.caffeine</groupId><artifactId>caffeine</artifactId></dependency>
+    <dependency><groupId>org.apache.httpcomponents.client5</groupId><artifactId>httpclient5</artifactId></dependency>
+    <dependency><groupId>org.apache.httpcomponents.core5</groupId><artifactId>httpcore5</artifactId></dependency>
+    <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
+    <dependency><groupId>com.dylibso.chicory</groupId><artifactId>wabt</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.spillway</groupId><artifactId>cluster-api</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>cluster-api</artifactId></dependency>
   </dependencies>
 </project>

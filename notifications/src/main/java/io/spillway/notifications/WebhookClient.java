@@ -1,7 +1,7 @@
 package io.spillway.notifications;
 
+import io.spillway.cluster.api.access.InternalAddresses;
 import java.io.IOException;
-import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
@@ -126,7 +126,7 @@ public final class WebhookClient implements AutoCloseable {
         public InetAddress[] resolve(String host) throws UnknownHostException {
             InetAddress[] addresses = InetAddress.getAllByName(host);
             for (InetAddress address : addresses) {
-                if (!inside && isInside(address)) {
+                if (!inside && InternalAddresses.contains(address)) {
                     throw new InsideException(host + " is " + address.getHostAddress()
                             + ", an address inside the network; to allow it, add it with --inside");
                 }
@@ -160,24 +160,6 @@ public final class WebhookClient implements AutoCloseable {
         @Override
         public String resolveCanonicalHostname(String host) {
             return host;
-        }
-
-        /** Whether an address is none of the public Internet: IANA's special-purpose registries. */
-        static boolean isInside(InetAddress address) {
-            if (address.isAnyLocalAddress() || address.isLoopbackAddress() || address.isLinkLocalAddress()
-                    || address.isSiteLocalAddress() || address.isMulticastAddress()) {
-                return true;
-            }
-            byte[] bytes = address.getAddress();
-            int first = bytes[0] & 0xff;
-            int second = bytes[1] & 0xff;
-            if (address instanceof Inet6Address) {
-                // Of all of IPv6, only 2000::/3 is public; in it, 2002::/16 and 2001::/32 carry addresses of IPv4.
-                return first >> 5 != 1 || (first == 0x20 && second == 2)
-                        || (first == 0x20 && second == 1 && bytes[2] == 0 && bytes[3] == 0);
-            }
-            return first == 0 || first >= 240 || (first == 100 && second >> 6 == 1)
-                    || (first == 192 && second == 0 && bytes[2] == 0) || (first == 198 && second >> 1 == 9);
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.spillway.notifications;
 
+import io.spillway.cluster.api.access.InternalAddresses;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.URI;
@@ -20,7 +21,7 @@ class WebhookAddressTest {
             "100.100.100.200", "192.0.0.192", "198.18.0.1", "224.0.0.1", "255.255.255.255", "::1", "::", "fe80::1",
             "fd00:ec2::254", "::ffff:10.0.0.1", "64:ff9b::a00:1", "2002:a00:1::", "2001:0:1::", "ff02::1"})
     void anAddressInsideTheNetworkIsKnown(String address) throws Exception {
-        assertThat(WebhookClient.CheckedAddresses.isInside(InetAddress.getByName(address))).isTrue();
+        assertThat(InternalAddresses.contains(InetAddress.getByName(address))).isTrue();
     }
 
     @ParameterizedTest
@@ -28,7 +29,7 @@ class WebhookAddressTest {
             "2606:4700::1",
             "2001:4860:4860::8888"})
     void aPublicAddressIsKnown(String address) throws Exception {
-        assertThat(WebhookClient.CheckedAddresses.isInside(InetAddress.getByName(address))).isFalse();
+        assertThat(InternalAddresses.contains(InetAddress.getByName(address))).isFalse();
     }
 
     @ParameterizedTest

@@ -1,5 +1,7 @@
 package io.spillway.appliance.statistics;
 
+import io.spillway.functions.api.UsageSource;
+import java.time.YearMonth;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -24,7 +26,7 @@ import io.spillway.tiering.status.TierStatistics;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 /** Samples the cluster while this node is the leader, and reads the history. */
-public final class Statistics implements AutoCloseable {
+public final class Statistics implements UsageSource, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Statistics.class);
     private static final Duration STEP = Duration.ofSeconds(Range.HOUR.step);
     /** A secondary that has never been complete is behind since 1970. */
@@ -41,6 +43,7 @@ public final class Statistics implements AutoCloseable {
     private final Duration rpo;
     private final Clock clock;
     private final TimeSeries series;
+    private final UsageLedger ledger;
     private final List<PeriodicTask> tasks;
     private volatile Optional<TierStatistics.Count> tiered = Optional.empty();
     private long sampled = System.nanoTime();
@@ -58,6 +61,7 @@ public final class Statistics implements AutoCloseable {
         this.site = site;
         this.clock = clock;
         series = new TimeSeries(rows);
+        ledger = new UsageLedger(rows);
         // Counting can take minutes, and must not hold up the samples.
         tasks = List.of(PeriodicTask.diskBound("statistics-count", STEP.dividedBy(2), this::count).start(),
                 PeriodicTask.of("statistics", STEP, this::sample).start());
@@ -84,7 +88,7 @@ public final class Statistics implements AutoCloseable {
             Sample traffic = nodes.get().stream().map(Sample::parse).reduce(
                     new Sample(clock.instant().getEpochSecond(), Map.of(Sample.SECONDS, (sampled - before) / 1e9)),
                     Sample::then);
-            if (series.add(traffic.then(new Sample(0, levels())))) {
+            if (series.add(ledger.extract(traffic).then(new Sample(0, levels())))) {
                 save();
             }
         } catch (ObjectStoreException e) {
@@ -121,9 +125,21 @@ public final class Statistics implements AutoCloseable {
     private void save() {
         try {
             series.save(clock.instant().getEpochSecond());
+ ledger.save(clock.instant(), stored(tiered));
         } catch (ObjectStoreException e) {
             LOG.debug("the statistics cannot be saved now", e);
         }
+    }
+
+    private Optional<Map<UsageLedger.Item, Sample>> stored(Optional<TierStatistics.Count> count) throws ObjectStoreException {
+        return count.isPresent() || prices.places().isEmpty()
+                ? Optional.of(StorageCost.byAccount(view.status().accounts(), count, prices))
+                : Optional.empty();
+    }
+
+    @Override
+    public List<Line> of(YearMonth month) throws ObjectStoreException {
+        return ledger.read(month, clock.instant(), stored(census.latest()));
     }
 
     StatisticsAnswer read(Range range) {

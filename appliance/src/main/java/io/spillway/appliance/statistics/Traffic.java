@@ -1,5 +1,6 @@
 package io.spillway.appliance.statistics;
 
+import io.spillway.cluster.api.name.AccountName;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -19,28 +20,39 @@ public final class Traffic implements RequestObserver {
     static final String SERVER_ERRORS = "+5xx";
     static final String RECEIVED = "+received";
     static final String SENT = "+sent";
+    /** Joins a counter's name and an account. */
+    static final String OF_ACCOUNT = "/";
     /** Bin n counts the requests that took less than 2^n microseconds, and at least half of that. */
     private static final List<String> BINS = IntStream.range(0, 33).mapToObj(bin -> "+t" + bin).toList();
     /** What nobody collected for this long would show as a spike. */
     private static final Duration STALE = Duration.ofMinutes(1);
 
     private final Map<String, LongAdder> counts = new ConcurrentHashMap<>();
+    private final Map<AccountName, Map<String, LongAdder>> accounts = new ConcurrentHashMap<>();
     private long collected = System.nanoTime();
 
     @Override
     public void ended(Request request) {
         String method = request.operation().map(S3Operation::method).orElse("GET");
-        count(method.equals("GET") || method.equals("HEAD") ? READS : WRITES, 1);
-        count(RECEIVED, request.received());
-        count(SENT, request.sent());
+        String kind = method.equals("GET") || method.equals("HEAD") ? READS : WRITES;
+        count(counts, kind, request);
+        if (request.caller().isPresent()) {
+            count(accounts.computeIfAbsent(request.caller().get().account(), _ -> new ConcurrentHashMap<>()), kind, request);
+        }
         if (request.status() >= 400) {
-            count(request.status() >= 500 ? SERVER_ERRORS : CLIENT_ERRORS, 1);
+            count(counts, request.status() >= 500 ? SERVER_ERRORS : CLIENT_ERRORS, 1);
         }
         int bin = Long.SIZE - Long.numberOfLeadingZeros(request.duration().toNanos() / 1000);
-        count(BINS.get(Math.min(bin, BINS.size() - 1)), 1);
+        count(counts, BINS.get(Math.min(bin, BINS.size() - 1)), 1);
     }
 
-    private void count(String name, long more) {
+    private static void count(Map<String, LongAdder> counts, String kind, Request request) {
+        count(counts, kind, 1);
+        count(counts, RECEIVED, request.received());
+        count(counts, SENT, request.sent());
+    }
+
+    private static void count(Map<String, LongAdder> counts, String name, long more) {
         LongAdder known = counts.get(name);
         (known != null ? known : counts.computeIfAbsent(name, _ -> new LongAdder())).add(more);
     }
@@ -51,7 +63,11 @@ public final class Traffic implements RequestObserver {
         collected = System.nanoTime();
         Map<String, Double> values = new HashMap<>();
         counts.forEach((name, count) -> values.put(name, (double) count.sumThenReset()));
-        values.values().removeIf(value -> stale || value == 0);
+        if (stale) {
+            values.clear();
+        }
+        accounts.forEach((account, own) -> own.forEach((name, count) -> values.put(name + OF_ACCOUNT + account, (double) count.sumThenReset())));
+        values.values().removeIf(value -> value == 0);
         return new Sample(0, values).line();
     }
 

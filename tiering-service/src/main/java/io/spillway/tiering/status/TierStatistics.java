@@ -1,5 +1,7 @@
 package io.spillway.tiering.status;
 
+import io.spillway.cluster.api.transition.Intent;
+import io.spillway.cluster.api.name.AccountName;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
@@ -98,13 +100,16 @@ public final class TierStatistics {
      * @param lostObjects whose bytes went with a former node, and that nobody has put again or deleted
      */
     public record Count(Instant at, Duration took, Map<String, InTarget> targets,
-            Map<ContainerName, Map<String, Long>> buckets, long lostObjects, long lostBytes) {
+            Map<ContainerName, Map<String, Long>> buckets, Map<Share, InTarget> shares, long lostObjects, long lostBytes) {
         /** What a target holds, alone or as one of a pair. */
         public InTarget of(String target) {
             return targets.entrySet().stream().filter(in -> TargetRecords.members(in.getKey()).contains(target))
                     .map(Map.Entry::getValue).reduce(InTarget.NONE, InTarget::plus);
         }
     }
+
+    /** An account's objects in a target or pair, by the policy that moved them; that is empty for a manual move. */
+    public record Share(AccountName account, String target, String policy) {}
 
     /**
      * Objects of one target.
@@ -196,16 +201,22 @@ public final class TierStatistics {
         long begin = System.nanoTime();
         Map<String, InTarget> targets = new TreeMap<>();
         Map<ContainerName, Map<String, Long>> buckets = new HashMap<>();
+        Map<Share, InTarget> shares = new HashMap<>();
         List<ContainerEntry> page = candidates.containers(Optional.empty(), CONTAINERS);
         while (!page.isEmpty()) {
             for (ContainerEntry container : page) {
                 Map<String, InTarget> held = new TreeMap<>();
+ Map<String, Map<String, InTarget>> byPolicy = new HashMap<>();
                 try {
-                    count(container.ref(), held, begin);
+                    count(container.ref(), held, byPolicy, begin);
                 } catch (ObjectStoreException.Damaged | ObjectStoreException.Unavailable e) {
                     LOG.warn("bucket {} is not counted in full: {}", container.name(), e.getMessage());
                 }
-                held.forEach((target, in) -> {
+                byPolicy.forEach((policy, moved) -> moved.forEach((target, in) -> {
+held.merge(target, in, InTarget::plus);
+shares.merge(new Share(container.account(), target, policy), in, InTarget::plus);
+}));
+held.forEach((target, in) -> {
                     targets.merge(target, in, InTarget::plus);
                     if (in.bytesOnlyThere() > 0) {
                         buckets.computeIfAbsent(container.name(), _ -> new TreeMap<>()).put(target,
@@ -226,7 +237,7 @@ public final class TierStatistics {
         } catch (IOException | RuntimeException e) {
             LOG.warn("lost objects are not counted in full, since their list cannot be read: {}", e.toString());
         }
-        return new Count(at, Duration.ofNanos(System.nanoTime() - begin), targets, buckets, gone[0], gone[1]);
+        return new Count(at, Duration.ofNanos(System.nanoTime() - begin), targets, buckets, shares, gone[0], gone[1]);
     }
 
     /**
@@ -264,7 +275,7 @@ public final class TierStatistics {
         }
     }
 
-    private void count(ContainerRef container, Map<String, InTarget> targets, long begin)
+    private void count(ContainerRef container, Map<String, InTarget> targets, Map<String, Map<String, InTarget>> byPolicy, long begin)
             throws ObjectStoreException, InterruptedException {
         for (ContainerBackups.Recorded backup : backups.recorded(container)) {
             targets.merge(backup.object().target(), new InTarget(0, 0, 0, 0, 0, 0, 0,
@@ -273,7 +284,7 @@ public final class TierStatistics {
         long pageBegin = System.nanoTime();
         List<Cohort> cohorts = transitions.cohorts(container, 0, COHORTS);
         while (!cohorts.isEmpty()) {
-            cohorts.forEach(cohort -> count(cohort, targets));
+            cohorts.forEach(cohort -> count(cohort, byPolicy.computeIfAbsent(cohort.course().cause() instanceof Intent.Cause.ByRule rule ? rule.policy() : "", _ -> new HashMap<>())));
             pageBegin = rest(begin, pageBegin);
             cohorts = cohorts.size() < COHORTS
                     ? List.of()

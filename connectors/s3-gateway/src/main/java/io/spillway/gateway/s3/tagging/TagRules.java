@@ -5,7 +5,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 import io.spillway.cluster.api.object.Tags;
@@ -26,10 +25,7 @@ public enum TagRules {
     BUCKET(50, "Bucket tag count cannot be greater than 50", "System tags cannot be added/updated by requester");
 
     public static final String HEADER = "x-amz-tagging";
-    private static final int MAX_KEY = 128;
-    private static final int MAX_VALUE = 256;
-    private static final String RESERVED = "aws:";
-    private static final Pattern ALLOWED = Pattern.compile("[\\p{L}\\p{Z}\\p{N}_.:/=+\\-@]*");
+    
 
     private final int most;
     private final String tooMany;
@@ -112,13 +108,13 @@ public enum TagRules {
         }
         Map<String, String> pairs = new LinkedHashMap<>();
         for (Tag tag : tags) {
-            if (tag.key.isEmpty() || tag.key.length() > MAX_KEY || !ALLOWED.matcher(tag.key).matches()) {
+            if (!Tags.isKey(tag.key)) {
                 throw invalid("The TagKey you have provided is invalid", tag);
             }
-            if (tag.key.regionMatches(/* ignoreCase= */ true, 0, RESERVED, 0, RESERVED.length())) {
+            if (Tags.isReserved(tag.key)) {
                 throw invalid(reserved, tag);
             }
-            if (tag.value.length() > MAX_VALUE || !ALLOWED.matcher(tag.value).matches()) {
+            if (!Tags.isValue(tag.value)) {
                 throw invalid("The TagValue you have provided is invalid", tag).detail("TagValue", tag.value);
             }
             if (pairs.put(tag.key, tag.value) != null) {

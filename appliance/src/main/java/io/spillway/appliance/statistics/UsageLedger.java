@@ -1,0 +1,145 @@
+package io.spillway.appliance.statistics;
+
+import io.spillway.cluster.api.object.ObjectStoreException;
+import java.util.Set;
+import java.util.OptionalDouble;
+import io.spillway.functions.api.UsageSource;
+import java.util.stream.Collectors;
+import java.util.Comparator;
+import java.time.Instant;
+import java.util.HashMap;
+import java.time.ZoneOffset;
+import io.spillway.cluster.api.name.AccountName;
+import java.util.LinkedHashMap;
+import java.util.Optional;
+import java.time.YearMonth;
+import java.util.Map;
+import java.util.List;
+import java.util.Locale;
+import java.util.TreeMap;
+import io.spillway.cluster.api.registry.KeptTexts;
+/**
+ * Each account's usage by month, in replicated rows (docs/formats/statistics.md). A line's bytes and price hold from its time until
+ * the next save, also across an outage, so any node can bring it up to date.
+ */
+final class UsageLedger {
+    static final String BYTES = "@bytes";
+    private static final String BYTE_MONTHS = "+byte-months";
+    private static final String ACCRUED = "+cost";
+    private static final String PREFIX = "usage/";
+    /** Keeps a row well within a log entry. */
+    private static final int PER_ROW = 100;
+    private static final int MONTHS = 13;
+
+    private final KeptTexts rows;
+    private final Map<Item, Sample> unsaved = new HashMap<>();
+
+    /** What a line is about. Requests have a line of their own, with an empty place. */
+    record Item(String account, String place, String policy, String currency) {
+        private String text() {
+            return String.join("\t", account, place, policy, currency);
+        }
+    }
+
+    UsageLedger(KeptTexts rows) {
+        this.rows = rows;
+    }
+
+    /** Takes the accounts' counters out of a sample of {@link Traffic}, and returns the rest. */
+    synchronized Sample extract(Sample traffic) {
+        Map<String, Double> rest = new HashMap<>();
+        traffic.values().forEach((name, value) -> {
+            String[] parts = name.split(Traffic.OF_ACCOUNT, 2);
+            if (parts.length == 1) {
+                rest.put(name, value);
+            } else {
+                unsaved.merge(new Item(parts[1], "", "", ""), new Sample(0, Map.of(parts[0], value)), Sample::then);
+            }
+        });
+        return new Sample(traffic.at(), rest);
+    }
+
+    /** @param stored the bytes and monthly cost of each item now; empty while they are unknown */
+    synchronized List<UsageSource.Line> read(YearMonth month, Instant now, Optional<Map<Item, Sample>> stored) {
+        return advance(month, now, stored).entrySet().stream().sorted(Comparator.comparing(line -> line.getKey().text()))
+                .map(line -> line(line.getKey(), line.getValue())).toList();
+    }
+
+    synchronized void save(Instant now, Optional<Map<Item, Sample>> stored) throws ObjectStoreException {
+        YearMonth month = monthOf(now);
+        List<Map.Entry<Item, Sample>> lines = List.copyOf(advance(month, now, stored).entrySet());
+        for (int first = 0; first < lines.size(); first += PER_ROW) {
+            List<Map.Entry<Item, Sample>> row = lines.subList(first, Math.min(lines.size(), first + PER_ROW));
+            // A failed write may still apply. Losing requests is better than charging them twice.
+            row.forEach(line -> unsaved.remove(line.getKey()));
+            rows.keep(String.format(Locale.ROOT, "%s%s/%05d", PREFIX, month, first / PER_ROW), row.stream()
+                    .map(line -> line.getKey().text() + "\t" + line.getValue().line()).collect(Collectors.joining("\n")));
+        }
+        for (String expired : rows.all(PREFIX + month.minusMonths(MONTHS + 1)).keySet()) {
+            rows.forget(expired);
+        }
+    }
+
+    /** New items come last, so that a line never moves to another row. */
+    private Map<Item, Sample> advance(YearMonth month, Instant now, Optional<Map<Item, Sample>> stored) {
+        if (month.isAfter(monthOf(now))) {
+            return Map.of();
+        }
+        long begin = startOf(month);
+        long end = startOf(month.plusMonths(1));
+        long until = Math.min(end, now.getEpochSecond());
+        Map<Item, Sample> lines = load(month);
+        load(month.minusMonths(1)).forEach((item, last) -> {
+            if (last.get(BYTES) > 0) {
+                lines.putIfAbsent(item, new Sample(begin, levels(last)));
+            }
+        });
+        lines.replaceAll((_, last) -> accrue(last, Math.max(until, last.at()), end - begin));
+        if (until < end) {
+            Sample empty = new Sample(until, Map.of());
+            stored.ifPresent(current -> {
+                current.keySet().forEach(item -> lines.putIfAbsent(item, empty));
+                lines.replaceAll((item, last) -> last.then(current.getOrDefault(item, empty)));
+            });
+            unsaved.forEach((item, requests) -> lines.put(item, lines.getOrDefault(item, empty).then(requests)));
+        }
+        return lines;
+    }
+
+    private static Sample accrue(Sample last, long until, long monthSeconds) {
+        double months = (until - last.at()) / (double) monthSeconds;
+        Map<String, Double> values = new HashMap<>(last.values());
+        levels(last).forEach((name, level) -> values.merge(name.equals(BYTES) ? BYTE_MONTHS : ACCRUED, level * months, Double::sum));
+        return new Sample(until, values);
+    }
+
+    private static Map<String, Double> levels(Sample sample) {
+        Map<String, Double> levels = new HashMap<>(sample.values());
+        levels.keySet().retainAll(Set.of(BYTES, Sample.COST));
+        return levels;
+    }
+
+    private Map<Item, Sample> load(YearMonth month) {
+        Map<Item, Sample> lines = new LinkedHashMap<>();
+        new TreeMap<>(rows.all(PREFIX + month + "/")).values().stream().flatMap(String::lines).map(line -> line.split("\t"))
+                .forEach(cells -> lines.put(new Item(cells[0], cells[1], cells[2], cells[3]), Sample.parse(cells[4])));
+        return lines;
+    }
+
+    private static UsageSource.Line line(Item item, Sample sample) {
+        boolean priced = sample.values().containsKey(ACCRUED) || sample.values().containsKey(Sample.COST);
+        return new UsageSource.Line(new AccountName(item.account), item.place, item.policy, (long) sample.get(BYTES),
+                sample.get(BYTE_MONTHS), (long) sample.get(Traffic.READS), (long) sample.get(Traffic.WRITES),
+                (long) sample.get(Traffic.RECEIVED), (long) sample.get(Traffic.SENT),
+                priced ? OptionalDouble.of(sample.get(ACCRUED)) : OptionalDouble.empty(),
+                priced ? OptionalDouble.of(sample.get(Sample.COST)) : OptionalDouble.empty(), item.currency);
+    }
+
+    private static YearMonth monthOf(Instant time) {
+        return YearMonth.from(time.atZone(ZoneOffset.UTC));
+    }
+
+    private static long startOf(YearMonth month) {
+        return month.atDay(1).atStartOfDay(ZoneOffset.UTC).toEpochSecond();
+    }
+}

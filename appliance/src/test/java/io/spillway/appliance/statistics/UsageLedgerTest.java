@@ -1,0 +1,53 @@
+package io.spillway.appliance.statistics;
+
+import io.spillway.cluster.api.registry.KeptTexts;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+import io.spillway.functions.api.UsageSource;
+import java.util.Optional;
+import java.util.Map;
+import java.time.YearMonth;
+import java.time.Instant;
+import static org.assertj.core.api.Assertions.assertThat;
+
+class UsageLedgerTest {
+    private static final YearMonth APRIL = YearMonth.of(2027, 4);
+    private static final Instant BEGIN = Instant.parse("2027-04-01T00:00:00Z");
+
+    private final KeptTexts rows = new KeptTexts.InMemoryTexts();
+
+    private static Optional<Map<UsageLedger.Item, Sample>> stored(double bytes) {
+        return Optional.of(Map.of(new UsageLedger.Item("lab", "cold", "old", "USD"),
+                new Sample(0, Map.of(UsageLedger.BYTES, bytes, Sample.COST, bytes / 10))));
+    }
+
+    @Test
+    void storageAccruesAcrossRestartsAndIntoTheNextMonth() throws Exception {
+        new UsageLedger(rows).save(BEGIN, stored(100));
+        new UsageLedger(rows).save(BEGIN.plus(Duration.ofDays(15)), stored(300));
+        Instant midMay = Instant.parse("2027-05-16T12:00:00Z");
+        var ledger = new UsageLedger(rows);
+        ledger.save(midMay, Optional.of(Map.of()));
+
+        UsageSource.Line april = ledger.read(APRIL, midMay, stored(7)).getFirst();
+        assertThat(april.bytes()).isEqualTo(300);
+        assertThat(april.byteMonths()).isEqualTo(200);
+        assertThat(april.cost()).hasValue(20);
+        UsageSource.Line may = ledger.read(APRIL.plusMonths(1), midMay.plusSeconds(9999), Optional.empty()).getFirst();
+        assertThat(may.bytes()).isZero();
+        assertThat(may.cost()).hasValue(15);
+    }
+
+    @Test
+    void requestsOfManyAccountsCountOnce() throws Exception {
+        var ledger = new UsageLedger(rows);
+        for (int round = 0; round < 2; round++) {
+            for (int account = 0; account < 250; account++) {
+                assertThat(ledger.extract(Sample.parse("0 +reads=3 +reads/a" + account + "=3")).values()).containsOnlyKeys("+reads");
+            }
+            ledger.save(BEGIN, Optional.empty());
+        }
+
+        assertThat(ledger.read(APRIL, BEGIN, Optional.empty())).hasSize(250).allMatch(line -> line.reads() == 6 && line.cost().isEmpty());
+    }
+}
