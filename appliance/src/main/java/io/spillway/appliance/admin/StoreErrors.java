@@ -1,5 +1,6 @@
 package io.spillway.appliance.admin;
 
+import io.spillway.functions.api.FunctionException;
 import io.micronaut.http.HttpResponse;
 import io.micronaut.http.HttpStatus;
 import io.micronaut.http.annotation.Controller;
@@ -78,4 +79,9 @@ class StoreErrors {
     HttpResponse<ErrorAnswer> answer(WebhookException e) {
         return HttpResponse.<ErrorAnswer>badRequest().body(new ErrorAnswer(String.valueOf(e.getMessage())));
     }
+
+@Error(global = true)
+HttpResponse<ErrorAnswer> answer(FunctionException e) {
+return HttpResponse.<ErrorAnswer>badRequest().body(new ErrorAnswer(String.valueOf(e.getMessage())));
+}
 }

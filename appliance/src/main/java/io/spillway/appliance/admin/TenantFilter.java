@@ -1,5 +1,15 @@
 package io.spillway.appliance.admin;
 
+import java.lang.annotation.RetentionPolicy;
+import io.spillway.appliance.log.AuditLog;
+import io.micronaut.http.exceptions.HttpStatusException;
+import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.object.KeyRights;
+import java.lang.annotation.ElementType;
+import io.spillway.cluster.api.access.Identity;
+import io.micronaut.http.HttpMethod;
+import java.lang.annotation.Retention;
+import java.lang.annotation.Target;
 import java.util.Optional;
 
 import io.micronaut.core.order.Ordered;
@@ -21,10 +31,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 /**
- * Authenticates tenants, whose bearer token is an S3 key. Only the object browser's routes come here: on all others,
+ * Authenticates tenants, whose bearer token is an S3 key. Only the object browser's routes and those {@link ForOwners} come here: on all others,
  * {@link AccessFilter} treats such a token as a wrong one.
  */
-@ServerFilter(TenantFilter.ROUTES + "/**")
+@ServerFilter({TenantFilter.ROUTES + "/**", "/v1/function*", "/v1/functions/**"})
 public final class TenantFilter implements Ordered {
     public static final String ROUTES = "/v1/s3";
     private static final String SCHEME = "Bearer " + S3Answer.TENANT_TOKEN;
@@ -44,8 +54,36 @@ public final class TenantFilter implements Ordered {
 
     static boolean decides(HttpRequest<?> request) {
         return request.getHeaders().getAuthorization().orElse("").startsWith(SCHEME)
-                && RouteAttributes.getRouteInfo(request).isPresent() && request.getPath().startsWith(ROUTES + "/");
-    }
+                && RouteAttributes.getRouteInfo(request).isPresent() && (request.getPath().startsWith(ROUTES + "/") || isForOwners(request));
+}
+
+private static boolean isForOwners(HttpRequest<?> request) {
+return RouteAttributes.getRouteInfo(request).filter(route -> route.getAnnotationMetadata().hasAnnotation(ForOwners.class)).isPresent();
+}
+
+/** The account that a request concerns: a tenant's own, or the one that an administrator names. */
+public static AccountName account(HttpRequest<?> request, @Nullable String named) {
+Optional<AccountName> own = tenant(request).map(AccessKey::account);
+AccountName account = named == null ? own.orElse(AccountName.DEFAULT) : Parameter.read(AccountName::new, named);
+if (!own.orElse(account).equals(account)) {
+throw new HttpStatusException(HttpStatus.FORBIDDEN, "the access key belongs to another account; leave the account out");
+}
+request.setAttribute(AccessFilter.ACCOUNT, account.value());
+return account;
+}
+
+private static @Nullable HttpResponse<?> admitOwner(HttpRequest<?> request, AccessKey key) {
+if (!(key.identity() instanceof Identity.Account) || key.rights().container().isPresent() || key.rights().access() == KeyRights.Access.READ_ONLY) {
+return HttpResponse.status(HttpStatus.FORBIDDEN).body(new ErrorAnswer("this access key is restricted; use a read-write key of the account itself, for all its buckets"));
+}
+if (request.getMethod() != HttpMethod.GET) {
+if (!AuditLog.hasRoom()) {
+return HttpResponse.status(HttpStatus.SERVICE_UNAVAILABLE).body(new ErrorAnswer("the audit log cannot be written fast enough; try again"));
+}
+request.setAttribute(AccessFilter.CALLER, key.id());
+}
+return null;
+}
 
     /** The tenant's key; empty for an administrator. */
     public static Optional<AccessKey> tenant(HttpRequest<?> request) {
@@ -71,7 +109,10 @@ public final class TenantFilter implements Ordered {
                             && found.secret().equals(new Secret(parts[1])));
             connections.showed(request.getRemoteAddress(), key.isPresent());
             key.ifPresent(found -> request.setAttribute(KEY, found));
-            long refused = key.isPresent() ? 0 : refusals.add();
+            if (key.isPresent() && isForOwners(request)) {
+return admitOwner(request, key.get());
+}
+long refused = key.isPresent() ? 0 : refusals.add();
             if (refused > 0) {
                 // The key ID is left out: it may be a secret in the wrong field.
                 LOG.warn(
@@ -91,4 +132,9 @@ public final class TenantFilter implements Ordered {
     public int getOrder() {
         return HIGHEST_PRECEDENCE;
     }
+
+/** Opens a route to an account's own unrestricted key. The route takes its account from {@link TenantFilter#account}. */
+@Retention(RetentionPolicy.RUNTIME)
+@Target(ElementType.METHOD)
+public @interface ForOwners {}
 }

@@ -22,7 +22,7 @@ public record Configuration(NodeConfiguration node, StoreConfiguration store, En
         TierConfiguration tier,
         S3Configuration s3, AdminConfiguration admin, SsoSettings sso, LogConfiguration log,
         TransferConfiguration transfer,
-        BootstrapConfiguration bootstrap, Duration rpo, List<Setting> settings) {
+        BootstrapConfiguration bootstrap, Duration rpo, List<String> functionHosts, List<Setting> settings) {
     public Configuration {
         settings = List.copyOf(settings);
         if (rpo.toSeconds() < 10 || rpo.toDays() > 365) {
@@ -112,7 +112,7 @@ public record Configuration(NodeConfiguration node, StoreConfiguration store, En
                         TierConfiguration.from(all), S3Configuration.from(all), AdminConfiguration.from(all),
                         SsoKeys.read(all),
                         LogConfiguration.from(all), TransferConfiguration.from(all), BootstrapConfiguration.from(all),
-                        all.get(Keys.SITE_RPO),
+                        all.get(Keys.SITE_RPO), all.list(Keys.FUNCTION_HOSTS),
                         all.all());
             } catch (IllegalArgumentException e) {
                 throw new ConfigurationException("invalid configuration: " + e.getMessage(), e);

@@ -1,5 +1,8 @@
 package io.spillway.appliance.metrics;
 
+import io.spillway.functions.api.Outcome;
+import java.util.Locale;
+import java.util.stream.Stream;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -37,6 +40,9 @@ public final class Metrics implements RequestObserver, AutoCloseable {
     private final StateMetrics state;
     private final Counter droppedLogRecords;
     private final Counter failedInventories;
+private final Counter functionReads;
+private final Counter functionWrites;
+private final List<Timer> functionRuns;
     /** At most as many as there are operations, and these by status. */
     private final Map<String, Requests> requests = new ConcurrentHashMap<>();
 
@@ -60,6 +66,16 @@ public final class Metrics implements RequestObserver, AutoCloseable {
                 .description("Server access log records that could not be delivered.").register(registry);
         failedInventories = Counter.builder(PREFIX + "s3.inventory.failures")
                 .description("Inventory reports that could not be written.").register(registry);
+functionReads = Counter.builder(PREFIX + "function.read.bytes").description("Bytes that functions read.").register(registry);
+functionWrites = Counter.builder(PREFIX + "function.written.bytes").description("Bytes of the responses and objects that functions wrote.").register(registry);
+functionRuns = Stream.of(Outcome.Status.values()).map(status -> Timer.builder(PREFIX + "function.run").tag("status", status.name().toLowerCase(Locale.ROOT))
+.description("Run time of functions: succeeded, rejected, failed or deferred.").register(registry)).toList();
+}
+
+public void functionEnded(Outcome outcome) {
+functionRuns.get(outcome.status().ordinal()).record(outcome.time());
+functionReads.increment((double) outcome.readBytes());
+functionWrites.increment((double) outcome.writtenBytes());
     }
 
     public void accessLogRecordDropped() {

@@ -1,5 +1,6 @@
 package io.spillway.appliance.wiring;
 
+import io.spillway.functions.api.Invoker;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -57,7 +58,7 @@ public final class Appliance implements AutoCloseable {
             PolicyScheduler.class, PolicyPlans.class, CostEstimates.class, Insights.class, BackupScheduler.class,
             Webhooks.class, Alerts.class,
             TransferRequests.class,
-            SiteHistory.class, Statistics.class);
+            SiteHistory.class, Statistics.class, Invoker.class);
     private static final List<Class<?>> PORTS = List.of(S3Gateway.class, AdminServer.ConnectionRules.class,
             AdminServer.class);
 

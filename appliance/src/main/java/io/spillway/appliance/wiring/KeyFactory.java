@@ -1,5 +1,6 @@
 package io.spillway.appliance.wiring;
 
+import io.spillway.cluster.account.SealedFunctions;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.security.SecureRandom;
@@ -86,6 +87,11 @@ final class KeyFactory {
         return new SealedIdentities(directory, master);
     }
 
+@Singleton
+SealedFunctions functionRows(MasterKey master) {
+return new SealedFunctions(directory, master);
+}
+
     @Singleton
     ChannelStore alertChannels(MasterKey master) {
         return new ChannelStore(directory.texts(), master);
@@ -98,12 +104,13 @@ final class KeyFactory {
 
     @Singleton
     MasterKeyRotation masterKeyRotation(MasterKey master, SealedAccessKeys keys, SealedTargets targets,
-            SealedWebhooks webhooks, SealedSites sites, JobStore transfers, SealedIdentities identities,
+            SealedWebhooks webhooks, SealedSites sites, JobStore transfers, SealedIdentities identities, SealedFunctions functions,
             AccountKeys accounts, ChannelStore channels,
             ClusterMembership membership) throws IOException {
         var rotation = new MasterKeyRotation(master, keys, targets, webhooks, sites, () -> {
             sealAgain(transfers);
             identities.sealAgain();
+functions.sealAgain();
             channels.sealAgain();
         },
                 accounts, renewedWith(membership));

@@ -1,5 +1,6 @@
 package io.spillway.membership;
 
+import java.util.function.UnaryOperator;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -52,6 +53,7 @@ public final class ClusterMembership implements AutoCloseable {
     private static final String ADMIN = "/administration";
     private static final String SITE = "/site";
     private static final String TRAFFIC = "/traffic";
+private static final String RUNS = "/function-runs";
     private static final Logger LOG = LoggerFactory.getLogger(ClusterMembership.class);
     private static final Duration LOOK_EVERY = Duration.ofSeconds(2);
     /** It is asked for once an hour. */
@@ -85,6 +87,7 @@ public final class ClusterMembership implements AutoCloseable {
         throw new RefusedCall(RefusedCall.BUSY, "this node starts");
     };
     private volatile Supplier<String> traffic = () -> "";
+private volatile UnaryOperator<String> runs = _ -> "";
     private volatile OfSite site = _ -> {
         throw new RefusedCall(RefusedCall.BUSY, "this node starts");
     };
@@ -226,7 +229,8 @@ public final class ClusterMembership implements AutoCloseable {
                 case Upgrade.SUPPORTED -> call.answer(200, Upgrade.supportedHere());
                 case CHANGED -> merge(body(call));
                 case TRAFFIC -> call.answer(200, traffic.get().getBytes(StandardCharsets.UTF_8));
-                case SITE -> call.answer(200, answerSite(body(call)));
+                case RUNS -> call.answer(200, runs.apply(new String(body(call), StandardCharsets.UTF_8)).getBytes(StandardCharsets.UTF_8));
+case SITE -> call.answer(200, answerSite(body(call)));
                 case ADMIN -> call.answer(200,
                         administration.answer(AdminRequestHandler.Request.decode(body(call))).encode());
                 default -> ofNode.serve(call);
@@ -440,16 +444,29 @@ public final class ClusterMembership implements AutoCloseable {
 
     /** Collects the request counts of this node and of all others that answer. */
     public List<String> collectTraffic() {
-        List<String> counts = new ArrayList<>(List.of(traffic.get()));
-        for (NodeClient other : isTogether() ? others() : List.<NodeClient>of()) {
-            try {
-                counts.add(new String(other.call("POST", TRAFFIC, new byte[0], LOOK_EVERY), StandardCharsets.UTF_8));
-            } catch (IOException e) {
-                LOG.debug("the request counts of {} are not available now", other.address(), e);
-            }
-        }
-        counts.removeIf(String::isEmpty);
-        return counts;
+        return collect(TRAFFIC, "", traffic.get());
+}
+
+public void functionRunsReportedBy(UnaryOperator<String> own) {
+runs = own;
+}
+
+/** Collects the recent runs of functions from this node and all others that answer. */
+public List<String> collectFunctionRuns(String query) {
+return collect(RUNS, query, runs.apply(query));
+}
+
+private List<String> collect(String route, String query, String own) {
+List<String> answers = new ArrayList<>(List.of(own));
+for (NodeClient other : isTogether() ? others() : List.<NodeClient>of()) {
+try {
+answers.add(new String(other.call("POST", route, query.getBytes(StandardCharsets.UTF_8), LOOK_EVERY), StandardCharsets.UTF_8));
+} catch (IOException e) {
+LOG.debug("{} of {} is not available now", route, other.address(), e);
+}
+}
+answers.removeIf(String::isEmpty);
+return answers;
     }
 
     private List<NodeClient> others() {

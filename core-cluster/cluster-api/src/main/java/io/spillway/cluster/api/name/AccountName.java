@@ -9,13 +9,17 @@ public record AccountName(String value) implements Comparable<AccountName> {
     public static final AccountName DEFAULT = new AccountName("default");
 
     public AccountName {
-        if (!LEGAL.matcher(value).matches()) {
+        if (!isLegal(value)) {
             throw new IllegalArgumentException("account name \"" + value
                     + "\" is not legal: use 1 to 64 of a-z 0-9 . _ - and begin with a letter or digit");
         }
     }
 
-    @Override
+    public static boolean isLegal(String value) {
+return LEGAL.matcher(value).matches();
+}
+
+@Override
     public int compareTo(AccountName other) {
         return value.compareTo(other.value);
     }

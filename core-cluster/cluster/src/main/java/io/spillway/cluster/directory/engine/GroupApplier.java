@@ -272,7 +272,7 @@ final class GroupApplier implements BatchApplier {
 
     private static boolean changesRegistry(Operation operation) {
         return switch (operation.command()) {
-            case NamespaceCommand.CountUsage _,NamespaceCommand.RecordRun _,NamespaceCommand.NoteMissed _,NamespaceCommand.TimePolicy _,NamespaceCommand.DrawTerm _,NamespaceCommand.KeepSetting _,NamespaceCommand.ChangeIdentities _,NamespaceCommand.Activate _,NamespaceCommand.ReserveName _ ->
+            case NamespaceCommand.CountUsage _,NamespaceCommand.RecordRun _,NamespaceCommand.NoteMissed _,NamespaceCommand.TimePolicy _,NamespaceCommand.DrawTerm _,NamespaceCommand.KeepSetting _,NamespaceCommand.ChangeIdentities _,NamespaceCommand.ChangeFunctions _,NamespaceCommand.Activate _,NamespaceCommand.ReserveName _ ->
                 false;
             case NamespaceCommand _ -> true;
             case ContainerCommand _ -> false;

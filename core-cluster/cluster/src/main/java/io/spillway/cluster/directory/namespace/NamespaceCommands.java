@@ -1,5 +1,6 @@
 package io.spillway.cluster.directory.namespace;
 
+import java.util.TreeMap;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -47,7 +48,8 @@ final class NamespaceCommands {
                 file.update("DELETE FROM access_key WHERE id=?", id) > 0
                         ? new Outcome.Done()
                         : new Outcome.Refused(new Refusal.NoSuchAccessKey());
-            case NamespaceCommand.ChangeIdentities change -> IdentityRows.change(file, change);
+            case NamespaceCommand.ChangeFunctions change -> changeFunctions(file, change);
+case NamespaceCommand.ChangeIdentities change -> IdentityRows.change(file, change);
             case NamespaceCommand.LimitAccount limit -> limit(file, limit);
             case NamespaceCommand.RemoveAccount(AccountName account) -> removeAccount(file, account.value());
             case NamespaceCommand.CountUsage(var counts) -> count(file, counts);
@@ -217,6 +219,7 @@ final class NamespaceCommands {
         }
         file.update("DELETE FROM access_key WHERE account=?", account);
         IdentityRows.remove(file, new AccountName(account));
+file.update("DELETE FROM setting WHERE name GLOB ?", NamespaceCommand.ChangeFunctions.PREFIX + account + "/*");
         file.update("DELETE FROM account_limit WHERE account=?", account);
         file.update("DELETE FROM lifecycle_pause WHERE account=?", account);
         file.update("DELETE FROM account WHERE name=?", account);
@@ -242,4 +245,14 @@ final class NamespaceCommands {
         file.update("UPDATE namespace SET term=term+1");
         return new Outcome.Drawn(file.one("SELECT term FROM namespace", row -> row.number(1)).orElseThrow());
     }
+
+private static Outcome changeFunctions(Database file, NamespaceCommand.ChangeFunctions change) {
+if (change.createsAccount()) {
+addAccount(file, change.account());
+} else if (file.one("SELECT 1 FROM account WHERE name=?", _ -> true, change.account().value()).isEmpty()) {
+return new Outcome.Refused(new Refusal.NoSuchAccount());
+}
+new TreeMap<>(change.rows()).forEach((id, value) -> RegistryCommands.keep(file, NamespaceCommand.ChangeFunctions.PREFIX + change.account() + "/" + id, Optional.of(value).filter(text -> !text.isEmpty())));
+return new Outcome.Done();
+}
 }

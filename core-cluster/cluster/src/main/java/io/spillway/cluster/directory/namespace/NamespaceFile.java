@@ -61,6 +61,8 @@ public final class NamespaceFile implements AutoCloseable {
 
     private volatile FormatLevel level;
     private volatile Object identityStamp = new Object();
+private volatile Object functionStamp = new Object();
+private volatile Object bucketStamp = new Object();
 
     private NamespaceFile(LoggedFile file, InstantSource clock) {
         this.file = file;
@@ -86,7 +88,15 @@ public final class NamespaceFile implements AutoCloseable {
         return identityStamp;
     }
 
-    /** The format level of the appliance. */
+    public Object functionStamp() {
+return functionStamp;
+}
+
+public Object bucketStamp() {
+return bucketStamp;
+}
+
+/** The format level of the appliance. */
     public FormatLevel level() {
         return level;
     }
@@ -121,6 +131,11 @@ public final class NamespaceFile implements AutoCloseable {
             List<byte[]> outcomes = database.transaction(() -> applyAll(database, position, operations));
             if (operations.stream().anyMatch(NamespaceFile::changesNames)) {
                 names = new ConcurrentHashMap<>();
+bucketStamp = new Object();
+}
+if (operations.stream().map(Operation::command).anyMatch(command -> command instanceof NamespaceCommand.RemoveAccount
+|| command instanceof NamespaceCommand.ChangeFunctions change && change.changesRecords())) {
+functionStamp = new Object();
             }
             if (operations.stream().map(Operation::command)
                     .anyMatch(command -> command instanceof NamespaceCommand.ChangeIdentities
@@ -137,7 +152,7 @@ public final class NamespaceFile implements AutoCloseable {
         return switch ((NamespaceCommand) operation.command()) {
             case NamespaceCommand.ReserveName _,NamespaceCommand.AdoptContainer _,NamespaceCommand.Activate _,NamespaceCommand.BeginClosing _,NamespaceCommand.FreeName _,NamespaceCommand.Forget _ ->
                 true;
-            case NamespaceCommand.AddAccessKey _,NamespaceCommand.RemoveAccount _,NamespaceCommand.ChangeIdentities _,NamespaceCommand.EndAccessKey _,NamespaceCommand.SealAccessKeys _,NamespaceCommand.RemoveAccessKey _,NamespaceCommand.LimitAccount _,NamespaceCommand.CountUsage _,NamespaceCommand.PutTarget _,NamespaceCommand.RemoveTarget _,NamespaceCommand.RegisterPolicy _,NamespaceCommand.RemovePolicy _,NamespaceCommand.TimePolicy _,NamespaceCommand.PauseLifecycles _,NamespaceCommand.ResumeLifecycles _,NamespaceCommand.RecordRun _,NamespaceCommand.DrawTerm _,NamespaceCommand.KeepSetting _,NamespaceCommand.RaiseLevel _,NamespaceCommand.PutWebhook _,NamespaceCommand.RemoveWebhook _,NamespaceCommand.NoteMissed _,NamespaceCommand.PutSite _,NamespaceCommand.RemoveSite _ ->
+            case NamespaceCommand.AddAccessKey _,NamespaceCommand.RemoveAccount _,NamespaceCommand.ChangeIdentities _,NamespaceCommand.ChangeFunctions _,NamespaceCommand.EndAccessKey _,NamespaceCommand.SealAccessKeys _,NamespaceCommand.RemoveAccessKey _,NamespaceCommand.LimitAccount _,NamespaceCommand.CountUsage _,NamespaceCommand.PutTarget _,NamespaceCommand.RemoveTarget _,NamespaceCommand.RegisterPolicy _,NamespaceCommand.RemovePolicy _,NamespaceCommand.TimePolicy _,NamespaceCommand.PauseLifecycles _,NamespaceCommand.ResumeLifecycles _,NamespaceCommand.RecordRun _,NamespaceCommand.DrawTerm _,NamespaceCommand.KeepSetting _,NamespaceCommand.RaiseLevel _,NamespaceCommand.PutWebhook _,NamespaceCommand.RemoveWebhook _,NamespaceCommand.NoteMissed _,NamespaceCommand.PutSite _,NamespaceCommand.RemoveSite _ ->
                 false;
         };
     }
@@ -279,7 +294,12 @@ public final class NamespaceFile implements AutoCloseable {
         return read(database -> RegistryRows.settings(database, prefix));
     }
 
-    /** What is kept for all nodes under this name. */
+    /** Verifies no checksum, so it also lists damaged rows. */
+public List<String> settingNames(String prefix) {
+return read(database -> RegistryRows.settingNames(database, prefix));
+}
+
+/** What is kept for all nodes under this name. */
     public Optional<String> setting(String name) {
         return read(database -> RegistryRows.findSetting(database, name));
     }

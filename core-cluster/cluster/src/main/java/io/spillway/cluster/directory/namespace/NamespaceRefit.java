@@ -1,5 +1,6 @@
 package io.spillway.cluster.directory.namespace;
 
+import io.spillway.cluster.directory.NamespaceCommand;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -124,11 +125,12 @@ public final class NamespaceRefit implements AutoCloseable {
         return RegistryRows.targets(file);
     }
 
-    /** Removes access keys and IAM entities, which nobody can decrypt, and returns the keys' IDs. */
+    /** Removes access keys, IAM entities and functions, which nobody can decrypt, and returns the keys' IDs. */
     public List<String> dropKeys() {
         List<String> ids = keys().stream().map(NamespaceFile.SealedKey::id).toList();
         file.update("DELETE FROM access_key");
         IdentityRows.removeAll(file);
+file.update("DELETE FROM setting WHERE name GLOB ?", NamespaceCommand.ChangeFunctions.PREFIX + "*");
         return ids;
     }
 

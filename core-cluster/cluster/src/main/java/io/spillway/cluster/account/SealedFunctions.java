@@ -1,0 +1,134 @@
+package io.spillway.cluster.account;
+
+import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
+import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.registry.FunctionRows;
+import io.spillway.cluster.directory.NamespaceCommand.ChangeFunctions;
+import java.io.IOException;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import io.spillway.cluster.api.account.Secret;
+import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.directory.Outcome;
+import io.spillway.cluster.directory.SealedSecret;
+import io.spillway.cluster.directory.SealedSite;
+import io.spillway.cluster.directory.engine.DirectoryEngine;
+import io.spillway.cluster.directory.sqlite.DamagedRowException;
+
+/** The rows of functions in the directory. Records are sealed, since their environment may hold secrets. */
+public final class SealedFunctions implements FunctionRows {
+    private final DirectoryEngine directory;
+    private final MasterKey master;
+
+    public SealedFunctions(DirectoryEngine directory, MasterKey master) {
+        this.directory = directory;
+        this.master = master;
+    }
+
+    @Override
+    public Object stamp() {
+        return directory.functionStamp();
+    }
+
+    @Override
+    public Object bucketStamp() {
+        return directory.bucketStamp();
+    }
+
+    @Override
+    public List<ContainerName> buckets(AccountName account) {
+        return directory.containersOf(account).stream().map(ContainerEntry::name).toList();
+    }
+
+    @Override
+    public List<String> names(String prefix) {
+        // Damage can leave a name without a legal account.
+        return directory.settingNames(ChangeFunctions.PREFIX + prefix).stream().map(name -> name.substring(ChangeFunctions.PREFIX.length()))
+            .filter(name -> name.contains("/") && AccountName.isLegal(name.substring(0, name.indexOf('/')))).toList();
+    }
+
+    @Override
+    public Optional<String> find(String name) throws ObjectStoreException.Damaged {
+        String row = ChangeFunctions.PREFIX + name;
+        try {
+            return directory.texts().find(row).map(value -> isModule(name) ? value : master.open(new SealedSecret(Base64.getDecoder().decode(value)), row).reveal());
+        } catch (DamagedRowException | IllegalStateException e) {
+            throw new ObjectStoreException.Damaged("the row " + row + " cannot be read: " + e.getMessage());
+        }
+    }
+
+    /** Empty if the row is missing or damaged. The directory reports the damage. */
+    public Optional<String> intact(String name) {
+        try {
+            return find(name);
+        } catch (ObjectStoreException.Damaged _) {
+            return Optional.empty();
+        }
+    }
+
+    @Override
+    public void awaitWritable() throws ObjectStoreException {
+        directory.awaitCurrentSettings();
+        if (!directory.levels().current().isAtLeast(FormatLevel.V24)) {
+            throw new ObjectStoreException.UpgradeUnfinished("Managing functions", FormatLevel.V24.number());
+        }
+        Optional<SealedSite> primary = directory.site().filter(site -> site.role() != SealedSite.Role.WRITES);
+        if (primary.isPresent()) {
+            throw ObjectStoreException.ReadOnly.follows("site " + primary.get().name());
+        }
+    }
+
+    @Override
+    public boolean exists(AccountName account) {
+        return directory.accounts().contains(account);
+    }
+
+    @Override
+    public synchronized void write(AccountName account, Map<String, String> rows) throws ObjectStoreException {
+        Outcome.Applied _ = directory.propose(new ChangeFunctions(account, seal(account, rows), /* createsAccount= */ false)).applied();
+    }
+
+    /** Stores a row of the primary site; an empty one is removed. */
+    public synchronized void adopt(String name, String value) throws ObjectStoreException {
+        AccountName account = account(name);
+        Outcome.Applied _ = directory.propose(new ChangeFunctions(account, seal(account, Map.of(id(name), value)), !value.isEmpty())).applied();
+    }
+
+    /** Re-encrypts every record after a rotation of the master key. */
+    public synchronized void sealAgain() throws IOException {
+        try {
+            for (String name : names("")) {
+                Optional<String> value = isModule(name) ? Optional.empty() : intact(name);
+                if (value.isPresent()) {
+                    write(account(name), Map.of(id(name), value.get()));
+                }
+            }
+        } catch (ObjectStoreException e) {
+            throw new IOException("the functions cannot be re-encrypted: " + e.getMessage(), e);
+        }
+    }
+
+    private Map<String, String> seal(AccountName account, Map<String, String> rows) {
+        Map<String, String> sealed = new HashMap<>(rows);
+        sealed.replaceAll((id, value) -> value.isEmpty() || id.startsWith(MODULE) ? value
+            : Base64.getEncoder().encodeToString(master.seal(new Secret(value), ChangeFunctions.PREFIX + account + "/" + id).bytes()));
+        return sealed;
+    }
+
+    public static AccountName account(String name) {
+        return new AccountName(name.substring(0, name.indexOf('/')));
+    }
+
+    public static boolean isModule(String name) {
+        return id(name).startsWith(MODULE);
+    }
+
+    private static String id(String name) {
+        return name.substring(name.indexOf('/') + 1);
+    }
+}
