@@ -205,8 +205,8 @@
         <artifactId>caffeine</artifactId>
         <version>${caffeine.version}</version>
       </dependency>
-      <!-- The version that cel-java uses. -->
       <dependency><groupId>com.cronutils</groupId><artifactId>cron-utils</artifactId><version>9.2.1</version></dependency>
+      <!-- The version that cel-java uses. -->
       <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId><version>1.8</version></dependency>
       <dependency><groupId>dev.cel</groupId><artifactId>common</artifactId><version>${cel.version}</version></dependency>
       <dependency><groupId>dev.cel</groupId><artifactId>compiler</artifactId><version>${cel.version}</version></dependency>

@@ -28,7 +28,6 @@ import io.spillway.cluster.api.change.ChangeLog;
 import io.spillway.cluster.api.change.ChangeLog.Change;
 import io.spillway.cluster.api.change.ChangeLog.Feed;
 import io.spillway.cluster.api.change.ContainerRef;
-import io.spillway.cluster.api.change.Origin.Way;
 import io.spillway.cluster.api.event.MissedEvent;
 import io.spillway.cluster.api.event.NotificationRule;
 import io.spillway.cluster.api.event.ObjectEvent;
@@ -361,7 +360,7 @@ public final class WebhookDelivery implements AutoCloseable {
                     return;
                 }
                 listener.missed(webhook, new MissedEvent(change.time(), change.container().value(),
-                        eventOf(change).map(ObjectEvent::title).orElse("") + " " + key,
+                        ObjectEvent.of(change).map(ObjectEvent::title).orElse("") + " " + key,
                         "%s; tried %d times in %s, while it took others".formatted(reason,
                                 failed.tries + 1, DurationText.written(Duration.between(failed.since, now)))));
             }
@@ -385,33 +384,12 @@ public final class WebhookDelivery implements AutoCloseable {
                 "more than store.kept-changes waited for it, or the bucket was restored from a backup"));
     }
 
-    /** The event that a change is; empty if S3 knows none of this kind. */
-    private static Optional<ObjectEvent> eventOf(Change change) {
-        Way way = change.origin().way();
-        return switch (change.kind()) {
-            case PUT -> Optional.of(switch (way) {
-                case DIRECT, RULE -> ObjectEvent.PUT;
-                case COPY -> ObjectEvent.COPY;
-                case UPLOAD -> ObjectEvent.COMPLETE;
-            });
-            case MARKER -> Optional.of(way == Way.RULE ? ObjectEvent.EXPIRED_MARKER : ObjectEvent.MARKER);
-            case DELETE -> Optional.of(way == Way.RULE ? ObjectEvent.EXPIRED : ObjectEvent.DELETE);
-            case TAGS -> Optional.of(ObjectEvent.TAGS);
-            case UNTAGGED -> Optional.of(ObjectEvent.UNTAGGED);
-            case TIERED -> Optional.of(ObjectEvent.MOVED);
-            case RECALLED -> Optional.of(ObjectEvent.BACK);
-            // The same object copied onto itself.
-            case ATTRIBUTES -> Optional.of(ObjectEvent.COPY);
-            case ACL, LOCK, RELEASED, STORED, SETTINGS, MISSED -> Optional.empty();
-        };
-    }
-
     /**
      * A webhook is told once of an event, by the first rule that is about it. A bucket that was restored may have rules from a
      * time when the webhook was another account's.
      */
     private Optional<Event> event(List<NotificationRule> rules, Change change) {
-        return eventOf(change).filter(_ -> webhook.account().map(change.account()::equals).orElse(true))
+        return ObjectEvent.of(change).filter(_ -> webhook.account().map(change.account()::equals).orElse(true))
                 .flatMap(event -> change.slot()
                         .flatMap(slot -> rules.stream().filter(rule -> rule.matches(event, slot.key())).findFirst()
                                 .map(rule -> new Event(rule, event, change, slot))));

@@ -1,5 +1,6 @@
 package io.spillway.functions.runtime;
 
+import io.spillway.cluster.api.change.Origin;
 import io.spillway.functions.sandbox.Scheduler;
 import java.time.Clock;
 import java.io.IOException;
@@ -115,7 +116,7 @@ public final class WasmRuntime implements Invoker, AutoCloseable {
 
     private Principal principal(Deployment function, Invocation invocation) throws FunctionException, ObjectStoreException {
         Principal.AccountPrincipal role = principals.of(function, invocation);
-        return new Principal.AccountPrincipal(role.account(), "function:" + function.id().name() + ":" + (invocation.depth() + 1),
+        return new Principal.AccountPrincipal(role.account(), Origin.FUNCTION + function.id().name() + ":" + (invocation.depth() + 1),
                 role.rights(), role.identity());
     }
 

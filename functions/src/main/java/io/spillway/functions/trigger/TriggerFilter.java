@@ -1,5 +1,6 @@
 package io.spillway.functions.trigger;
 
+import io.spillway.cluster.api.transition.Candidates;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -75,6 +76,11 @@ public final class TriggerFilter {
     /** Decides without reading the object; unknown if the filter needs its tags or metadata. */
     Truth test(ContainerName bucket, ObjectKey key, long size) {
         return test(facts(bucket, key, OptionalLong.of(size)));
+    }
+
+    boolean matches(ContainerName bucket, Candidates.Candidate object) {
+        return test(facts(bucket, object.generation().key(), OptionalLong.of(object.generation().length()))
+                .withTags(object.tags().pairs()).withMetadata(object.metadata())) == Truth.TRUE;
     }
 
     private Truth test(Facts facts) {

@@ -18,7 +18,7 @@ public final class Triggers {
             "s3:ObjectRemoved:*", "expired", "s3:LifecycleExpiration:*", "tagged", "s3:ObjectTagging:*", "tiered",
             "s3:LifecycleTransition", "recalled", "s3:ObjectRestore:Completed");
     /** A bucket's name and the longest key. */
-    private static final int MAX_LENGTH = 1100;
+    static final int MAX_LENGTH = 1100;
 
     private Triggers() {}
 

@@ -1,5 +1,6 @@
 package io.spillway.cluster.account;
 
+import io.spillway.cluster.api.change.Origin;
 import java.util.concurrent.TimeUnit;
 
 import io.spillway.cluster.api.object.Authoriser;
@@ -25,7 +26,7 @@ public final class ClientUse implements Authoriser {
     public void authorise(RequestContext context, Action action, Resource resource, Stored stored)
             throws ObjectStoreException {
         if (context.principal() instanceof Principal.AccountPrincipal client
-                && !client.accessKeyId().equals(ObjectImports.ACCESS_KEY)) {
+                && !client.accessKeyId().equals(ObjectImports.ACCESS_KEY) && !client.accessKeyId().startsWith(Origin.FUNCTION)) {
             last = System.nanoTime();
         }
         next.authorise(context, action, resource, stored);

@@ -1,5 +1,8 @@
 package io.spillway.cluster.api.event;
 
+import io.spillway.cluster.api.change.Origin.Way;
+import io.spillway.cluster.api.change.ChangeLog.Change;
+import java.util.Optional;
 import java.util.Arrays;
 import java.util.List;
 
@@ -40,5 +43,26 @@ public enum ObjectEvent {
                 .filter(event -> event.title.equals(wanted) || (wanted.endsWith(ALL)
                         && event.title.startsWith(wanted.substring(0, wanted.length() - 1))))
                 .toList();
+    }
+
+    /** The event that a change is; empty if S3 knows none of this kind. */
+    public static Optional<ObjectEvent> of(Change change) {
+        Way way = change.origin().way();
+        return switch (change.kind()) {
+            case PUT -> Optional.of(switch (way) {
+                case DIRECT, RULE -> PUT;
+                case COPY -> COPY;
+                case UPLOAD -> COMPLETE;
+            });
+            case MARKER -> Optional.of(way == Way.RULE ? EXPIRED_MARKER : MARKER);
+            case DELETE -> Optional.of(way == Way.RULE ? EXPIRED : DELETE);
+            case TAGS -> Optional.of(TAGS);
+            case UNTAGGED -> Optional.of(UNTAGGED);
+            case TIERED -> Optional.of(MOVED);
+            case RECALLED -> Optional.of(BACK);
+            // The same object copied onto itself.
+            case ATTRIBUTES -> Optional.of(COPY);
+            case ACL, LOCK, RELEASED, STORED, SETTINGS, MISSED -> Optional.empty();
+        };
     }
 }

@@ -1,5 +1,6 @@
 package io.spillway.cluster.directory.container;
 
+import io.spillway.cluster.api.change.Origin;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -478,6 +479,7 @@ final class StreamCommands {
         Set<String> followers = NotificationTable.load(tx.file()).stream().map(NotificationRule::follower)
                 .collect(Collectors.toCollection(TreeSet::new));
         command.follower().ifPresent(followers::add);
+        ChangeTable.followers(tx.file()).stream().map(ChangeTable.Follower::name).filter(name -> name.startsWith(Origin.FUNCTION)).forEach(followers::add);
         followers.forEach(follower -> {
             ChangeTable.leave(tx, follower);
             ChangeTable.follow(tx, follower);

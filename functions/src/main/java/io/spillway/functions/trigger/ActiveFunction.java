@@ -1,0 +1,215 @@
+package io.spillway.functions.trigger;
+
+import io.spillway.cluster.api.object.ObjectStoreException;
+import java.util.Map;
+import java.time.Instant;
+import java.util.function.IntSupplier;
+import io.spillway.functions.api.FunctionId;
+import io.spillway.functions.api.Deployment;
+import java.util.HashSet;
+import io.spillway.cluster.api.change.Origin;
+import java.time.Duration;
+import io.spillway.cluster.api.name.ContainerName;
+import java.util.List;
+import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.functions.api.Trigger;
+import io.spillway.functions.api.FunctionException;
+import java.util.Set;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import io.spillway.cluster.api.change.ChangeLog.Feed;
+import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
+import io.spillway.functions.trigger.Subscription.Backlog;
+/**
+ * The triggers of one function on the leader, for one term. A follower is recorded before it is created and forgotten
+ * after it is removed, so that a crash leaves none behind.
+ */
+public final class ActiveFunction {
+    private static final String FOLLOWERS = "follower/";
+    private static final String SCHEDULES = "schedule/";
+
+    private final FunctionTriggers.Ports ports;
+    private final FunctionId id;
+    private final String prefix;
+    private final IntSupplier window;
+    private final DeadLetters deadLetters;
+    private final Delivery delivery;
+    private final Batches batches;
+    private final Tasks tasks = new Tasks();
+    private final Map<ContainerRef, Subscription> subscriptions = new ConcurrentHashMap<>();
+
+    ActiveFunction(Deployment function, FunctionTriggers.Ports ports, IntSupplier window) {
+        this.ports = ports;
+        this.window = window;
+        id = function.id();
+        prefix = prefix(id);
+        deadLetters = new DeadLetters(ports.texts(), id);
+        delivery = new Delivery(function, ports.dispatcher(), ports.site(), ports.objects(), deadLetters);
+        batches = new Batches(prefix + "batch/", ports.texts(), ports.site(), ports.objects(), delivery, tasks, ports.clock());
+    }
+
+    private static String prefix(FunctionId id) {
+        return "function-trigger/" + id + "/";
+    }
+
+    private static String follower(FunctionId id) {
+        return Origin.FUNCTION + id;
+    }
+
+    /** The names of the buckets whose events a function asks for. */
+    static List<ContainerName> buckets(Deployment function) {
+        return function.triggers().stream().filter(Trigger.Event.class::isInstance)
+                .map(trigger -> ((Trigger.Event) trigger).bucket()).distinct().toList();
+    }
+
+    public DeadLetters deadLetters() {
+        return deadLetters;
+    }
+
+    public Batches batches() {
+        return batches;
+    }
+
+    /** How many changes wait, including unread ones that may match no trigger. */
+    public long backlog() {
+        return total().changes();
+    }
+
+    /** The age of the oldest change that waits. */
+    public Duration lag() {
+        Instant oldest = total().oldest();
+        Instant now = ports.clock().instant();
+        return oldest.isBefore(now) ? Duration.between(oldest, now) : Duration.ZERO;
+    }
+
+    private Backlog total() {
+        return subscriptions.values().stream().map(Subscription::backlog).reduce(Backlog.NONE, Backlog::plus);
+    }
+
+    /** Makes followers and tasks match a version. A secondary site follows too, so that a promotion misses no write. */
+    void reconcile(Deployment function, boolean primary) throws ObjectStoreException {
+        delivery.use(function);
+        reconcileSchedules(primary ? function.triggers() : List.of());
+        if (primary) {
+            tasks.start(prefix + "dead letters", delivery::redeliver);
+            batches.resume();
+        }
+        List<ContainerName> wanted = buckets(function);
+        for (ContainerName name : wanted) {
+            Optional<TriggerSite.Bucket> bucket = ports.site().bucket(name).filter(found -> found.account().equals(id.account()));
+            if (bucket.isPresent()) {
+                follow(bucket.get(), primary && bucket.get().created().isAfter(function.created()));
+            }
+        }
+        for (ContainerRef ref : followed(ports, id)) {
+            // A deleted bucket stays known until its last events are delivered.
+            Optional<ContainerEntry> bucket = ports.objects().container(ref).filter(found -> wanted.contains(found.name()));
+            if (bucket.isEmpty()) {
+                tasks.stop(prefix + FOLLOWERS + ref);
+                leave(ports, id, ref);
+            } else {
+                tasks.start(prefix + FOLLOWERS + ref, primary ? () -> subscribe(bucket.get()) : () -> standBy(bucket.get()));
+            }
+        }
+    }
+
+    private void reconcileSchedules(List<Trigger> triggers) throws ObjectStoreException {
+        Set<String> stale = new HashSet<>(ports.texts().all(prefix + SCHEDULES).keySet());
+        for (Trigger trigger : triggers) {
+            if (trigger instanceof Trigger.Schedule(String cron)) {
+                String name = prefix + SCHEDULES + "[" + cron + "]";
+                stale.remove(name);
+                if (ports.texts().find(name).isEmpty()) {
+                    ports.texts().keep(name, ports.clock().instant().toString());
+                }
+                tasks.start(name, new ScheduledRuns(name, cron, ports.texts(), delivery, ports.clock()));
+            }
+        }
+        for (String name : stale) {
+            tasks.stop(name);
+            ports.texts().forget(name);
+        }
+    }
+
+    private void follow(TriggerSite.Bucket bucket, boolean late) throws ObjectStoreException {
+        if (ports.texts().find(prefix + FOLLOWERS + bucket.ref()).isEmpty()) {
+            ports.texts().keep(prefix + FOLLOWERS + bucket.ref(), bucket.ref().value());
+        }
+        if (ports.log().read(follower(id), bucket.ref(), 1) instanceof Feed.Stranger) {
+            ports.log().follow(follower(id), bucket.ref());
+            if (late && ports.objects().standing(bucket.ref()).objects() > 0) {
+                deadLetters.missed(bucket.name(), ports.clock().instant(), "objects were written just after the bucket was created");
+            }
+        }
+    }
+
+    private void subscribe(ContainerEntry bucket) throws ObjectStoreException, FunctionException, InterruptedException {
+        try {
+            while (ports.objects().container(bucket.ref()).isPresent()) {
+                var subscription = new Subscription(ports.log(), follower(id), bucket, delivery, window);
+                subscriptions.put(bucket.ref(), subscription);
+                subscription.run();
+                deadLetters.missed(bucket.name(), ports.clock().instant(),
+                        "the backlog exceeded store.kept-changes, or the bucket was restored from a backup");
+                if (ports.site().bucket(bucket.name()).filter(found -> found.ref().equals(bucket.ref())).isEmpty()) {
+                    break;
+                }
+                ports.log().follow(follower(id), bucket.ref());
+            }
+            leave(ports, id, bucket.ref());
+        } finally {
+            subscriptions.remove(bucket.ref());
+        }
+    }
+
+    /** Skips replicated changes, whose events belong to the primary site. */
+    private void standBy(ContainerEntry bucket) throws ObjectStoreException, InterruptedException {
+        long skipped = 0;
+        while (ports.objects().container(bucket.ref()).isPresent()) {
+            long position = ports.log().page(bucket.ref(), Optional.empty(), 1).position();
+            // The wait keeps writes that arrive during a promotion from being skipped.
+            Thread.sleep(Duration.ofSeconds(10));
+            if (position != skipped && !ports.site().isPrimary()) {
+                ports.log().acknowledge(follower(id), bucket.ref(), position);
+                skipped = position;
+            }
+        }
+        leave(ports, id, bucket.ref());
+    }
+
+    /** Reports the backlog of a site that is no longer primary. */
+    void demote() throws ObjectStoreException {
+        for (Map.Entry<ContainerRef, Subscription> each : subscriptions.entrySet()) {
+            Optional<ContainerEntry> bucket = ports.objects().container(each.getKey());
+            if (bucket.isPresent() && each.getValue().backlog().changes() > 0) {
+                deadLetters.missed(bucket.get().name(), ports.clock().instant(), "this site became the secondary while they waited");
+            }
+        }
+    }
+
+    void stop() {
+        tasks.stop("");
+    }
+
+    /** Deletes the followers and all other state of a removed function. */
+    static void purge(FunctionTriggers.Ports ports, FunctionId id) throws ObjectStoreException {
+        for (ContainerRef ref : followed(ports, id)) {
+            leave(ports, id, ref);
+        }
+        for (String name : ports.texts().all(prefix(id)).keySet()) {
+            ports.texts().forget(name);
+        }
+        new DeadLetters(ports.texts(), id).clear();
+    }
+
+    private static List<ContainerRef> followed(FunctionTriggers.Ports ports, FunctionId id) {
+        return ports.texts().all(prefix(id) + FOLLOWERS).values().stream().map(ContainerRef::new).toList();
+    }
+
+    private static void leave(FunctionTriggers.Ports ports, FunctionId id, ContainerRef ref) throws ObjectStoreException {
+        if (ports.objects().container(ref).isPresent()) {
+            ports.log().leave(follower(id), ref);
+        }
+        ports.texts().forget(prefix(id) + FOLLOWERS + ref);
+    }
+}

@@ -1,0 +1,211 @@
+package io.spillway.functions.trigger;
+
+import io.spillway.cluster.api.object.ObjectStoreException;
+import java.util.Map;
+import java.util.UUID;
+import java.time.Instant;
+import java.util.concurrent.Future;
+import io.spillway.cluster.api.transition.Candidates;
+import java.util.concurrent.ExecutionException;
+import java.time.Duration;
+import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.registry.KeptTexts;
+import java.util.List;
+import java.util.Comparator;
+import java.time.Clock;
+import io.spillway.cluster.api.name.ObjectKey;
+import java.util.Locale;
+import java.util.ArrayList;
+import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.functions.api.FunctionException;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ExecutorService;
+import io.spillway.cluster.api.name.AccountName;
+import java.util.TreeMap;
+import java.util.Optional;
+import io.spillway.cluster.api.transition.Candidates.Candidate;
+import io.spillway.functions.trigger.Batch.Amount;
+import io.spillway.functions.trigger.Batch.State;
+import io.spillway.policy.predicate.Predicate;
+/** The batches of one function. Each is counted first, and starts when somebody has seen the estimate. */
+public final class Batches {
+    private static final int MAX_ACTIVE = 4;
+    private static final int MAX_INACTIVE = 20;
+    /** Objects between two checkpoints. */
+    private static final int PAGE = 200;
+    private static final int IN_FLIGHT = 16;
+    /** While clients are active, objects run one at a time with this pause, so that a batch still ends. */
+    private static final Duration YIELD = Duration.ofSeconds(1);
+
+    private final String prefix;
+    private final KeptTexts texts;
+    private final TriggerSite site;
+    private final Candidates objects;
+    private final Delivery delivery;
+    private final Tasks tasks;
+    private final Clock clock;
+
+    Batches(String prefix, KeptTexts texts, TriggerSite site, Candidates objects, Delivery delivery, Tasks tasks, Clock clock) {
+        this.prefix = prefix;
+        this.texts = texts;
+        this.site = site;
+        this.objects = objects;
+        this.delivery = delivery;
+        this.tasks = tasks;
+        this.clock = clock;
+    }
+
+    /** Newest first. */
+    public List<Batch> list() {
+        return texts.all(prefix).values().stream().map(text -> Json.read(text, Batch.class))
+                .sorted(Comparator.comparingLong(Batch::epochMillis).reversed()).toList();
+    }
+
+    public Batch find(String id) throws FunctionException {
+        return Json.read(texts.find(prefix + id).orElseThrow(() -> new FunctionException(
+                "there is no batch " + id + "; spillway function batches lists them")), Batch.class);
+    }
+
+    /** Begins to count the objects of {@code BUCKET[/PREFIX]}, without reading their bytes. */
+    public synchronized Batch plan(String path, String filter) throws FunctionException, ObjectStoreException {
+        requireCapacity();
+        String[] parts = path.split("/", 2);
+        AccountName account = delivery.function().id().account();
+        TriggerSite.Bucket bucket = Optional.of(parts[0]).filter(ContainerName::isLegal).map(ContainerName::new).flatMap(site::bucket)
+                .filter(found -> found.account().equals(account)).orElseThrow(() -> new FunctionException(
+                        "account " + account + " has no bucket \"" + parts[0] + "\"; name one of its own as BUCKET[/PREFIX]"));
+        if (path.length() > Triggers.MAX_LENGTH) {
+            throw new FunctionException("the prefix is longer than any key; shorten it");
+        }
+        TriggerFilter _ = TriggerFilter.compile(filter);
+        for (Batch old : list().stream().filter(batch -> !batch.active()).skip(MAX_INACTIVE - 1).toList()) {
+            texts.forget(prefix + old.id());
+        }
+        return launch(new Batch(UUID.randomUUID().toString().substring(0, 8), clock.millis(), bucket.ref().value(), parts[0],
+                parts.length > 1 ? parts[1] : "", filter, State.COUNTING, Amount.NONE, Map.of(), new Batch.Checkpoint("", 0, 0)));
+    }
+
+    public synchronized Batch start(String id) throws FunctionException, ObjectStoreException {
+        Batch batch = find(id);
+        if (batch.state() != State.READY) {
+            throw new FunctionException("batch " + id + " is " + batch.state().name().toLowerCase(Locale.ROOT) + "; only one that is ready can start");
+        }
+        requireCapacity();
+        return launch(batch.in(State.RUNNING));
+    }
+
+    public Batch cancel(String id) throws FunctionException, ObjectStoreException {
+        synchronized (this) {
+            Batch batch = find(id);
+            if (batch.state() != State.DONE) {
+                texts.keep(prefix + id, Json.write(batch.in(State.CANCELLED)));
+            }
+        }
+        tasks.stop(prefix + id);
+        return find(id);
+    }
+
+    private void requireCapacity() throws FunctionException {
+        if (!site.isPrimary()) {
+            throw new FunctionException("functions do not run at a secondary site; run the batch at the primary");
+        }
+        if (list().stream().filter(Batch::active).count() >= MAX_ACTIVE) {
+            throw new FunctionException("the function has " + MAX_ACTIVE + " active batches; wait for one, or cancel it");
+        }
+    }
+
+    private Batch launch(Batch batch) throws ObjectStoreException {
+        texts.keep(prefix + batch.id(), Json.write(batch));
+        resume();
+        return batch;
+    }
+
+    synchronized void resume() {
+        for (Batch batch : list()) {
+            if (batch.active()) {
+                tasks.start(prefix + batch.id() + "/" + batch.state(), () -> work(batch.id(), batch.state()));
+            }
+        }
+    }
+
+    private void work(String id, State phase) throws FunctionException, ObjectStoreException, InterruptedException, ExecutionException {
+        TriggerFilter filter = TriggerFilter.compile(find(id).filter());
+        for (Batch batch = find(id); batch.state() == phase; batch = find(id)) {
+            Batch next = phase == State.COUNTING ? count(batch, filter) : runPage(batch, filter);
+            synchronized (this) {
+                if (find(id).equals(batch)) {
+                    texts.keep(prefix + id, Json.write(next));
+                }
+            }
+        }
+    }
+
+    private Batch count(Batch batch, TriggerFilter filter) throws ObjectStoreException, InterruptedException {
+        Amount total = Amount.NONE;
+        Map<String, Amount> tiered = new TreeMap<>();
+        for (List<Candidate> page = page(batch, ""); !page.isEmpty(); page = page(batch, key(page.getLast()))) {
+            for (Candidate object : matching(batch, filter, page)) {
+                var amount = new Amount(1, object.generation().length());
+                total = total.plus(amount);
+                object.target().filter(_ -> !object.local()).ifPresent(target -> tiered.merge(target, amount, Amount::plus));
+            }
+            Thread.sleep(site.hasClients() ? 10 : 0);
+        }
+        return batch.counted(total, tiered);
+    }
+
+    private Batch runPage(Batch batch, TriggerFilter filter) throws ObjectStoreException, InterruptedException, ExecutionException {
+        Batch.Checkpoint before = batch.checkpoint();
+        List<Candidate> page = page(batch, before.after());
+        if (page.isEmpty()) {
+            return batch.in(State.DONE);
+        }
+        List<Future<Boolean>> results = new ArrayList<>();
+        String last = key(page.getLast());
+        ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+        try {
+            for (Candidate object : matching(batch, filter, page)) {
+                if (results.size() >= IN_FLIGHT) {
+                    boolean _ = results.get(results.size() - IN_FLIGHT).get();
+                }
+                boolean yields = site.hasClients();
+                if (yields) {
+                    Thread.sleep(YIELD);
+                }
+                var event = new FunctionEvent("Batch", batch.epochMillis(), batch.bucket(), key(object),
+                        object.generation().version().value(), object.generation().length(), 0);
+                results.add(threads.submit(() -> delivery.deliver(event)));
+                if (yields) {
+                    last = key(object);
+                    break;
+                }
+            }
+            long succeeded = 0;
+            for (Future<Boolean> result : results) {
+                succeeded += result.get() ? 1 : 0;
+            }
+            return batch.at(new Batch.Checkpoint(last, before.succeeded() + succeeded, before.failed() + results.size() - succeeded));
+        } finally {
+            threads.shutdownNow();
+            threads.close();
+        }
+    }
+
+    private List<Candidate> page(Batch batch, String after) throws ObjectStoreException {
+        var container = new ContainerRef(batch.container());
+        return objects.container(container).isEmpty() ? List.of() : objects.page(container,
+                new Candidates.CandidateFilter.Matching(new Predicate.KeyStartsWith(batch.prefix()), Instant.EPOCH),
+                Optional.of(after).filter(key -> !key.isEmpty()).map(ObjectKey::new), PAGE);
+    }
+
+    /** Leaves out objects newer than the batch: the estimate lacks them, and they may be the function's own output. */
+    private static List<Candidate> matching(Batch batch, TriggerFilter filter, List<Candidate> page) {
+        var bucket = new ContainerName(batch.bucket());
+        return page.stream().filter(object -> key(object).startsWith(batch.prefix())
+                && object.created().toEpochMilli() <= batch.epochMillis() && filter.matches(bucket, object)).toList();
+    }
+
+    private static String key(Candidate object) {
+        return object.generation().key().value();
+    }
+}

@@ -1,0 +1,143 @@
+package io.spillway.functions.trigger;
+
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.functions.api.Outcome;
+import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.registry.KeptTexts;
+import java.util.List;
+import java.util.Comparator;
+import java.util.UUID;
+import java.time.Instant;
+import io.spillway.functions.api.FunctionId;
+import java.nio.charset.StandardCharsets;
+import io.spillway.functions.api.FunctionException;
+import java.util.Set;
+import java.util.concurrent.Semaphore;
+import java.util.HexFormat;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+/** The events that one function could not process. They are stored in the cluster's metadata. */
+public final class DeadLetters {
+    /** Further failures share one entry, so that a broken function cannot fill the metadata. */
+    static final int MAX_LETTERS = 1000;
+    private static final int MAX_REASON = 500;
+    private static final String MISSED = "Missed";
+    private static final String OVERFLOW = "overflow";
+
+    private final KeptTexts texts;
+    private final String prefix;
+    private final Set<String> ids = ConcurrentHashMap.newKeySet();
+    /** Starts with a permit, to resume the retries of the previous leader. */
+    private final Semaphore requested = new Semaphore(1);
+
+    /** @param retrying an operator has asked for another attempt, which has not ended */
+    public record Letter(String id, FunctionEvent event, int attempts, String reason, boolean retrying) {
+        /** False for an entry that only reports missed events. */
+        public boolean retryable() {
+            return !event.name().equals(MISSED);
+        }
+    }
+
+    DeadLetters(KeptTexts texts, FunctionId function) {
+        this.texts = texts;
+        prefix = "function-dead-letter/" + function + "/";
+        texts.all(prefix).keySet().forEach(name -> ids.add(name.substring(prefix.length())));
+    }
+
+    public int count() {
+        return ids.size();
+    }
+
+    /** Oldest event first. */
+    public List<Letter> list() {
+        return texts.all(prefix).values().stream().map(text -> Json.read(text, Letter.class))
+                .sorted(Comparator.comparingLong(letter -> letter.event.epochMillis())).toList();
+    }
+
+    /** The id follows from the event, so an event that is delivered twice is listed once. */
+    synchronized void add(FunctionEvent event, int attempts, String reason) throws ObjectStoreException {
+        String id = HexFormat.of().toHexDigits(UUID.nameUUIDFromBytes(Json.write(event).getBytes(StandardCharsets.UTF_8)).getMostSignificantBits());
+        if (ids.size() < MAX_LETTERS || ids.contains(id)) {
+            store(new Letter(id, event, attempts, shortened(reason), false));
+        } else if (!ids.contains(OVERFLOW)) {
+            store(new Letter(OVERFLOW, FunctionEvent.of(MISSED, Instant.ofEpochMilli(event.epochMillis()), ""), 0,
+                    "the list was full, so later failures are not listed; fix the function, then run: spillway function batch", false));
+        }
+    }
+
+    void missed(ContainerName bucket, Instant now, String cause) throws ObjectStoreException {
+        add(FunctionEvent.of(MISSED, now, bucket.value()), 0, "events were missed because " + cause
+                + "; to process the bucket's objects, run: spillway function batch");
+    }
+
+    /** Queues one letter, or all, for one more attempt with the current version. Returns how many. */
+    public synchronized int retry(Optional<String> id) throws ObjectStoreException, FunctionException {
+        List<Letter> letters = select(id).stream().filter(Letter::retryable).toList();
+        if (id.isPresent() && letters.isEmpty()) {
+            throw new FunctionException("this entry reports missed events and cannot be retried; run a batch, then drop it");
+        }
+        requested.release();
+        for (Letter letter : letters) {
+            store(new Letter(letter.id, letter.event, letter.attempts, letter.reason, true));
+        }
+        return letters.size();
+    }
+
+    /** Deletes one letter, or all. Returns how many. */
+    public synchronized int drop(Optional<String> id) throws ObjectStoreException, FunctionException {
+        List<Letter> letters = select(id);
+        for (Letter letter : letters) {
+            remove(letter.id);
+        }
+        return letters.size();
+    }
+
+    synchronized void clear() throws ObjectStoreException {
+        for (Letter letter : list()) {
+            remove(letter.id);
+        }
+    }
+
+    private List<Letter> select(Optional<String> id) throws FunctionException {
+        return id.isEmpty() ? list() : List.of(Json.read(texts.find(prefix + id.get()).orElseThrow(() -> new FunctionException(
+                "there is no dead letter " + id.get() + "; spillway function dead-letters lists them")), Letter.class));
+    }
+
+    /** Blocks until retries may be queued, and returns them. */
+    List<Letter> awaitRetries() throws InterruptedException {
+        requested.acquire();
+        synchronized (this) {
+            requested.drainPermits();
+            List<Letter> queued = list().stream().filter(Letter::retrying).toList();
+            requested.release(queued.isEmpty() ? 0 : 1);
+            return queued;
+        }
+    }
+
+    boolean contains(Letter letter) {
+        return ids.contains(letter.id);
+    }
+
+    synchronized void retried(Letter letter, Dispatcher.Result result) throws ObjectStoreException {
+        if (result.status() == Outcome.Status.SUCCEEDED) {
+            remove(letter.id);
+        } else if (contains(letter)) {
+            store(new Letter(letter.id, letter.event, letter.attempts + 1, shortened(result.reason()), false));
+        }
+    }
+
+    private void store(Letter letter) throws ObjectStoreException {
+        texts.keep(prefix + letter.id, Json.write(letter));
+        ids.add(letter.id);
+    }
+
+    private void remove(String id) throws ObjectStoreException {
+        texts.forget(prefix + id);
+        ids.remove(id);
+    }
+
+    private static String shortened(String reason) {
+        return reason.codePointCount(0, reason.length()) <= MAX_REASON ? reason
+                : reason.substring(0, reason.offsetByCodePoints(0, MAX_REASON)) + "...";
+    }
+}

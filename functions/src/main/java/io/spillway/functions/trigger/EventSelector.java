@@ -1,0 +1,60 @@
+package io.spillway.functions.trigger;
+
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.name.ContainerName;
+import java.util.List;
+import io.spillway.cluster.api.change.ChangeLog;
+import io.spillway.functions.api.Deployment;
+import java.util.ArrayList;
+import io.spillway.cluster.api.change.Origin;
+import io.spillway.functions.api.Trigger;
+import io.spillway.functions.api.FunctionException;
+import io.spillway.cluster.api.event.ObjectEvent;
+import java.util.Optional;
+import io.spillway.policy.fact.Truth;
+import io.spillway.cluster.api.change.ChangeLog.Change;
+/** Selects the changes that trigger one version of a function. */
+final class EventSelector {
+    private final Deployment function;
+    private final String ownWrites;
+    private final List<Rule> rules = new ArrayList<>();
+
+    private record Rule(List<ObjectEvent> events, String prefix, TriggerFilter filter) {}
+
+    EventSelector(Deployment function, ContainerName bucket) throws FunctionException {
+        this.function = function;
+        ownWrites = Origin.FUNCTION + function.id().name() + ":";
+        for (Trigger trigger : function.triggers()) {
+            if (trigger instanceof Trigger.Event on && on.bucket().equals(bucket)) {
+                rules.add(new Rule(ObjectEvent.named(on.event()), on.prefix(), TriggerFilter.compile(on.filter())));
+            }
+        }
+    }
+
+    boolean isFor(Deployment version) {
+        return function.equals(version);
+    }
+
+    /** A change causes one event, however many triggers match it. */
+    Optional<FunctionEvent> select(Change change, Delivery delivery) throws ObjectStoreException {
+        Optional<ObjectEvent> kind = ObjectEvent.of(change);
+        String origin = change.origin().by();
+        if (kind.isEmpty() || change.slot().isEmpty() || origin.startsWith(ownWrites)) {
+            return Optional.empty();
+        }
+        ChangeLog.Slot slot = change.slot().get();
+        int depth = origin.startsWith(Origin.FUNCTION) ? Integer.parseInt(origin.substring(origin.lastIndexOf(':') + 1)) : 0;
+        var event = new FunctionEvent(kind.get().title(), change.time().toEpochMilli(), change.container().value(),
+                slot.key().value(), slot.version().value(), slot.size(), depth);
+        for (Rule rule : rules) {
+            if (rule.events.contains(kind.get()) && event.key().startsWith(rule.prefix)) {
+                Truth truth = rule.filter.test(change.container(), slot.key(), slot.size());
+                if (truth == Truth.TRUE || (truth == Truth.UNKNOWN && !event.removes()
+                        && delivery.version(event).filter(object -> rule.filter.matches(change.container(), object)).isPresent())) {
+                    return Optional.of(event);
+                }
+            }
+        }
+        return Optional.empty();
+    }
+}

@@ -1,0 +1,204 @@
+package io.spillway.functions.trigger;
+
+import io.spillway.cluster.api.object.ObjectStoreException;
+import java.util.Map;
+import io.spillway.functions.api.FunctionId;
+import java.util.Objects;
+import java.util.stream.Stream;
+import io.spillway.functions.api.Deployment;
+import java.util.HashSet;
+import java.util.stream.Collectors;
+import io.spillway.cluster.api.schedule.PeriodicTask;
+import io.spillway.cluster.api.transition.Candidates;
+import java.util.HashMap;
+import java.time.Duration;
+import io.spillway.cluster.api.registry.KeptTexts;
+import java.util.List;
+import java.time.Clock;
+import io.spillway.cluster.api.change.ChangeLog;
+import org.jspecify.annotations.Nullable;
+import io.spillway.functions.api.Deployments;
+import java.util.concurrent.atomic.AtomicReference;
+import io.spillway.functions.api.FunctionException;
+import java.util.Set;
+import io.spillway.cluster.api.name.AccountName;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+/** Keeps the triggers of all functions running on the leader. Without functions it has no thread and polls nothing. */
+public final class FunctionTriggers implements AutoCloseable {
+    /** Lists the functions that have stored state. */
+    private static final String INDEX = "function-trigger-index/";
+    private static final Duration CHECK = Duration.ofMillis(200);
+    private static final Duration LATE = Duration.ofMinutes(15);
+    /** Events in memory: for all subscriptions, and the bounds for each. */
+    private static final int TOTAL_WINDOW = 16_384;
+    private static final int MIN_WINDOW = 16;
+    private static final int MAX_WINDOW = 4096;
+
+    private final Deployments deployments;
+    private final Ports ports;
+    private final Map<FunctionId, ActiveFunction> active = new ConcurrentHashMap<>();
+    private final Map<FunctionId, Wanted> reconciled = new HashMap<>();
+    private final Map<FunctionId, ObjectStoreException> failures = new HashMap<>();
+    private final AtomicReference<@Nullable PeriodicTask> watch = new AtomicReference<>();
+    private Map<String, String> alarms = Map.of();
+    private Optional<Role> role = Optional.empty();
+    private volatile int window = MIN_WINDOW;
+    private volatile boolean closed;
+
+    public record Ports(TriggerSite site, ChangeLog log, Candidates objects, KeptTexts texts, Dispatcher dispatcher, Clock clock) {}
+
+    private record Role(long term, boolean primary) {}
+
+    private record Wanted(Deployment function, List<Optional<TriggerSite.Bucket>> buckets) {}
+
+    public FunctionTriggers(Deployments deployments, Ports ports) {
+        this.deployments = deployments;
+        this.ports = ports;
+    }
+
+    /** To be called at start and whenever the deployments change, on every node. Does not block. */
+    public void wake() {
+        if (!closed && watch.get() == null && !isUnused()) {
+            PeriodicTask task = PeriodicTask.of("function triggers", CHECK, this::check);
+            if (watch.compareAndSet(null, task)) {
+                task.startNow();
+            }
+        }
+    }
+
+    private boolean isUnused() {
+        return deployments.current().isEmpty() && ports.texts.all(INDEX).isEmpty();
+    }
+
+    /** Applies a deployment or a removal on the leader. Every write after it returns triggers the current version. */
+    public synchronized void sync(FunctionId id) throws ObjectStoreException {
+        wake();
+        reconcile();
+        if (role.isEmpty()) {
+            throw new ObjectStoreException.Unavailable("the leader is changing; try again in a few seconds", CHECK);
+        }
+        ObjectStoreException failure = failures.get(id);
+        if (failure != null) {
+            throw failure;
+        }
+    }
+
+    public ActiveFunction of(FunctionId id) throws FunctionException, ObjectStoreException {
+        if (!active.containsKey(id)) {
+            sync(id);
+        }
+        return Optional.ofNullable(active.get(id)).orElseThrow(() -> new FunctionException(
+                "there is no function " + id + "; spillway function list shows them"));
+    }
+
+    /** Empty unless this node is the leader. */
+    public Map<FunctionId, ActiveFunction> all() {
+        return Map.copyOf(active);
+    }
+
+    private synchronized void check() throws ObjectStoreException {
+        reconcile();
+        updateAlarms();
+        if (active.isEmpty() && isUnused()) {
+            Optional<PeriodicTask> own = Optional.ofNullable(watch.getAndSet(null));
+            wake();
+            own.ifPresent(PeriodicTask::close);
+        }
+    }
+
+    private void reconcile() throws ObjectStoreException {
+        if (!assumeRole()) {
+            return;
+        }
+        List<Deployment> functions = deployments.current();
+        int subscriptions = functions.stream().mapToInt(function -> ActiveFunction.buckets(function).size()).sum();
+        window = Math.clamp(TOTAL_WINDOW / Math.max(1, subscriptions), MIN_WINDOW, MAX_WINDOW);
+        Set<FunctionId> removed = ports.texts.all(INDEX).keySet().stream().map(name -> name.split("/"))
+                .map(parts -> new FunctionId(new AccountName(parts[1]), parts[2])).collect(Collectors.toCollection(HashSet::new));
+        failures.clear();
+        for (Deployment function : functions) {
+            try {
+                if (!removed.remove(function.id())) {
+                    ports.texts.keep(INDEX + function.id(), "active");
+                }
+                activate(function);
+            } catch (ObjectStoreException e) {
+                failures.put(function.id(), e);
+            }
+        }
+        for (FunctionId id : removed) {
+            try {
+                Optional.ofNullable(active.remove(id)).ifPresent(ActiveFunction::stop);
+                reconciled.remove(id);
+                ActiveFunction.purge(ports, id);
+                ports.texts.forget(INDEX + id);
+            } catch (ObjectStoreException e) {
+                failures.put(id, e);
+            }
+        }
+    }
+
+    /** Stops all work when the term or the site's role changes. Returns whether this node is the leader. */
+    private boolean assumeRole() throws ObjectStoreException {
+        Optional<Role> now = !closed && ports.site.isLeader() ? Optional.of(new Role(ports.site.term(), ports.site.isPrimary())) : Optional.empty();
+        if (!now.equals(role)) {
+            if (now.isPresent() && !now.get().primary) {
+                for (ActiveFunction function : active.values()) {
+                    function.demote();
+                }
+            }
+            stopAll();
+            if (now.isPresent()) {
+                // With stale deployments, a new leader would purge the newest function.
+                ports.site.awaitCurrent();
+            }
+            role = now;
+        }
+        return role.isPresent();
+    }
+
+    private void activate(Deployment function) throws ObjectStoreException {
+        var wanted = new Wanted(function, ActiveFunction.buckets(function).stream().map(ports.site::bucket).toList());
+        if (!wanted.equals(reconciled.get(function.id()))) {
+            reconciled.remove(function.id());
+            active.computeIfAbsent(function.id(), _ -> new ActiveFunction(function, ports, () -> window))
+                    .reconcile(function, role.orElseThrow().primary);
+            reconciled.put(function.id(), wanted);
+        }
+    }
+
+    private void updateAlarms() {
+        Map<String, String> now = new HashMap<>();
+        failures.forEach((id, e) -> now.put("function " + id + ", triggers", "cannot be updated; retrying: " + e.getMessage()));
+        active.forEach((id, function) -> {
+            String arguments = id.name() + " --account " + id.account();
+            if (function.deadLetters().count() > 0) {
+                now.put("function " + id + ", dead letters", "some events were not processed; retry or drop them: spillway function dead-letters " + arguments);
+            }
+            if (function.lag().compareTo(LATE) > 0) {
+                now.put("function " + id + ", backlog", "events have waited for more than " + LATE.toMinutes()
+                        + " minutes; check the account's quota, and: spillway function logs " + arguments);
+            }
+        });
+        Stream.concat(alarms.keySet().stream(), now.keySet().stream()).distinct()
+                .filter(subject -> !Objects.equals(alarms.get(subject), now.get(subject)))
+                .forEach(subject -> ports.site.alarm(subject, Optional.ofNullable(now.get(subject))));
+        alarms = now;
+    }
+
+    private synchronized void stopAll() {
+        active.values().forEach(ActiveFunction::stop);
+        active.clear();
+        reconciled.clear();
+        failures.clear();
+        role = Optional.empty();
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        Optional.ofNullable(watch.getAndSet(null)).ifPresent(PeriodicTask::close);
+        stopAll();
+    }
+}

@@ -1,0 +1,39 @@
+package io.spillway.functions.trigger;
+
+import io.spillway.cluster.api.object.ObjectStoreException;
+import java.time.Duration;
+import io.spillway.cluster.api.registry.KeptTexts;
+import java.time.ZonedDateTime;
+import java.time.Clock;
+import java.time.ZoneOffset;
+import java.time.temporal.ChronoUnit;
+import java.time.Instant;
+import com.cronutils.model.time.ExecutionTime;
+import io.spillway.cluster.api.schedule.PeriodicTask;
+import io.spillway.functions.api.FunctionException;
+/**
+ * Runs a function at the times of a cron expression. Times missed during an outage or a long run cause one invocation,
+ * for the latest of them.
+ *
+ * @param name of the text that holds the instant up to which all runs are finished
+ */
+record ScheduledRuns(String name, String cron, KeptTexts texts, Delivery delivery, Clock clock) implements PeriodicTask.Work {
+    /** Short, because the clock may be set. */
+    private static final Duration CHECK = Duration.ofMillis(500);
+
+    @Override
+    public void run() throws FunctionException, ObjectStoreException, InterruptedException {
+        ExecutionTime times = Triggers.cron(cron);
+        Instant finished = Instant.parse(texts.find(name).orElseThrow());
+        while (true) {
+            ZonedDateTime due = times.nextExecution(finished.truncatedTo(ChronoUnit.SECONDS).atZone(ZoneOffset.UTC)).orElseThrow();
+            while (clock.instant().isBefore(due.toInstant())) {
+                Thread.sleep(CHECK);
+            }
+            ZonedDateTime minute = clock.instant().truncatedTo(ChronoUnit.MINUTES).atZone(ZoneOffset.UTC);
+            finished = times.lastExecution(minute.plusMinutes(1)).filter(due::isBefore).orElse(due).toInstant();
+            boolean _ = delivery.deliver(FunctionEvent.of("Schedule", finished, ""));
+            texts.keep(name, finished.toString());
+        }
+    }
+}

@@ -1,0 +1,31 @@
+package io.spillway.functions.trigger;
+
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.name.ContainerName;
+import java.time.Instant;
+import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.name.AccountName;
+import java.util.Optional;
+/** What triggers need to know about this site's metadata. */
+public interface TriggerSite {
+    boolean isLeader();
+
+    /** Changes with the leader. */
+    long term();
+
+    /** False at a secondary site, and during a failover. */
+    boolean isPrimary();
+
+    /** Waits until this node's metadata and deployments include every acknowledged change. */
+    void awaitCurrent() throws ObjectStoreException;
+
+    Optional<Bucket> bucket(ContainerName name);
+
+    /** Whether a client has used any node in the last seconds. */
+    boolean hasClients();
+
+    /** Raises an alarm, or clears it if there is no message. */
+    void alarm(String subject, Optional<String> message);
+
+    record Bucket(ContainerRef ref, AccountName account, ContainerName name, Instant created) {}
+}
