@@ -1,5 +1,6 @@
 package io.spillway.replication;
 
+import io.spillway.replication.stream.FunctionSync;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -86,6 +87,7 @@ final class ReplicationSession implements AutoCloseable {
     private volatile @Nullable String problem;
     private Instant lastBeat = Instant.EPOCH;
     private Message.Age accountsAsOf = new Message.Age(0, 0);
+private Predicate<AccountName> replicatedAccounts = _ -> false;
 
     /** @param doubt for how long it is not sure that the roles are as they were */
     ReplicationSession(SiteContext members, Site site, ChangeSender.Timeouts timeouts, Duration doubt) {
@@ -263,6 +265,7 @@ final class ReplicationSession implements AutoCloseable {
                 case Said _ when roles.site().role() != Role.FOLLOWS -> new Message.Failed(
                         "the other site is also a primary, in epoch " + roles.site().epoch());
                 case Message.Accounts accounts -> take(accounts);
+case Message.Functions functions -> take(functions);
                 case Message.Where(ContainerRef container) -> receiver.where(container);
                 case Message.Take(ContainerRef container, var section, var targets) -> {
                     Answered stands = receiver.take(container, section, targets);
@@ -318,11 +321,15 @@ final class ReplicationSession implements AutoCloseable {
         if (accounts.identities().isPresent()) {
             Set<AccountName> shared = receiver.sharedAccounts();
             accounts.containers().forEach(container -> shared.add(container.account()));
-            members.identities().takeOver(accounts.identities().get(),
-                    account -> shared.contains(account) || members.node().directory().containersOf(account).isEmpty());
-        }
-        return adopted;
-    }
+            replicatedAccounts = account -> shared.contains(account) || members.node().directory().containersOf(account).isEmpty();
+members.identities().takeOver(accounts.identities().get(), replicatedAccounts);
+}
+return adopted;
+}
+
+private synchronized Answered take(Message.Functions functions) throws ObjectStoreException {
+return functions.as().equals(accountsAsOf) ? FunctionSync.receive(members.functions(), functions, replicatedAccounts) : new Message.Failed("the standby needs the accounts first");
+}
 
     Optional<Instant> asOf() {
         return sites.find().filter(site -> site.role() == Role.FOLLOWS).map(_ -> roles.complete());
@@ -462,7 +469,8 @@ final class ReplicationSession implements AutoCloseable {
         }
         if (site.role() != Role.FOLLOWS) {
             kept.addAll(replicator.chosen().keptThere());
-            if (replicator.withholdsIdentities()) {
+            replicator.functionProblem().ifPresent(problem -> troubles.add("functions are not replicated: " + problem));
+if (replicator.withholdsIdentities()) {
                 troubles.add("IAM users, roles and policies are not replicated, and a failover would lose them;"
                         + " upgrade the standby and run there: spillway upgrade finish");
             }

@@ -1,5 +1,6 @@
 package io.spillway.replication;
 
+import io.spillway.cluster.api.registry.FunctionRows;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.ByteBuffer;
@@ -174,7 +175,10 @@ public final class SitePair implements AutoCloseable {
                 throw new IllegalStateException("this site has buckets, of account " + account
                         + "; a site that is to follow begins without any");
             }
-            if (!members.identities().documents(account).isEmpty()) {
+            if (!members.functions().names(account + "/" + FunctionRows.MODULE).isEmpty()) {
+throw new IllegalStateException("account " + account + " has functions at this site, which a standby would lose; remove them first");
+}
+if (!members.identities().documents(account).isEmpty()) {
                 throw new IllegalStateException(
                         "account " + account + " has IAM users, groups, roles or policies at this site,"
                                 + " which a standby would lose; delete them first");

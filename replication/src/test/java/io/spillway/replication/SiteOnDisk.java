@@ -1,5 +1,6 @@
 package io.spillway.replication;
 
+import io.spillway.cluster.account.SealedFunctions;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -215,8 +216,7 @@ final class SiteOnDisk implements AutoCloseable {
         SealedSites sites = SealedSites.open(opened.directory(), master);
         stored = sites;
         pair = new SitePair(new SiteContext(opened, opened.reader(RemoteChunks.NONE), sites, opening,
-                new SealedIdentities(opened.directory(), master),
-                LocalTargets.NONE, owner.cluster(), new PresentChoice(), new AlarmMap(), others::ask,
+                new SealedIdentities(opened.directory(), master), new SealedFunctions(opened.directory(), master), LocalTargets.NONE, owner.cluster(), new PresentChoice(), new AlarmMap(), others::ask,
                 new PairClock(), random, Duration.ofMinutes(5)), timeouts);
     }
 

@@ -72,9 +72,9 @@ request.setAttribute(AccessFilter.ACCOUNT, account.value());
 return account;
 }
 
-private static @Nullable HttpResponse<?> admitOwner(HttpRequest<?> request, AccessKey key) {
-if (!(key.identity() instanceof Identity.Account) || key.rights().container().isPresent() || key.rights().access() == KeyRights.Access.READ_ONLY) {
-return HttpResponse.status(HttpStatus.FORBIDDEN).body(new ErrorAnswer("this access key is restricted; use a read-write key of the account itself, for all its buckets"));
+private @Nullable HttpResponse<?> admitOwner(HttpRequest<?> request, AccessKey key) {
+if (!(key.identity() instanceof Identity.Account) || key.rights().container().isPresent() || key.rights().access() == KeyRights.Access.READ_ONLY || credentials.expires(key)) {
+return HttpResponse.status(HttpStatus.FORBIDDEN).body(new ErrorAnswer("this access key is restricted; use a read-write key of the account itself, without a bucket or an expiry"));
 }
 if (request.getMethod() != HttpMethod.GET) {
 if (!AuditLog.hasRoom()) {

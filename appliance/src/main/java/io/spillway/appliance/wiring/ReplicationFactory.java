@@ -1,5 +1,6 @@
 package io.spillway.appliance.wiring;
 
+import io.spillway.cluster.account.SealedFunctions;
 import java.security.SecureRandom;
 import java.time.Clock;
 
@@ -55,12 +56,12 @@ final class ReplicationFactory {
     }
 
     @Singleton
-    SitePair sitePair(SealedSites sites, SealedAccessKeys keys, SealedIdentities identities, LocalTargets targets,
+    SitePair sitePair(SealedSites sites, SealedAccessKeys keys, SealedIdentities identities, SealedFunctions functions, LocalTargets targets,
             PolicyRegistry policies,
             AlarmBook alarms, ClusterMembership membership, BackReferences above, Configuration configuration) {
         var pair = shutdown.add("site replication",
                 new SitePair(
-                        new SiteContext(cluster, cluster.reader(above.clientReads()), sites, keys, identities, targets,
+                        new SiteContext(cluster, cluster.reader(above.clientReads()), sites, keys, identities, functions, targets,
                                 identity.cluster(), chosenBy(policies), alarms(alarms), membership::askForSite, clock,
                                 random, configuration.rpo())));
         membership.sitesAnsweredBy(pair::answerForOther);

@@ -1,5 +1,6 @@
 package io.spillway.appliance.wiring;
 
+import io.spillway.cluster.account.SealedFunctions;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -251,7 +252,7 @@ public final class TierOnDisk implements AutoCloseable {
     /** Makes it one of two sites, which may be told of the other one. It is closed with the node. */
     public SitePair pair(ClusterId self) {
         return parts.add("the other site", new SitePair(new SiteContext(cluster, cluster.store(),
-                SealedSites.open(cluster.directory(), master), keys, beans.getBean(SealedIdentities.class),
+                SealedSites.open(cluster.directory(), master), keys, beans.getBean(SealedIdentities.class), beans.getBean(SealedFunctions.class),
                 new ReplicatedTargets(beans.getBean(TargetRecords.class), routes().keys(),
                         beans.getBean(BackReferences.class).backgroundReads(), routes().engine()),
                 self, (_, _, _) -> false,

@@ -71,7 +71,7 @@ public final class DryRuns {
                 case Trigger.Get(var bucket, var prefix, _) -> events.putIfAbsent(bucket + "/" + prefix, "Get");
                 case Trigger.Put(var bucket, var prefix, _) -> events.putIfAbsent(bucket + "/" + prefix, "Put");
                 case Trigger.Event(var event, var bucket, var prefix, _) -> events.putIfAbsent(bucket + "/" + prefix,
-                    event.replace("s3:", "").replace("Removed:*", "Removed:Delete").replace("Restore:*", "Restore:Completed").replace("*", "Put"));
+                    event.replace("s3:", "").replace("Removed:*", "Removed:Delete").replace("Expiration:*", "Expiration:Delete").replace("*", "Put"));
                 case Trigger.Schedule _ -> {
                     // It concerns no object.
                 }

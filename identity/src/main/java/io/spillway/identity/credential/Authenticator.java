@@ -109,6 +109,11 @@ KeyRights.Access access = role ? entity.role().access() : entity.keys().stream()
 return new AccountPrincipal(account.name(), arn, new KeyRights(access, Optional.empty(), ""), new Identity.Iam(List.of(arn), ParsedPolicies.of(account, entity), Optional.empty(), keys));
 }
 
+/** Whether an account's own key has an expiry. */
+public boolean expires(AccessKey key) {
+return accountKeys.end(key.id()).isPresent();
+}
+
 /** A role of this account, by name or ARN, as this node knows it. */
 public Optional<AccountPrincipal> rolePrincipal(AccountName owner, String name) throws IamException {
 AccountEntities account = store.account(owner);

@@ -1,5 +1,6 @@
 package io.spillway.replication.site;
 
+import io.spillway.cluster.account.SealedFunctions;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
@@ -27,7 +28,7 @@ import io.spillway.cluster.registry.SealedSites.Site;
  * @param leader forwards calls while this node is a follower
  */
 public record SiteContext(ClusterNode node, ObjectReader reader, SealedSites sites, SealedAccessKeys keys,
-        SealedIdentities identities,
+        SealedIdentities identities, SealedFunctions functions,
         LocalTargets targets, ClusterId self, BucketSelector choice, AlarmSink alarms, LeaderRelay leader, Clock clock,
         SecureRandom random, Duration rpo) {
     /** Whether the other site gets a bucket: since an operator has named it, or its policy does. */

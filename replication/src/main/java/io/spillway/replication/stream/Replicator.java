@@ -65,6 +65,7 @@ public final class Replicator implements AutoCloseable {
     private final ChangeSender sender;
     private final Backfill retrieval;
     private final SharedTargetSync targets;
+private final FunctionSync functions;
     private final ReplicatedBuckets chosen;
     private boolean looked;
     private final Duration silence;
@@ -100,7 +101,8 @@ public final class Replicator implements AutoCloseable {
         this.link = link;
         this.chosen = new ReplicatedBuckets(members, this::end);
         this.targets = new SharedTargetSync(members.targets(), link);
-        this.transfers = new ObjectUploader(directory, members.reader(), link, timeouts.large());
+        this.functions = new FunctionSync(members.functions(), link);
+this.transfers = new ObjectUploader(directory, members.reader(), link, timeouts.large());
         this.sender = new ChangeSender(directory, transfers, link, timeouts, members.clock(), this::isStrict, targets);
         this.retrieval = new Backfill(members, receiver, link, timeouts.late());
         this.silence = timeouts.silence();
@@ -135,14 +137,15 @@ public final class Replicator implements AutoCloseable {
         Instant now = members.clock().instant();
         Told accounts = new Told(directory.namespaceLog().position(), site.buckets(), site.epoch(), chosen.choices(),
                 targets.mark(), levelThere);
-        if (!accounts.equals(told) || troubled && toldAt.plus(MENDING).isBefore(now)) {
+        if (!accounts.equals(told) || isTroubled() && toldAt.plus(MENDING).isBefore(now)) {
             troubled = !tellAccounts(site);
             // Which keys the other site gets, depends on the buckets that it gets.
             told = new Told(accounts.position(), accounts.patterns(), accounts.epoch(), accounts.choices(),
                     targets.mark(), accounts.level());
             toldAt = now;
         }
-        if (!looked) {
+        functions.step();
+if (!looked) {
             chosen.containers().forEach(container -> retrieval.look(container.ref()));
             looked = true;
         }
@@ -162,8 +165,18 @@ public final class Replicator implements AutoCloseable {
 
     /** Whether the last round found nothing to send, so that there is nothing to do until something changes. */
     public boolean isQuiet() {
-        return behind.isEmpty() && !troubled;
-    }
+        return behind.isEmpty() && !isTroubled() && !functions.isSending();
+}
+
+private boolean isTroubled() {
+return troubled || functions.problem().isPresent();
+}
+
+/** Why the standby lacks functions of this site. */
+public Optional<String> functionProblem() {
+return told != null && levelThere < FormatLevel.V24.number() && !members.functions().names("").isEmpty()
+? Optional.of("upgrade the standby and run there: spillway upgrade finish") : functions.problem();
+}
 
     /** Buckets in which something waits for the other site, or that it has not seen whole. */
     private Set<ContainerRef> due() throws ObjectStoreException {
@@ -236,7 +249,7 @@ public final class Replicator implements AutoCloseable {
 
     /** Clients wait while the writes go over, so nothing but the latest changes may be left to send. */
     public boolean isReady(Instant complete) throws ObjectStoreException {
-        return complete.plus(silence).isAfter(members.clock().instant()) && unsettled().stream()
+        return !functions.isSending() && complete.plus(silence).isAfter(members.clock().instant()) && unsettled().stream()
                 .allMatch(container -> Optional.ofNullable(sender.progress().get(container))
                         .filter(progress -> progress.there().whole()).isPresent());
     }
@@ -265,11 +278,12 @@ public final class Replicator implements AutoCloseable {
             }
         }
         Set<ContainerRef> left = unsettled();
-        while (!left.isEmpty()) {
+        while (!left.isEmpty() || functions.isSending()) {
             if (members.clock().instant().isAfter(end)) {
                 throw new IOException("the other site did not get everything in time");
             }
             left.forEach(this::send);
+functions.step();
             if (!Intervals.sleep(Intervals.PAUSE)) {
                 throw new IOException("the appliance stops");
             }
@@ -336,7 +350,10 @@ public final class Replicator implements AutoCloseable {
                     ? reason
                     : "the other site answered " + answer);
         }
-        for (ContainerEntry container : sent) {
+        if (levelThere >= FormatLevel.V24.number() && directory.levels().current().isAtLeast(FormatLevel.V24)) {
+functions.begin(as, shared);
+}
+for (ContainerEntry container : sent) {
             // Only now: a bucket that the other site has not heard of would be left behind there unseen.
             // A deleted one was left already, and would hold up a hand-over.
             if (!troubles.containsKey(container.name().value()) && !isDeleted(container.ref())
