@@ -11,6 +11,7 @@
 <symbol id="icon-alert" viewbox="0 0 16 16"><path d="M2.5 11.5 4 9V6a4 4 0 0 1 8 0v3l1.5 2.5zM6.5 14h3"></path></symbol>
 <symbol id="icon-key" viewbox="0 0 16 16"><path d="M5 8a3 3 0 1 0 .01 0M7.2 8.8 13.5 2.5M11.5 4.5l2 2"></path></symbol>
 <symbol id="icon-settings" viewbox="0 0 16 16"><path d="M8 1.5l5.6 3.25v6.5L8 14.5l-5.6-3.25v-6.5zM8 6a2 2 0 1 0 .01 0"></path></symbol>
+<symbol id="icon-function" viewbox="0 0 16 16"><path d="M9 1.5 3 9h4.5L7 14.5 13 7H8.5z"></path></symbol>
 <symbol id="icon-folder" viewbox="0 0 16 16"><path d="M1.5 3h4.5l1.5 2h7v8h-13z"></path></symbol>
 <symbol id="icon-file" viewbox="0 0 16 16"><path d="M3.5 1.5h5.5l3.5 3.5v9.5h-9zM9 1.5V5h3.5"></path></symbol>
 <symbol id="icon-upload" viewbox="0 0 16 16"><path d="M8 11V2M4.5 5.5 8 2l3.5 3.5M2 11v3h12v-3"></path></symbol>

@@ -14,6 +14,7 @@
 @template.part.menuItem(visit = visit, path = "/objects", icon = "bucket", label = "Buckets")
 @template.part.menuItem(visit = visit, path = "/insights", icon = "insights", label = "Insights")
 @template.part.menuItem(visit = visit, path = "/usage", icon = "usage", label = "Usage")
+@template.part.menuItem(visit = visit, path = "/functions", icon = "function", label = "Functions")
 @template.part.menuItem(visit = visit, path = "/transfers", icon = "transfer", label = "Import and export")
 </ul>
 <p>Tiering</p>

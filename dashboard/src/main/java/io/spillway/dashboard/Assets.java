@@ -42,6 +42,8 @@ public class Assets {
             insights.css
             setup.css
             system.css
+            functions.css
+            functions.js
             system.js
             pages.js
             tables.js

@@ -1,5 +1,10 @@
 package io.spillway.appliance.admin;
 
+import io.spillway.cluster.api.object.RequestContext.Principal.AccountPrincipal;
+import io.spillway.functions.registry.DryRuns;
+import io.spillway.functions.registry.RunHistory;
+import io.spillway.functions.registry.FunctionRegistry;
+import io.spillway.functions.registry.FunctionCatalog;
 import java.security.cert.CertificateException;
 import java.time.Clock;
 import java.time.Duration;
@@ -52,6 +57,13 @@ public final class AdminFixture {
                 tier.bills(), tier.insights(), tier.keys(), tier.encryption(), tier.webhooks(), tier.alerts(),
                 tier.transfers())
                 .forEach(context::registerSingleton);
-        return AdminServer.start(context.start(), configuration);
+        var functions = new FunctionCatalog(tier.functions());
+context.registerSingleton(functions);
+context.registerSingleton(new FunctionRegistry(tier.functions(), functions, (_, _) -> AccountPrincipal.ANONYMOUS, List.of(), ports.clock()));
+context.registerSingleton(new RunHistory(functions, "node", _ -> List.of(), ports.clock()));
+context.registerSingleton(new DryRuns((_, _, _, _) -> {
+throw new AssertionError("these tests deploy no function");
+}, tier.store(), ports.clock()));
+return AdminServer.start(context.start(), configuration);
     }
 }

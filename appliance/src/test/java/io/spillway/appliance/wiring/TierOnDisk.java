@@ -1,5 +1,6 @@
 package io.spillway.appliance.wiring;
 
+import io.spillway.cluster.api.object.ObjectStore;
 import io.spillway.cluster.account.SealedFunctions;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -202,7 +203,7 @@ public final class TierOnDisk implements AutoCloseable {
 
     /** What the administration's routes ask. */
     public Tier routes() {
-        return new Tier(beans.getBean(Authenticator.class), beans.getBean(IdentityAdministration.class),
+        return new Tier(cluster.store(), beans.getBean(SealedFunctions.class), beans.getBean(Authenticator.class), beans.getBean(IdentityAdministration.class),
                 beans.getBean(SingleSignOn.class), beans.getBean(TargetAdministration.class),
                 beans.getBean(Evacuations.class),
                 beans.getBean(PolicyRegistry.class), beans.getBean(PolicyRecords.class),
@@ -217,7 +218,7 @@ public final class TierOnDisk implements AutoCloseable {
     }
 
     /** What the routes of the tier ask. */
-    public record Tier(Authenticator credentials, IdentityAdministration identities, SingleSignOn providers,
+    public record Tier(ObjectStore store, SealedFunctions functions, Authenticator credentials, IdentityAdministration identities, SingleSignOn providers,
             TargetAdministration targets, Evacuations evacuations, PolicyRegistry policies,
             PolicyRecords records,
             PolicyPlans plans, PolicyScheduler runs, BackupScheduler backups,
