@@ -8,7 +8,7 @@
 <p class="path"><a href="/functions">Functions</a> / ${function.account()} /</p>
 <div class="title"><h1 class="key">${function.name()}</h1>
 @if(visit.may("operator"))
-<div class="deeds"><button class="danger" hx-post="${path}/remove" hx-confirm="Remove this function with all its versions?" hx-target="#answer">Remove</button><button data-open="test">Test</button><button class="main" data-open="deploy">New version</button></div>
+<div class="deeds"><button class="danger" hx-post="${path}/remove" hx-confirm="Remove this function with all its versions?" hx-target="#answer">Remove</button><button data-dialog="test">Test</button><button class="main" data-dialog="deploy">New version</button></div>
 @endif
 </div>
 <div class="answer" id="answer" aria-live="polite"></div>
@@ -34,7 +34,7 @@
 <div><dt>Limits</dt><dd>${FunctionPages.time(version.timeoutMillis())}, ${Words.size(version.outputBytes())} of output, ${Words.count(version.retries() + 1, "attempt")}</dd></div>
 <div><dt>Account quota</dt><dd>${quota.functions()} of ${quota.maxFunctions()} functions, ${Words.size(quota.moduleBytes())} of ${Words.size(quota.maxModuleBytes())}, ${quota.maxRunMillis() == null ? "unlimited run time" : FunctionPages.time(quota.maxRunMillis()) + " per minute"}</dd></div>
 </dl>
-<button data-open="quota">Change quota</button>
+<button data-dialog="quota">Change quota</button>
 </section>
 <section>
 <h2>Versions</h2>

@@ -6,7 +6,7 @@
 @param Visit visit
 @param List<FunctionAnswer> functions
 @template.layout(visit = visit, title = "Functions", command = "spillway function list", content = @`
-<div class="title"><h1>Functions</h1><button class="main" data-open="deploy">Deploy a function</button></div>
+<div class="title"><h1>Functions</h1><button class="main" data-dialog="deploy">Deploy a function</button></div>
 <p class="muted">WebAssembly modules that run on the storage nodes: after a change, on a schedule, or during a GET or PUT.</p>
 <section id="now" hx-get="/functions?refresh" hx-trigger="every 10s" hx-select="#now" hx-swap="outerHTML">
 @if(functions.isEmpty())

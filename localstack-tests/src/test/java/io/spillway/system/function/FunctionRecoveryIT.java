@@ -61,7 +61,7 @@ try (var appliance = ApplianceProcess.start(Launch.on(old))) {
 var cli = CommandLine.of(old);
 deploy(appliance, old, cli);
 cli.done("function deploy --name hi", CommandLine.example("hello"));
-cli.done("master-key rotate");
+cli.done("master-key renew");
 cli.done("target add cold --type directory --path", cold);
 Poll.awaitThat("a backup", SOON, () -> cli.run("backup --to cold").code() == 0);
 }

@@ -86,7 +86,7 @@ assertThat(tenant.refused("function deploy --name second", hello)).contains("quo
 assertThat(tenant.refused("function deploy --name hi", CommandLine.example("tagger"))).contains("quota of 30 KiB");
 assertThat(tenant.refused("function test hi")).contains("deferred", "run time");
 
-cli.done("account remove lab");
+cli.done("account remove lab --yes");
 assertThat(cli.json("function list --account lab")).isEmpty();
 }
 }
