@@ -16,8 +16,8 @@
 <div class="empty">
 @template.part.icon(name = "folder")
 @if(!folder.search().isEmpty())
-<h2>No key contains “${folder.search()}”</h2>
-<p>Deleted objects are not searched; they are listed under Versions.</p>
+<h2>${folder.search().startsWith("tag:") ? "No object matches" : "No key contains"} “${folder.search()}”</h2>
+<p>To search by tag, enter <code>tag:KEY=VALUE</code>. Deleted objects are not searched; they are listed under Versions.</p>
 @else
 <h2>${folder.prefix().isEmpty() ? "This bucket is empty" : "No key begins with " + folder.prefix()}</h2>
 @if(!folder.prefix().equals(folder.directory()))<p><a href="${new ObjectLink(folder.bucket(), folder.prefix(), "").to("object")}">Was it deleted?</a></p>@endif

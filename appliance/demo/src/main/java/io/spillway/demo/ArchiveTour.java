@@ -1,8 +1,6 @@
 package io.spillway.demo;
 
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,7 +18,6 @@ import io.spillway.admin.AdminClient;
 import io.spillway.admin.BillAnswer;
 import io.spillway.admin.TransferAnswer;
 import io.spillway.admin.TransferAnswer.Volume;
-import io.spillway.appliance.command.SpillwayCommand;
 import io.spillway.demo.DemoPolicy.DemoRule;
 
 /**
@@ -31,8 +28,6 @@ record ArchiveTour(Narration narration, CommandText commands, DemoFolder folder,
         ApplianceChild appliance, Path source, Duration age) {
     /** The rule takes the first of these that some file has reached. */
     private static final List<Duration> AGES = List.of(Duration.ofDays(730), Duration.ofDays(365), Duration.ofDays(30));
-    /** The exit code of a command that has listed what it could not do. */
-    private static final int PARTLY = 4;
 
     /** The age from which the policy moves the files of a folder; empty if none is old enough for the real clock. */
     static Optional<Duration> ageFor(Path source) throws IOException {
@@ -75,7 +70,7 @@ record ArchiveTour(Narration narration, CommandText commands, DemoFolder folder,
         narration.step("Read every object back over S3, and compare it with its file",
                 () -> narration.line(check.readBack()));
         narration.step("Export everything, and compare the two folders", () -> {
-            show("export", DemoPolicy.BUCKET, folder.exported(), "--wait");
+            terminal().show("export", DemoPolicy.BUCKET, folder.exported(), "--wait");
             narration.line(check.compareWith(folder.exported()));
         });
     }
@@ -86,8 +81,8 @@ record ArchiveTour(Narration narration, CommandText commands, DemoFolder folder,
         if (own.startsWith(source) && !own.equals(source)) {
             words.addAll(List.of("--exclude", "/" + source.relativize(own)));
         }
-        show(words.toArray());
-        return AdminClient.read(run("transfers", "list", "--json"), TransferAnswer[].class)[0];
+        terminal().show(words.toArray());
+        return AdminClient.read(terminal().run("transfers", "list", "--json"), TransferAnswer[].class)[0];
     }
 
     /** What the bill says would move at once. The target does not exist yet, so it is priced as a real service. */
@@ -105,9 +100,9 @@ record ArchiveTour(Narration narration, CommandText commands, DemoFolder folder,
         narration.command("cat " + commands.command(folder.policy()));
         narration.line(policy);
         String target = DemoRule.TARGET + "=" + cloud.place();
-        show("policy", "simulate", folder.policy(), "--target", target);
+        terminal().show("policy", "simulate", folder.policy(), "--target", target);
         List<BillAnswer.Week> atOnce = AdminClient
-                .read(run("policy", "simulate", folder.policy(), "--target", target, "--json"), BillAnswer.class)
+                .read(terminal().run("policy", "simulate", folder.policy(), "--target", target, "--json"), BillAnswer.class)
                 .weeks()
                 .stream().filter(week -> week.week() == 0).toList();
         return new Volume(atOnce.stream().mapToLong(BillAnswer.Week::objects).sum(),
@@ -115,9 +110,9 @@ record ArchiveTour(Narration narration, CommandText commands, DemoFolder folder,
     }
 
     private void move(Volume promised) throws Exception {
-        show(Stream.concat(Stream.of("target", "add", DemoRule.TARGET), cloud.options().stream()).toArray());
-        show("policy", "apply", folder.policy(), "--yes");
-        show("policy", "run", DemoPolicy.NAME, "--wait");
+        terminal().show(Stream.concat(Stream.of("target", "add", DemoRule.TARGET), cloud.options().stream()).toArray());
+        terminal().show("policy", "apply", folder.policy(), "--yes");
+        terminal().show("policy", "run", DemoPolicy.NAME, "--wait");
         Volume moved = ArchiveCheck.tiered(appliance.s3());
         narration.line("""
                 promised by simulate   %s
@@ -129,34 +124,7 @@ record ArchiveTour(Narration narration, CommandText commands, DemoFolder folder,
         }
     }
 
-    private void show(Object... words) throws DemoException {
-        narration.command(commands.spillway(withData(words).toArray()));
-        execute(new StringWriter() {
-            // A command flushes its plan before it starts to copy.
-            @Override
-            public void flush() {
-                narration.line(toString());
-                getBuffer().setLength(0);
-            }
-        }, words);
-    }
-
-    private String run(Object... words) throws DemoException {
-        StringWriter out = new StringWriter();
-        execute(out, words);
-        return out.toString();
-    }
-
-    private void execute(StringWriter out, Object... words) throws DemoException {
-        int code = SpillwayCommand.run(new PrintWriter(out), narration.err(),
-                withData(words).stream().map(Object::toString).toArray(String[]::new));
-        out.flush();
-        if (code != 0 && code != PARTLY) {
-            throw new DemoException("the command " + words[0] + " ended with exit code " + code);
-        }
-    }
-
-    private List<Object> withData(Object... words) {
-        return Stream.concat(Stream.of(words), Stream.of("--data", folder.appliance())).toList();
-    }
+private Terminal terminal() {
+return new Terminal(narration, commands, folder);
+}
 }

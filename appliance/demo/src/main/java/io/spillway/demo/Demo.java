@@ -47,7 +47,10 @@ public final class Demo implements Callable<Integer> {
     @Option(names = "--nodes", paramLabel = "NUMBER", defaultValue = "1", description = "3 shows three nodes that are one appliance instead: one is killed, another one is lost, and clients notice nothing.")
     private int nodes;
 
-    @Option(names = "--exit", description = "End after the tour, with code 0 if all was as promised.")
+    @Option(names = "--functions", description = "Shows functions instead: thumbnails, tags, a policy that tiers by tag, and a chargeback report.")
+private boolean functions;
+
+@Option(names = "--exit", description = "End after the tour, with code 0 if all was as promised.")
     private boolean exit;
 
     /** The project's folder, which the launcher knows. */
@@ -89,7 +92,11 @@ public final class Demo implements Callable<Integer> {
             throw new DemoException(
                     "the demos of two sites and of three nodes stand alone; leave out --cloud, or one of the two");
         }
-        Path source = from.or(() -> home).map(path -> path.toAbsolutePath().normalize())
+        if (functions) {
+tourOfFunctions();
+return;
+}
+Path source = from.or(() -> home).map(path -> path.toAbsolutePath().normalize())
                 .orElseThrow(() -> new DemoException("no folder to take files from: name one with --from"));
         Optional<Duration> age = from.isPresent() && sites + nodes == 2 ? ArchiveTour.ageFor(source) : Optional.empty();
         if (age.isPresent()) {
@@ -127,16 +134,30 @@ public final class Demo implements Callable<Integer> {
         }
     }
 
-    private void tourOfArchive(Path source, Duration age) throws Exception {
+    private void tourOfFunctions() throws Exception {
+if (sites + nodes > 2 || from.isPresent()) {
+throw new DemoException("--functions draws its own pictures on one node; leave out --from, --sites and --nodes");
+}
+Path examples = home.orElseThrow(() -> new DemoException("the examples are in the project's folder; run ./spillway demo there")).resolve("functions/examples/wasm");
+DemoFolder folder = DemoFolder.take(data.toAbsolutePath().normalize());
+narration.line("folder    %s, with the appliance's log".formatted(commands.shorten(folder.path())));
+onOneNode(folder, (remote, appliance) -> new FunctionsTour(new Terminal(narration, commands, folder), remote, appliance, examples)::give);
+}
+
+private void tourOfArchive(Path source, Duration age) throws Exception {
         DemoFolder folder = DemoFolder.take(data.toAbsolutePath().normalize());
         narration.line("""
                 archive   %s, which is only read
                 folder    %s, with the appliance's log""".formatted(source, commands.shorten(folder.path())));
+onOneNode(folder, (remote, appliance) -> new ArchiveTour(narration, commands, folder, remote, appliance, source, age)::give);
+}
+
+private void onOneNode(DemoFolder folder, BiFunction<DemoCloud, ApplianceChild, Narration.Work> tour) throws Exception {
         try (Children children = Children.bound()) {
             try {
                 DemoCloud remote = startCloud(children, folder);
                 try (ApplianceChild appliance = narration.step("Start the appliance", () -> start(children, folder))) {
-                    new ArchiveTour(narration, commands, folder, remote, appliance, source, age).give();
+                    tour.apply(remote, appliance).run();
                     narration.line("\nThe tour is over after %s: nothing was lost, nothing was changed.".formatted(
                             narration.soFar()));
                     if (!exit) {

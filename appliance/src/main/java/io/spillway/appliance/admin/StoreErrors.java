@@ -59,7 +59,8 @@ class StoreErrors {
                 HttpStatus.FORBIDDEN;
             case Unavailable _,OutcomeUnknown _,Damaged _ -> HttpStatus.SERVICE_UNAVAILABLE;
             case ObjectStoreException.AclsDisabled _,ObjectStoreException.PublicAccessBlocked _ -> HttpStatus.FORBIDDEN;
-            case InsufficientStorage _ -> HttpStatus.INSUFFICIENT_STORAGE;
+            case ObjectStoreException.FunctionRefused _ -> HttpStatus.BAD_REQUEST;
+case InsufficientStorage _ -> HttpStatus.INSUFFICIENT_STORAGE;
             case ContainerExists _,ContainerNotEmpty _,PreconditionFailed _,Archived _,NotArchived _,ObjectStoreException.KeyRefused _,WrongVersioning _,ObjectStoreException.UpgradeUnfinished _ ->
                 HttpStatus.CONFLICT;
             case ChecksumMismatch _,WrongLength _,WrongClaim _,InvalidPart _,InvalidPartOrder _,PartTooSmall _,RangeOutsideObject _,TooLarge _,UnknownStoragePolicy _,NotLocking _,RetentionOver _,RetentionTooLong _,ChecksumMissing _,NoSuchWebhook _ ->

@@ -42,7 +42,7 @@ public final class SpillwayCommand {
 
     private static final List<Part> PARTS = List.of(new Part("serve", ServeCommand::new),
             new Part("init", InitCommand::new), new Part("status", StatusCommand::new),
-            new Part("insights", InsightsCommand::new),
+            new Part("insights", InsightsCommand::new), new Part("search", SearchCommand::new),
             new Part("outlook", OutlookCommand::new), new Part("doctor", DoctorCommand::new),
             new Part("target", SpillwayCommand::target), new Part("policy", SpillwayCommand::policy),
             new Part("prices", PricesCommand::new), new Part("explain", ExplainCommand::new),

@@ -309,7 +309,12 @@ public final class ClusterNode implements AutoCloseable {
         return restoreLosses;
     }
 
-    /** The store's door. */
+    /** Installs the functions on GET and PUT. Call it before a front end opens its port. */
+public void filterBy(ObjectFilters filters) {
+store.filterBy(filters);
+}
+
+/** The store's door. */
     public ObjectStore store() {
         return store;
     }

@@ -69,7 +69,7 @@ public class FolderController {
      * Lists one page under a prefix.
      *
      * @param view {@code folder} or {@code versions} for one level; {@code name}, {@code largest}, {@code smallest}, {@code newest} or {@code oldest} for all levels in that order
-     * @param search text that the keys must contain, in the views of all levels
+     * @param search text that the keys must contain, or {@code tag:KEY[=VALUE]}, in the views of all levels
      */
     @Get("/objects")
     @Needs(Role.VIEWER)
@@ -86,7 +86,7 @@ public class FolderController {
             case "folder" -> index.objects(request);
             case "versions" -> index.versions(request);
             case "name", "largest", "smallest", "newest", "oldest" ->
-                scan(TenantFilter.tenant(caller).map(AccessKey::account), index, request,
+                scan(caller, index, request,
                         requireNonNullElse(search, ""), view);
             default -> throw new IllegalArgumentException(
                     "the view must be folder, versions, name, largest, smallest, newest or oldest");
@@ -105,15 +105,15 @@ public class FolderController {
                 page.cursor());
     }
 
-    private BucketIndex.Page scan(Optional<AccountName> tenant, BucketIndex index, ListRequest request, String text,
-            String order) throws ObjectStoreException {
+    private BucketIndex.Page scan(HttpRequest<?> caller, BucketIndex index, ListRequest request, String text, String order) throws ObjectStoreException {
+Optional<AccountName> tenant = TenantFilter.tenant(caller).map(AccessKey::account);
         // Key order without a filter reads only its own page, so an export never waits for a slot.
         boolean needsSlot = !text.isEmpty() || !order.equals("name");
         if (needsSlot) {
             scans.acquire(tenant);
         }
         try {
-            return index.search(request, text, BucketIndex.Order.valueOf(order.toUpperCase(Locale.ROOT)));
+            return index.search(request, text, BucketIndex.Order.valueOf(order.toUpperCase(Locale.ROOT)), key -> mayReadTags(caller, index.bucket().name() + "/" + key));
         } catch (TimeoutException e) {
             throw new HttpStatusException(HttpStatus.SERVICE_UNAVAILABLE, String.valueOf(e.getMessage()));
         } finally {
@@ -123,7 +123,20 @@ public class FolderController {
         }
     }
 
-    /** Deletes the next 250 objects under a prefix. If only some are deleted, the status is 207 and {@code error} names the first refusal. */
+    /** The permission to list does not reveal tags. */
+private boolean mayReadTags(HttpRequest<?> caller, String path) {
+try {
+TenantFilter.tenant(caller).ifPresent(key -> relay.send(caller, key, new Request("GET", path, "tagging", Map.of()), ""));
+return true;
+} catch (HttpStatusException e) {
+if (e.getStatus() == HttpStatus.FORBIDDEN || e.getStatus() == HttpStatus.NOT_FOUND) {
+return false;
+}
+throw e;
+}
+}
+
+/** Deletes the next 250 objects under a prefix. If only some are deleted, the status is 207 and {@code error} names the first refusal. */
     @Post("/deletions")
     @Needs(Role.OPERATOR)
     HttpResponse<S3Answer.DeletedBatch> delete(HttpRequest<?> caller, @Body PrefixDeletion wanted)

@@ -82,6 +82,7 @@ public final class ClusterObjectStore extends ClusterContainers implements Objec
     private final BodyWriter bodies;
     private final Uploads uploads;
     private final ObjectEncryption encryption;
+private volatile ObjectFilters filters = ObjectFilters.NONE;
 
     public ClusterObjectStore(LocalNode node, Authoriser authoriser, ReadNotes readNotes) {
         this(node, authoriser, readNotes, new ObjectEncryption(node.directory(), EncryptionSettings.NONE));
@@ -92,12 +93,19 @@ public final class ClusterObjectStore extends ClusterContainers implements Objec
         this.readNotes = readNotes;
         bodies = new BodyWriter(node);
         this.encryption = encryption;
-        uploads = new Uploads(node, access, this, encryption);
+        uploads = new Uploads(node, access, this, encryption, () -> filters);
+}
+
+    public void filterBy(ObjectFilters installed) {
+        filters = installed;
     }
 
     @Override
     public ObjectContent get(RequestContext context, ObjectRef ref) throws ObjectStoreException {
-        return encryption.decrypt(getStored(context, ref), context.encryption().key());
+        Opened opened = open(context, ref);
+ObjectContent content = encryption.decrypt(opened.content(), context.encryption().key());
+Optional<ObjectFilters.ReadFilter> filter = filters.onRead(context, opened.owner(), content.stat());
+return filter.isPresent() ? filter.get().apply(content) : content;
     }
 
     public ObjectReader storedBytes() {
@@ -105,6 +113,12 @@ public final class ClusterObjectStore extends ClusterContainers implements Objec
     }
 
     ObjectContent getStored(RequestContext context, ObjectRef ref) throws ObjectStoreException {
+return open(context, ref).content();
+}
+
+private record Opened(AccountName owner, ObjectContent content) {}
+
+private Opened open(RequestContext context, ObjectRef ref) throws ObjectStoreException {
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
             StoredAccess target = access.enter(context, Action.READ_OBJECT, ref);
             ContainerEntry container = target.container();
@@ -114,7 +128,7 @@ public final class ClusterObjectStore extends ClusterContainers implements Objec
                     ref.version().isEmpty() ? current(directory, container, stat) : stat);
             if (content.isPresent()) {
                 readNotes.note(context, container.ref(), version);
-                return content.get();
+                return new Opened(container.account(), content.get());
             }
         }
         throw new ObjectStoreException.Unavailable(ref + " is being overwritten all the time", Duration.ofSeconds(1));
@@ -125,6 +139,12 @@ public final class ClusterObjectStore extends ClusterContainers implements Objec
         StoredAccess target = access.enter(context, Action.READ_OBJECT, ref);
         ContainerEntry container = target.container();
         ObjectStat stat = resolve(target, ref).stat(ref.container());
+if (context.access().readsContent() && filters.onRead(context, container.account(), stat).isPresent()) {
+// Clients size their range requests by HEAD, so it must describe the function's output.
+try (ObjectContent filtered = get(context, ref)) {
+return filtered.stat();
+}
+}
         return ref.version().isEmpty() ? current(directory, container, stat) : stat;
     }
 
@@ -218,6 +238,14 @@ public final class ClusterObjectStore extends ClusterContainers implements Objec
     public ObjectStat put(RequestContext context, PutRequest request, ObjectSource source)
             throws ObjectStoreException, IOException {
         ContainerEntry container = access.enterToPut(context, request.container(), request.key());
+Optional<ObjectFilters.WriteFilter> filter = filters.onWrite(context, container.account(), request, source.length());
+return filter.isPresent()
+ ? filter.get().apply(source, (accepted, body) -> write(context, container, accepted, body))
+ : write(context, container, request, source);
+}
+
+private ObjectStat write(RequestContext context, ContainerEntry container, PutRequest request, ObjectSource source)
+ throws ObjectStoreException, IOException {
         StoragePolicies.Chosen policy = node.settings().policies().choose(request.storagePolicy(),
                 container.storagePolicy(), node.conscience().nodes());
         ObjectAttributes attributes = access.stored(container).ofNewObject(context, request.attributes());
@@ -321,7 +349,9 @@ public final class ClusterObjectStore extends ClusterContainers implements Objec
         if (request.tags().isEmpty()) {
             access.inheritTags(context, request, source.head().tags());
         }
-        if (from.ref().equals(to.ref()) && request.source().key().equals(request.key())
+        filters.requireUnfiltered(context, to.account(), new PutRequest(to.name(), request.key(), attributesOfCopy(request, source),
+ request.tags().orElse(source.head().tags()), request.checksums(), request.storagePolicy(), request.condition()), OptionalLong.of(source.head().size()));
+if (from.ref().equals(to.ref()) && request.source().key().equals(request.key())
                 && request.checksums().isEmpty() && request.lock().equals(ObjectLock.NONE)
                 && policy.name().equals(source.head().storagePolicy())
                 && encryption.staysAsItIs(to, source.head().attributes(), context.encryption())

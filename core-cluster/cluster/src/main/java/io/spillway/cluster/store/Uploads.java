@@ -57,10 +57,12 @@ final class Uploads implements MultipartUploads {
     private final ObjectReader reads;
     private final BodyWriter bodies;
     private final ObjectEncryption encryption;
+private final Supplier<ObjectFilters> filters;
     private final UploadCompletion completion;
 
     /** @param reads of what parts are copied from */
-    Uploads(LocalNode node, AccessCheck access, ObjectReader reads, ObjectEncryption encryption) {
+    Uploads(LocalNode node, AccessCheck access, ObjectReader reads, ObjectEncryption encryption, Supplier<ObjectFilters> filters) {
+this.filters = filters;
         this.encryption = encryption;
         this.node = node;
         rows = node.directory();
@@ -74,6 +76,7 @@ final class Uploads implements MultipartUploads {
     public UploadId createUpload(RequestContext context, PutRequest request, Checksum.Kind kind)
             throws ObjectStoreException {
         ContainerEntry container = access.enter(context, Action.BEGIN_UPLOAD, request.container(), request.key());
+filters.get().requireUnfiltered(context, container.account(), request, OptionalLong.empty());
         StoragePolicies.Chosen policy = node.settings().policies().choose(request.storagePolicy(),
                 container.storagePolicy(), node.conscience().nodes());
         node.requireAllowed(request.lock().retention());

@@ -49,7 +49,8 @@ public final class StoreErrors {
             }, e);
             case ObjectStoreException.Locked _ -> new S3Exception(S3ErrorCode.ACCESS_DENIED,
                     "Access Denied because object protected by object lock. " + text(e));
-            case ObjectStoreException.NotLocking _,ObjectStoreException.ChecksumMissing _ ->
+            case ObjectStoreException.FunctionRefused _ -> error(S3ErrorCode.INVALID_REQUEST, e);
+case ObjectStoreException.NotLocking _,ObjectStoreException.ChecksumMissing _ ->
                 error(S3ErrorCode.INVALID_REQUEST, e);
             case ObjectStoreException.RetentionOver _,ObjectStoreException.RetentionTooLong _ ->
                 error(S3ErrorCode.INVALID_ARGUMENT, e);

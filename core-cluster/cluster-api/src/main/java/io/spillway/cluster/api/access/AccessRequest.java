@@ -21,6 +21,11 @@ public record AccessRequest(List<String> permissions, Optional<String> source, C
         return permissions.equals(OPERATOR.permissions);
     }
 
+    /** Whether it is a GET, or describes what a GET would return. */
+    public boolean readsContent() {
+        return permissions.contains("s3:GetObject") || permissions.contains("s3:GetObjectVersion");
+    }
+
     /** Adds keys that are known only from the body. */
     public AccessRequest with(Consumer<ConditionKeys> more) {
         return new AccessRequest(permissions, source, keys.andThen(more), acl);

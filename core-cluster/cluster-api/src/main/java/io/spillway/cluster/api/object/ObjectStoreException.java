@@ -136,6 +136,13 @@ public abstract sealed class ObjectStoreException extends Exception {
         }
     }
 
+    /** A function on GET or PUT rejected the request or failed. Nothing was stored or returned. */
+    public static final class FunctionRefused extends ObjectStoreException {
+        public FunctionRefused(String message) {
+            super(message);
+        }
+    }
+
     /** The bucket's public access block forbids this ACL or policy. */
     public static final class PublicAccessBlocked extends ObjectStoreException {
         public PublicAccessBlocked(BucketAccess.Block block) {

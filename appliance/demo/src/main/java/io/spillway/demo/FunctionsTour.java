@@ -1,0 +1,133 @@
+package io.spillway.demo;
+
+import javax.imageio.ImageIO;
+import java.awt.image.BufferedImage;
+/** Deploys the example functions, and fails unless each result is right. */
+record FunctionsTour(Terminal terminal, DemoCloud cloud, ApplianceChild appliance, Path examples) {
+    private static final String BUCKET = DemoPolicy.BUCKET;
+    private static final int PICTURES = 6;
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+
+    void give() throws Exception {
+        Narration narration = terminal.narration();
+        try (S3Client s3 = S3Door.client(appliance.s3Address(), CredentialsFile.read(terminal.folder().credentials()))) {
+            s3.createBucket(request -> request.bucket(BUCKET));
+            narration.step("Deploy two functions", () -> {
+                deploy("thumbnail", "created:" + BUCKET + "/inbox/");
+                deploy("tagger", "created:" + BUCKET + "/inbox/");
+            });
+            narration.step("Upload pictures and a note over S3; no name reveals which is which", () -> upload(s3));
+            narration.step("Each picture gets a thumbnail and tags", () -> results(s3));
+            narration.step("A policy tiers by tag", () -> tier(s3));
+            narration.step("A third function writes the chargeback report, monthly or on request", () -> report(s3));
+            narration.step("What the functions used", () -> terminal.show("function", "list"));
+        }
+    }
+
+    private void deploy(String name, String trigger, String... options) throws DemoException {
+        terminal.show(Stream.concat(Stream.of("function", "deploy", examples.resolve(name + ".wasm"), "--name", name, "--on", trigger),
+                Stream.of(options)).toArray());
+    }
+
+    private void upload(S3Client s3) throws IOException {
+        put(s3, "inbox/file-0", RequestBody.fromString("Six Julia sets, 800 by 600 pixels.\n"));
+        for (int number = 1; number <= PICTURES; number++) {
+            put(s3, "inbox/file-" + number, RequestBody.fromBytes(juliaSet(number)));
+        }
+        terminal.narration().line("%d objects under %s/inbox/".formatted(PICTURES + 1, BUCKET));
+    }
+
+    private void results(S3Client s3) throws Exception {
+        await("the thumbnails", () -> list(s3, "thumbnails/").size() == PICTURES);
+        for (S3Object object : list(s3, "thumbnails/")) {
+            BufferedImage image = ImageIO.read(get(s3, object).asInputStream());
+            if (image == null || image.getWidth() != 128) {
+                throw new DemoException(object.key() + " is not a picture that is 128 pixels wide");
+            }
+            terminal.narration().line("%s  %d x %d pixels".formatted(object.key(), image.getWidth(), image.getHeight()));
+        }
+        await("the tags", () -> list(s3, "inbox/").stream()
+                .noneMatch(object -> s3.getObjectTagging(request -> request.bucket(BUCKET).key(object.key())).tagSet().isEmpty()));
+        terminal.show("search", BUCKET, "tag:kind=image");
+    }
+
+    private void tier(S3Client s3) throws Exception {
+        String policy = """
+                apiVersion: spillway/v1
+                policy: originals
+                applies: { account: default, containers: [%s] }
+                rules:
+                  - name: pictures
+                    when: tag("kind") == "image"
+                    then: { tier: %s }
+                """.formatted(BUCKET, DemoRule.TARGET);
+        Path file = Files.writeString(terminal.folder().policy(), policy);
+        terminal.narration().command("cat " + terminal.commands().command(file));
+        terminal.narration().line(policy);
+        terminal.show(Stream.concat(Stream.of("target", "add", DemoRule.TARGET), cloud.options().stream()).toArray());
+        terminal.show("policy", "apply", file, "--yes");
+        terminal.show("policy", "run", "originals", "--wait");
+        terminal.show("search", BUCKET, "file");
+        long tiered = list(s3, "").stream().filter(object -> !object.storageClassAsString().equals("STANDARD")).count();
+        if (tiered != PICTURES) {
+            throw new DemoException(tiered + " objects were tiered instead of the " + PICTURES + " pictures");
+        }
+        for (int number = 1; number <= PICTURES; number++) {
+            if (!Arrays.equals(juliaSet(number), get(s3, list(s3, "inbox/").get(number)).asByteArray())) {
+                throw new DemoException("picture " + number + " has changed");
+            }
+        }
+    }
+
+    private void report(S3Client s3) throws Exception {
+        deploy("chargeback", "schedule:0 1 1 * *", "--on", "created:" + BUCKET + "/report-now", "--env", "BUCKET=" + BUCKET);
+        put(s3, "report-now", RequestBody.empty());
+        await("the report", () -> !list(s3, "chargeback/").isEmpty());
+        S3Object report = list(s3, "chargeback/").getFirst();
+        terminal.narration().line("An upload of report-now has produced " + report.key() + ":\n" + get(s3, report).asUtf8String());
+    }
+
+    private static void put(S3Client s3, String key, RequestBody body) {
+        s3.putObject(request -> request.bucket(BUCKET).key(key), body);
+    }
+
+    private static ResponseBytes<?> get(S3Client s3, S3Object object) {
+        return s3.getObjectAsBytes(request -> request.bucket(BUCKET).key(object.key()));
+    }
+
+    private static List<S3Object> list(S3Client s3, String prefix) {
+        return s3.listObjectsV2(request -> request.bucket(BUCKET).prefix(prefix)).contents();
+    }
+
+    private void await(String what, BooleanSupplier done) throws DemoException, InterruptedException {
+        long begin = System.nanoTime();
+        while (!done.getAsBoolean()) {
+            if (System.nanoTime() - begin > TIMEOUT.toNanos()) {
+                throw new DemoException(what + " did not appear; the appliance's log is " + terminal.folder().log());
+            }
+            Thread.sleep(200);
+        }
+    }
+
+    private static byte[] juliaSet(int number) throws IOException {
+        BufferedImage image = new BufferedImage(800, 600, BufferedImage.TYPE_INT_RGB);
+        double real = 0.7885 * Math.cos(number);
+        double imaginary = 0.7885 * Math.sin(number);
+        for (int row = 0; row < image.getHeight(); row++) {
+            for (int column = 0; column < image.getWidth(); column++) {
+                double x = (column - 400) / 250.0;
+                double y = (row - 300) / 250.0;
+                int steps = 0;
+                for (; steps < 50 && x * x + y * y < 4; steps++) {
+                    double next = x * x - y * y + real;
+                    y = 2 * x * y + imaginary;
+                    x = next;
+                }
+                image.setRGB(column, row, steps * 0x020405);
+            }
+        }
+        ByteArrayOutputStream png = new ByteArrayOutputStream();
+        ImageIO.write(image, "png", png);
+        return png.toByteArray();
+    }
+}

@@ -1,0 +1,39 @@
+package io.spillway.demo;
+
+/** Runs commands against the demo's appliance. */
+record Terminal(Narration narration, CommandText commands, DemoFolder folder) {
+    /** The exit code of a command that has listed what it could not do. */
+    private static final int PARTLY = 4;
+
+/** Prints the command and its output. */
+    void show(Object... words) throws DemoException {
+        narration.command(commands.spillway(withData(words).toArray()));
+        execute(new StringWriter() {
+            // A command flushes its plan before it starts to copy.
+            @Override
+            public void flush() {
+                narration.line(toString());
+                getBuffer().setLength(0);
+            }
+        }, words);
+    }
+
+    String run(Object... words) throws DemoException {
+        StringWriter out = new StringWriter();
+        execute(out, words);
+        return out.toString();
+    }
+
+    private void execute(StringWriter out, Object... words) throws DemoException {
+        int code = SpillwayCommand.run(new PrintWriter(out), narration.err(),
+                withData(words).stream().map(Object::toString).toArray(String[]::new));
+        out.flush();
+        if (code != 0 && code != PARTLY) {
+            throw new DemoException("the command " + words[0] + " ended with exit code " + code);
+        }
+    }
+
+    private List<Object> withData(Object... words) {
+        return Stream.concat(Stream.of(words), Stream.of("--data", folder.appliance())).toList();
+    }
+}
