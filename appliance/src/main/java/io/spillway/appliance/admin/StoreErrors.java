@@ -1,5 +1,6 @@
 package io.spillway.appliance.admin;
 
+import io.spillway.functions.api.FunctionException;
 import io.micronaut.http.HttpResponse;
 import io.micronaut.http.HttpStatus;
 import io.micronaut.http.annotation.Controller;
@@ -79,4 +80,9 @@ case InsufficientStorage _ -> HttpStatus.INSUFFICIENT_STORAGE;
     HttpResponse<ErrorAnswer> answer(WebhookException e) {
         return HttpResponse.<ErrorAnswer>badRequest().body(new ErrorAnswer(String.valueOf(e.getMessage())));
     }
+
+@Error(global = true)
+HttpResponse<ErrorAnswer> answer(FunctionException e) {
+return HttpResponse.<ErrorAnswer>badRequest().body(new ErrorAnswer(String.valueOf(e.getMessage())));
+}
 }
