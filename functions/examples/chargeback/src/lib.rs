@@ -1,4 +1,4 @@
-//! Writes a month's usage to `chargeback/YYYY-MM.csv` in the bucket `BUCKET`, or to standard output.
+//! Writes a month's usage to `chargeback/YYYY-MM.csv` in the bucket `BUCKET`, or as its response.
 //! On the first day of a month it reports the month before; the parameter `month` overrides that.
 
 use spillway::{Object, Output, Record, Result};

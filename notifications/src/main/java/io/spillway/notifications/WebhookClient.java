@@ -1,6 +1,5 @@
 package io.spillway.notifications;
 
-import io.spillway.cluster.api.access.InternalAddresses;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -9,6 +8,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
+import io.spillway.cluster.api.access.InternalAddresses;
 import io.spillway.cluster.api.text.PrintableWriter;
 import io.spillway.cluster.registry.SealedWebhooks.Webhook;
 import org.apache.hc.client5.http.DnsResolver;

@@ -1,11 +1,11 @@
 package io.spillway.notifications;
 
-import io.spillway.cluster.api.access.InternalAddresses;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.URI;
 import java.util.Optional;
 
+import io.spillway.cluster.api.access.InternalAddresses;
 import io.spillway.cluster.registry.SealedWebhooks.Webhook;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

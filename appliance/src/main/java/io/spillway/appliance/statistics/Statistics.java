@@ -1,10 +1,9 @@
 package io.spillway.appliance.statistics;
 
-import io.spillway.functions.api.UsageSource;
-import java.time.YearMonth;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.YearMonth;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +19,7 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.KeptTexts;
 import io.spillway.cluster.api.schedule.PeriodicTask;
 import io.spillway.cluster.api.view.ClusterView;
+import io.spillway.functions.api.UsageSource;
 import io.spillway.replication.status.ReplicationLag;
 import io.spillway.tiering.cost.price.PriceCatalog;
 import io.spillway.tiering.status.TierStatistics;
@@ -125,13 +125,14 @@ public final class Statistics implements UsageSource, AutoCloseable {
     private void save() {
         try {
             series.save(clock.instant().getEpochSecond());
- ledger.save(clock.instant(), stored(tiered));
+            ledger.save(clock.instant(), stored(tiered));
         } catch (ObjectStoreException e) {
             LOG.debug("the statistics cannot be saved now", e);
         }
     }
 
-    private Optional<Map<UsageLedger.Item, Sample>> stored(Optional<TierStatistics.Count> count) throws ObjectStoreException {
+    private Optional<Map<UsageLedger.Item, Sample>> stored(Optional<TierStatistics.Count> count)
+            throws ObjectStoreException {
         return count.isPresent() || prices.places().isEmpty()
                 ? Optional.of(StorageCost.byAccount(view.status().accounts(), count, prices))
                 : Optional.empty();

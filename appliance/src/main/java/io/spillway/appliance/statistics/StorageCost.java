@@ -1,20 +1,20 @@
 package io.spillway.appliance.statistics;
 
-import io.spillway.cluster.api.registry.TargetRecords;
-import java.util.stream.Collectors;
-import io.spillway.cluster.api.account.AccountUsage;
-import java.util.HashMap;
-import io.spillway.cluster.api.name.AccountName;
-import java.util.Map;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.time.temporal.ChronoUnit;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 import io.spillway.admin.StatisticsAnswer;
+import io.spillway.cluster.api.account.AccountUsage;
+import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.registry.TargetRecords;
 import io.spillway.policy.bill.MovePrice;
 import io.spillway.policy.price.Money;
 import io.spillway.tiering.cost.price.PriceCatalog;
@@ -64,7 +64,8 @@ record StorageCost(String currency, Money monthly, Optional<Double> saving) {
     }
 
     /** The bytes and monthly cost by account, place and policy. A target's cost is divided in proportion to bytes. */
-    static Map<UsageLedger.Item, Sample> byAccount(List<AccountUsage> accounts, Optional<TierStatistics.Count> tiered, PriceCatalog prices) {
+    static Map<UsageLedger.Item, Sample> byAccount(List<AccountUsage> accounts, Optional<TierStatistics.Count> tiered,
+            PriceCatalog prices) {
         Map<UsageLedger.Item, Map<String, Double>> items = new HashMap<>();
         Map<AccountName, Long> away = new HashMap<>();
         Map<String, Optional<MovePrice>> known = new HashMap<>();
@@ -73,19 +74,25 @@ record StorageCost(String currency, Money monthly, Optional<Double> saving) {
             for (String target : TargetRecords.members(share.target())) {
                 Optional<MovePrice> price = known.computeIfAbsent(target, prices::move);
                 TierStatistics.InTarget all = count.of(target);
-                add(items, new UsageLedger.Item(share.account().value(), target, share.policy(), price.map(MovePrice::currency).orElse("")),
-                        held.bytes(), price.map(tariff -> tariff.standing(all.objects(), all.bytes())).filter(Money::complete)
+                add(items,
+                        new UsageLedger.Item(share.account().value(), target, share.policy(),
+                                price.map(MovePrice::currency).orElse("")),
+                        held.bytes(),
+                        price.map(tariff -> tariff.standing(all.objects(), all.bytes())).filter(Money::complete)
                                 .map(money -> money.amount() / all.bytes()));
             }
         }));
         Optional<Double> disks = prices.disks().map(perTib -> Double.parseDouble(perTib) / TIB);
-        String currency = tiered.filter(_ -> disks.isPresent()).flatMap(count -> of(count, prices)).map(StorageCost::currency).orElse("");
+        String currency = tiered.filter(_ -> disks.isPresent()).flatMap(count -> of(count, prices))
+                .map(StorageCost::currency).orElse("");
         accounts.forEach(usage -> add(items, new UsageLedger.Item(usage.account().value(), "local", "", currency),
                 usage.bytes() - away.getOrDefault(usage.account(), 0L), disks));
-        return items.entrySet().stream().collect(Collectors.toMap(Map.Entry::getKey, item -> new Sample(0, item.getValue())));
+        return items.entrySet().stream()
+                .collect(Collectors.toMap(Map.Entry::getKey, item -> new Sample(0, item.getValue())));
     }
 
-    private static void add(Map<UsageLedger.Item, Map<String, Double>> items, UsageLedger.Item item, long bytes, Optional<Double> perByte) {
+    private static void add(Map<UsageLedger.Item, Map<String, Double>> items, UsageLedger.Item item, long bytes,
+            Optional<Double> perByte) {
         if (bytes > 0) {
             Map<String, Double> values = items.computeIfAbsent(item, _ -> new HashMap<>());
             values.merge(UsageLedger.BYTES, (double) bytes, Double::sum);

@@ -1,6 +1,5 @@
 package io.spillway.appliance.statistics;
 
-import io.spillway.cluster.api.name.AccountName;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -10,6 +9,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.IntStream;
 
+import io.spillway.cluster.api.name.AccountName;
 import io.spillway.gateway.s3.http.RequestObserver;
 import io.spillway.gateway.s3.operation.S3Operation;
 /** Counts this node's S3 requests until the leader collects them. */
@@ -37,7 +37,8 @@ public final class Traffic implements RequestObserver {
         String kind = method.equals("GET") || method.equals("HEAD") ? READS : WRITES;
         count(counts, kind, request);
         if (request.caller().isPresent()) {
-            count(accounts.computeIfAbsent(request.caller().get().account(), _ -> new ConcurrentHashMap<>()), kind, request);
+            count(accounts.computeIfAbsent(request.caller().get().account(), _ -> new ConcurrentHashMap<>()), kind,
+                    request);
         }
         if (request.status() >= 400) {
             count(counts, request.status() >= 500 ? SERVER_ERRORS : CLIENT_ERRORS, 1);
@@ -66,7 +67,8 @@ public final class Traffic implements RequestObserver {
         if (stale) {
             values.clear();
         }
-        accounts.forEach((account, own) -> own.forEach((name, count) -> values.put(name + OF_ACCOUNT + account, (double) count.sumThenReset())));
+        accounts.forEach((account, own) -> own
+                .forEach((name, count) -> values.put(name + OF_ACCOUNT + account, (double) count.sumThenReset())));
         values.values().removeIf(value -> value == 0);
         return new Sample(0, values).line();
     }

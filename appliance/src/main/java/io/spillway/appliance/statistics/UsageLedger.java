@@ -1,23 +1,24 @@
 package io.spillway.appliance.statistics;
 
-import io.spillway.cluster.api.object.ObjectStoreException;
-import java.util.Set;
-import java.util.OptionalDouble;
-import io.spillway.functions.api.UsageSource;
-import java.util.stream.Collectors;
-import java.util.Comparator;
 import java.time.Instant;
-import java.util.HashMap;
-import java.time.ZoneOffset;
-import io.spillway.cluster.api.name.AccountName;
-import java.util.LinkedHashMap;
-import java.util.Optional;
 import java.time.YearMonth;
-import java.util.Map;
+import java.time.ZoneOffset;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.KeptTexts;
+import io.spillway.functions.api.UsageSource;
 /**
  * Each account's usage by month, in replicated rows (docs/formats/statistics.md). A line's bytes and price hold from its time until
  * the next save, also across an outage, so any node can bring it up to date.
@@ -61,7 +62,8 @@ final class UsageLedger {
 
     /** @param stored the bytes and monthly cost of each item now; empty while they are unknown */
     synchronized List<UsageSource.Line> read(YearMonth month, Instant now, Optional<Map<Item, Sample>> stored) {
-        return advance(month, now, stored).entrySet().stream().sorted(Comparator.comparing(line -> line.getKey().text()))
+        return advance(month, now, stored).entrySet().stream()
+                .sorted(Comparator.comparing(line -> line.getKey().text()))
                 .map(line -> line(line.getKey(), line.getValue())).toList();
     }
 
@@ -73,7 +75,8 @@ final class UsageLedger {
             // A failed write may still apply. Losing requests is better than charging them twice.
             row.forEach(line -> unsaved.remove(line.getKey()));
             rows.keep(String.format(Locale.ROOT, "%s%s/%05d", PREFIX, month, first / PER_ROW), row.stream()
-                    .map(line -> line.getKey().text() + "\t" + line.getValue().line()).collect(Collectors.joining("\n")));
+                    .map(line -> line.getKey().text() + "\t" + line.getValue().line())
+                    .collect(Collectors.joining("\n")));
         }
         for (String expired : rows.all(PREFIX + month.minusMonths(MONTHS + 1)).keySet()) {
             rows.forget(expired);
@@ -109,7 +112,8 @@ final class UsageLedger {
     private static Sample accrue(Sample last, long until, long monthSeconds) {
         double months = (until - last.at()) / (double) monthSeconds;
         Map<String, Double> values = new HashMap<>(last.values());
-        levels(last).forEach((name, level) -> values.merge(name.equals(BYTES) ? BYTE_MONTHS : ACCRUED, level * months, Double::sum));
+        levels(last).forEach(
+                (name, level) -> values.merge(name.equals(BYTES) ? BYTE_MONTHS : ACCRUED, level * months, Double::sum));
         return new Sample(until, values);
     }
 
@@ -121,7 +125,8 @@ final class UsageLedger {
 
     private Map<Item, Sample> load(YearMonth month) {
         Map<Item, Sample> lines = new LinkedHashMap<>();
-        new TreeMap<>(rows.all(PREFIX + month + "/")).values().stream().flatMap(String::lines).map(line -> line.split("\t"))
+        new TreeMap<>(rows.all(PREFIX + month + "/")).values().stream().flatMap(String::lines)
+                .map(line -> line.split("\t"))
                 .forEach(cells -> lines.put(new Item(cells[0], cells[1], cells[2], cells[3]), Sample.parse(cells[4])));
         return lines;
     }

@@ -88,6 +88,9 @@ class ArchitectureTest {
     static final ArchRule CEL_STAYS_IN_THE_POLICIES = only("dev.cel..", "io.spillway.policy..");
 
     @ArchTest
+    static final ArchRule CHICORY_STAYS_IN_THE_SANDBOX = only("com.dylibso..", "io.spillway.functions.sandbox..");
+
+    @ArchTest
     static final ArchRule NAMES_SAY_WHAT_A_THING_IS = noClasses()
             .should(new ArchCondition<>("be named Manager, Helper, Utils, Impl, Facade, Data or Info") {
                 @Override

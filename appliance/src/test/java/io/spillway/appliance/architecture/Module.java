@@ -24,11 +24,12 @@ record Module(String root, Set<String> known) {
             module("tiering", "policy", "cloud.api", "cluster.api", "cluster", "tier"),
             module("notifications", "policy", "cluster.api", "cluster", "tier"),
             module("identity", "policy", "cluster.api", "cluster"),
+            module("functions", "policy", "cluster.api"),
             module("admin", "cluster.api"), module("dashboard", "admin", "policy", "cluster.api"),
             module("bench", "policy", "cloud.api", "cluster.api", "cluster", "cloud.directory", "tier", "erasure"),
             module("appliance", "policy", "cloud.api", "cluster.api", "cluster", "membership", "tiering", "format1",
                     "identity", "notifications", "gateway.s3", "tier", "transfer", "replication", "admin",
-                    "dashboard"));
+                    "dashboard", "functions"));
 
     /** The module with the longest matching root: the cluster's API is not the cluster. */
     static Optional<Module> of(JavaClass type) {

@@ -1,13 +1,15 @@
 package io.spillway.appliance.statistics;
 
-import io.spillway.cluster.api.registry.KeptTexts;
 import java.time.Duration;
-import org.junit.jupiter.api.Test;
-import io.spillway.functions.api.UsageSource;
-import java.util.Optional;
-import java.util.Map;
-import java.time.YearMonth;
 import java.time.Instant;
+import java.time.YearMonth;
+import java.util.Map;
+import java.util.Optional;
+
+import io.spillway.cluster.api.registry.KeptTexts;
+import io.spillway.functions.api.UsageSource;
+import org.junit.jupiter.api.Test;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 class UsageLedgerTest {
@@ -43,11 +45,13 @@ class UsageLedgerTest {
         var ledger = new UsageLedger(rows);
         for (int round = 0; round < 2; round++) {
             for (int account = 0; account < 250; account++) {
-                assertThat(ledger.extract(Sample.parse("0 +reads=3 +reads/a" + account + "=3")).values()).containsOnlyKeys("+reads");
+                assertThat(ledger.extract(Sample.parse("0 +reads=3 +reads/a" + account + "=3")).values())
+                        .containsOnlyKeys("+reads");
             }
             ledger.save(BEGIN, Optional.empty());
         }
 
-        assertThat(ledger.read(APRIL, BEGIN, Optional.empty())).hasSize(250).allMatch(line -> line.reads() == 6 && line.cost().isEmpty());
+        assertThat(ledger.read(APRIL, BEGIN, Optional.empty())).hasSize(250)
+                .allMatch(line -> line.reads() == 6 && line.cost().isEmpty());
     }
 }

@@ -1,14 +1,19 @@
 package io.spillway.appliance.tier;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.YearMonth;
 import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 
+import io.spillway.appliance.statistics.Statistics;
 import io.spillway.appliance.wiring.TierOnDisk;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
@@ -151,6 +156,36 @@ class TargetBudgetTest {
             assertThatThrownBy(() -> node.read("one", "first"))
                     .hasMessageContaining(
                             "it is permanently unreadable, because the encryption key of its account was destroyed");
+        }
+    }
+
+    @Test
+    void usageIsPricedByAccountPlaceAndPolicy() throws Exception {
+        clock.now = Instant.now();
+        Files.writeString(folder.resolve(TierOnDisk.PRICES), """
+                apiVersion: spillway/v1
+                prices: own
+                currency: EUR
+                source: a test
+                date: 2026-12-01
+                regions: { targets: { classes: { cold: { storage: 1000000, put: 0, get: 0 } } } }
+                """);
+        NodeIdentity identity = NodeIdentity.fresh(clock);
+        try (TierOnDisk node = TierOnDisk.open(folder, identity, clock);
+                var statistics = new Statistics(node.engine().texts(), () -> false, List::of, node.view(identity),
+                        node.routes().census(), node.routes().bills().prices(), Optional::empty, Duration.ZERO,
+                        clock)) {
+            add(node, Map.of());
+            node.createBucket("one");
+            move(node, "first");
+
+            assertThat(statistics.of(YearMonth.from(clock.now.atZone(ZoneOffset.UTC))))
+                    .filteredOn(line -> line.place().equals("cold"))
+                    .singleElement().satisfies(line -> {
+                        assertThat(line).extracting("account", "policy", "bytes", "currency")
+                                .containsExactly(AccountName.DEFAULT, "all", 20_000L, "EUR");
+                        assertThat(line.monthlyCost().orElseThrow()).isBetween(18.0, 21.0);
+                    });
         }
     }
 

@@ -45,6 +45,7 @@ import io.spillway.cluster.api.object.ObjectContent;
 import io.spillway.cluster.api.object.ObjectRef;
 import io.spillway.cluster.api.object.ObjectSource;
 import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
+import io.spillway.cluster.api.object.ObjectStore;
 import io.spillway.cluster.api.object.ObjectWriter.PutRequest;
 import io.spillway.cluster.api.object.ObjectWriter.WriteCondition;
 import io.spillway.cluster.api.object.RequestContext;
@@ -167,7 +168,11 @@ public final class TierOnDisk implements AutoCloseable {
                 ClusterConfiguration.of(folder.resolve("data/directory"), configuration.node().volumes(),
                         new VolumeOwner(identity.cluster(), identity.node()))
                         .withStorage(storage).withProfile(ClusterConfiguration.Profile.SMALL),
-                new ClusterNode.Surroundings((_, _, _, _) -> {},
+                new ClusterNode.Surroundings((context, action, resource, stored) -> {
+                    if (!context.access().isOperator()) {
+                        new AccountAuthoriser().authorise(context, action, resource, stored);
+                    }
+                },
                         beans.getBean(BackReferences.class).clientReads(), clock,
                         () -> clock.millis() * 1_000_000, random)));
         var directory = cluster.directory();
@@ -196,6 +201,10 @@ public final class TierOnDisk implements AutoCloseable {
 
     public Quotas quotas() {
         return new Quotas(cluster.directory());
+    }
+
+    public ObjectStore store() {
+        return cluster.store();
     }
 
     /** What the administration's routes ask. */

@@ -1,10 +1,11 @@
 package io.spillway.functions.api;
 
 import java.time.YearMonth;
+import java.util.List;
 import java.util.OptionalDouble;
+
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.object.ObjectStoreException;
-import java.util.List;
 /** Metered usage, for chargeback. */
 public interface UsageSource {
     /** The usage of all accounts in a month (UTC), so far. */
@@ -19,5 +20,6 @@ public interface UsageSource {
      * @param monthlyCost of keeping {@code bytes} for a month
      */
     record Line(AccountName account, String place, String policy, long bytes, double byteMonths, long reads,
-            long writes, long receivedBytes, long sentBytes, OptionalDouble cost, OptionalDouble monthlyCost, String currency) {}
+            long writes, long receivedBytes, long sentBytes, OptionalDouble cost, OptionalDouble monthlyCost,
+            String currency) {}
 }

@@ -1,12 +1,12 @@
 package io.spillway.functions.runtime;
 
-import java.nio.charset.StandardCharsets;
-import java.net.URLEncoder;
 import java.net.URLDecoder;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.StringJoiner;
 import java.util.TreeMap;
-import java.util.Map;
 /** The arguments or the result of a host call, as application/x-www-form-urlencoded. */
 final class Form {
     private final Map<String, String> fields = new LinkedHashMap<>();

@@ -1,25 +1,26 @@
 package io.spillway.functions.runtime;
 
-import java.util.OptionalDouble;
-import java.time.DateTimeException;
-import io.spillway.cluster.api.name.AccountName;
-import java.util.Optional;
-import io.spillway.functions.sandbox.HostCall;
-import io.spillway.functions.sandbox.Scheduler;
-import io.spillway.functions.sandbox.Guest;
-import java.io.IOException;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.DateTimeException;
+import java.time.YearMonth;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.OptionalDouble;
 import java.util.stream.Stream;
+
+import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.text.DataSize;
 import io.spillway.functions.api.Invocation;
 import io.spillway.functions.api.Outcome.Status;
-import io.spillway.functions.sandbox.Abort;
-import java.nio.charset.StandardCharsets;
-import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.functions.api.UsageSource;
-import java.time.YearMonth;
-import java.util.Locale;
-import java.util.List;
+import io.spillway.functions.sandbox.Abort;
+import io.spillway.functions.sandbox.Guest;
+import io.spillway.functions.sandbox.HostCall;
+import io.spillway.functions.sandbox.Scheduler;
 import org.jspecify.annotations.Nullable;
 /** Serves the host calls of one invocation, as docs/formats/function-abi.md defines them. */
 final class HostCalls implements Scheduler.Host {
@@ -40,7 +41,8 @@ final class HostCalls implements Scheduler.Host {
     private byte[] result = NOTHING;
     private boolean outOfMemory;
 
-    HostCalls(Run run, InstancePool.Lease lease, WasiCalls wasi, ObjectCalls objects, UsageSource usage, List<String> allowedHosts) {
+    HostCalls(Run run, InstancePool.Lease lease, WasiCalls wasi, ObjectCalls objects, UsageSource usage,
+            List<String> allowedHosts) {
         this.run = run;
         this.lease = lease;
         this.wasi = wasi;
@@ -51,8 +53,9 @@ final class HostCalls implements Scheduler.Host {
         Form form = new Form().with("event", invocation.event()).with("time", invocation.time())
                 .with("account", run.function.id().account()).withGroup("param.", invocation.parameters())
                 .withGroup("env.", run.function.environment());
-        invocation.object().ifPresent(object -> form.with("bucket", object.container()).with("key", object.key().value())
-                .with("size", invocation.size()));
+        invocation.object()
+                .ifPresent(object -> form.with("bucket", object.container()).with("key", object.key().value())
+                        .with("size", invocation.size()));
         event = form.bytes();
     }
 
@@ -121,7 +124,8 @@ final class HostCalls implements Scheduler.Host {
             case WRITE_OBJECT -> objects.write(args, buffer);
             case TAG_OBJECT -> objects.tag(args);
             case LOG_LINE -> run.log.add(buffer.text(Run.MAX_LINE));
-            case SET_CONTENT_TYPE -> run.contentType = Optional.of(Form.header("content-type", buffer.text(Run.MAX_LINE)));
+            case SET_CONTENT_TYPE ->
+                run.contentType = Optional.of(Form.header("content-type", buffer.text(Run.MAX_LINE)));
             case REJECT -> throw new Abort(Status.REJECTED, buffer.text(Run.MAX_LINE));
             default -> throw new IllegalStateException(call.name());
         }
@@ -140,10 +144,13 @@ final class HostCalls implements Scheduler.Host {
     /** The default account is the operator's, and sees all accounts. */
     private Stream<Form> usage(YearMonth month) throws ObjectStoreException {
         AccountName viewer = run.function.id().account();
-        return usage.of(month).stream().filter(line -> viewer.equals(AccountName.DEFAULT) || viewer.equals(line.account()))
-                .map(line -> new Form().with("account", line.account()).with("place", line.place()).with("policy", line.policy())
+        return usage.of(month).stream()
+                .filter(line -> viewer.equals(AccountName.DEFAULT) || viewer.equals(line.account()))
+                .map(line -> new Form().with("account", line.account()).with("place", line.place())
+                        .with("policy", line.policy())
                         .with("bytes", line.bytes()).with("byte-months", Math.round(line.byteMonths()))
-                        .with("reads", line.reads()).with("writes", line.writes()).with("received-bytes", line.receivedBytes())
+                        .with("reads", line.reads()).with("writes", line.writes())
+                        .with("received-bytes", line.receivedBytes())
                         .with("sent-bytes", line.sentBytes()).with("currency", line.currency())
                         .with("cost", money(line.cost())).with("monthly-cost", money(line.monthlyCost())));
     }
@@ -165,7 +172,8 @@ final class HostCalls implements Scheduler.Host {
     /** An outage is not the function's failure, so the guest never sees it. */
     static boolean isOutage(ObjectStoreException e) {
         return (e instanceof ObjectStoreException.Unavailable && !(e instanceof ObjectStoreException.Shredded))
-                || e instanceof ObjectStoreException.OutcomeUnknown || e instanceof ObjectStoreException.InsufficientStorage;
+                || e instanceof ObjectStoreException.OutcomeUnknown
+                || e instanceof ObjectStoreException.InsufficientStorage;
     }
 
     private int error(HostCall call, ObjectStoreException e) {

@@ -1,33 +1,34 @@
 package io.spillway.functions.runtime;
 
-import java.net.InetAddress;
-import io.spillway.functions.sandbox.Guest;
-import org.apache.hc.core5.http.ClassicHttpResponse;
-import org.apache.hc.client5.http.config.ConnectionConfig;
-import java.util.concurrent.TimeUnit;
 import java.io.IOException;
-import org.apache.hc.client5.http.impl.io.PoolingHttpClientConnectionManagerBuilder;
-import org.apache.hc.client5.http.config.RequestConfig;
-import java.util.stream.Stream;
-import org.apache.hc.client5.http.DnsResolver;
-import org.apache.hc.client5.http.impl.classic.HttpClients;
-import java.util.function.Consumer;
-import io.spillway.cluster.api.text.DataSize;
-import java.net.UnknownHostException;
-import java.util.concurrent.CompletableFuture;
-import org.apache.hc.client5.http.impl.classic.CloseableHttpClient;
-import org.apache.hc.core5.io.CloseMode;
-import org.apache.hc.core5.http.io.entity.ByteArrayEntity;
-import java.util.Set;
-import java.util.Locale;
-import java.net.URI;
 import java.net.HttpURLConnection;
+import java.net.InetAddress;
+import java.net.URI;
+import java.net.UnknownHostException;
 import java.util.List;
+import java.util.Locale;
+import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
 import io.spillway.cluster.api.access.InternalAddresses;
+import io.spillway.cluster.api.text.DataSize;
+import io.spillway.functions.sandbox.Guest;
+import org.apache.hc.client5.http.DnsResolver;
 import org.apache.hc.client5.http.classic.methods.HttpUriRequestBase;
-import org.apache.hc.core5.http.config.Http1Config;
+import org.apache.hc.client5.http.config.ConnectionConfig;
+import org.apache.hc.client5.http.config.RequestConfig;
+import org.apache.hc.client5.http.impl.classic.CloseableHttpClient;
+import org.apache.hc.client5.http.impl.classic.HttpClients;
 import org.apache.hc.client5.http.impl.io.ManagedHttpClientConnectionFactory;
+import org.apache.hc.client5.http.impl.io.PoolingHttpClientConnectionManagerBuilder;
+import org.apache.hc.core5.http.ClassicHttpResponse;
+import org.apache.hc.core5.http.config.Http1Config;
+import org.apache.hc.core5.http.io.entity.ByteArrayEntity;
+import org.apache.hc.core5.io.CloseMode;
 import org.apache.hc.core5.util.Timeout;
 
 /** One HTTP request of a function, on its own connection, so that tenants share no state. */
@@ -35,7 +36,8 @@ final class HttpCall {
     static final int MAX_BODY = 1 << 20;
     private static final Set<String> METHODS = Set.of("GET", "HEAD", "POST", "PUT", "PATCH", "DELETE");
     /** These could address another site behind the allowed host, or frame a second request. */
-    private static final Set<String> RESERVED = Set.of("host", "content-length", "transfer-encoding", "connection", "upgrade", "expect");
+    private static final Set<String> RESERVED = Set.of("host", "content-length", "transfer-encoding", "connection",
+            "upgrade", "expect");
 
     private final Run run;
     private final List<String> allowed;
@@ -54,7 +56,8 @@ final class HttpCall {
         this.allowed = allowed;
         url = URI.create(args.require("url"));
         String method = args.get("method", "GET");
-        if (!String.valueOf(url.getScheme()).matches("https?") || url.getHost() == null || url.getRawUserInfo() != null) {
+        if (!String.valueOf(url.getScheme()).matches("https?") || url.getHost() == null
+                || url.getRawUserInfo() != null) {
             throw new IllegalArgumentException("the URL must look like https://HOST/PATH, without credentials");
         }
         if (!METHODS.contains(method)) {
@@ -72,7 +75,8 @@ final class HttpCall {
     /** Returns the status, and passes the response's body on. */
     int send(Guest.Span body, Consumer<byte[]> response) throws IOException {
         if (!isListed(allowed, url.getHost()) || !isListed(run.function.hosts(), url.getHost())) {
-            throw new Forbidden(url.getAuthority() + " is not allowed; both the operator and the deployment must list it");
+            throw new Forbidden(
+                    url.getAuthority() + " is not allowed; both the operator and the deployment must list it");
         }
         if (body.length() > MAX_BODY) {
             throw new IllegalArgumentException("a request has at most " + new DataSize(MAX_BODY));
@@ -86,12 +90,15 @@ final class HttpCall {
             request.setEntity(new ByteArrayEntity(body.get(0, MAX_BODY), null));
         }
         // The client's timeouts apply to each read, and a server may trickle.
-        var late = new CompletableFuture<Boolean>().completeOnTimeout(true, run.remaining().toNanos(), TimeUnit.NANOSECONDS);
+        var late = new CompletableFuture<Boolean>().completeOnTimeout(true, run.remaining().toNanos(),
+                TimeUnit.NANOSECONDS);
         var _ = late.thenRunAsync(request::cancel, Thread::startVirtualThread);
         CloseableHttpClient client = client();
         try {
             ClassicHttpResponse answer = client.executeOpen(null, request, null);
-            byte[] bytes = answer.getEntity() == null ? new byte[0] : answer.getEntity().getContent().readNBytes(MAX_BODY + 1);
+            byte[] bytes = answer.getEntity() == null
+                    ? new byte[0]
+                    : answer.getEntity().getContent().readNBytes(MAX_BODY + 1);
             if (bytes.length > MAX_BODY) {
                 throw new IOException("the response is larger than " + new DataSize(MAX_BODY));
             }
@@ -109,7 +116,8 @@ final class HttpCall {
     private boolean isListed(List<String> hosts, String host) {
         int standard = url.getScheme().equals("https") ? 443 : 80;
         int port = url.getPort() < 0 ? standard : url.getPort();
-        return hosts.stream().anyMatch(entry -> entry.equalsIgnoreCase(host + ":" + port) || (port == standard && entry.equalsIgnoreCase(host)));
+        return hosts.stream().anyMatch(entry -> entry.equalsIgnoreCase(host + ":" + port)
+                || (port == standard && entry.equalsIgnoreCase(host)));
     }
 
     private CloseableHttpClient client() {
@@ -117,9 +125,13 @@ final class HttpCall {
         return HttpClients.custom().setConnectionManager(PoolingHttpClientConnectionManagerBuilder.create()
                 .setDnsResolver(new Resolver())
                 .setConnectionFactory(ManagedHttpClientConnectionFactory.builder()
-                        .http1Config(Http1Config.custom().setMaxHeaderCount(100).setMaxLineLength(8192).build()).build())
-                .setDefaultConnectionConfig(ConnectionConfig.custom().setConnectTimeout(timeout).setSocketTimeout(timeout).build()).build())
-                .disableRedirectHandling().disableAutomaticRetries().disableCookieManagement().disableContentCompression()
+                        .http1Config(Http1Config.custom().setMaxHeaderCount(100).setMaxLineLength(8192).build())
+                        .build())
+                .setDefaultConnectionConfig(
+                        ConnectionConfig.custom().setConnectTimeout(timeout).setSocketTimeout(timeout).build())
+                .build())
+                .disableRedirectHandling().disableAutomaticRetries().disableCookieManagement()
+                .disableContentCompression()
                 .setDefaultRequestConfig(RequestConfig.custom().setProtocolUpgradeEnabled(false).build())
                 .setUserAgent("Spillway").build();
     }
@@ -133,7 +145,8 @@ final class HttpCall {
                             || isListed(allowed, address.getHostAddress()))
                     .toArray(InetAddress[]::new);
             if (permitted.length == 0) {
-                throw new Forbidden(host + " resolves to an internal address; the operator must allow that address too");
+                throw new Forbidden(
+                        host + " resolves to an internal address; the operator must allow that address too");
             }
             return permitted;
         }

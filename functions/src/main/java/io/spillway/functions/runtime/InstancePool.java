@@ -1,29 +1,30 @@
 package io.spillway.functions.runtime;
 
-import org.jspecify.annotations.Nullable;
-import io.spillway.cluster.api.name.AccountName;
-import io.spillway.functions.api.Deployment.Limits;
-import io.spillway.functions.sandbox.Bytecode;
-import io.spillway.functions.sandbox.Guest;
-import java.util.concurrent.TimeUnit;
-import io.spillway.functions.sandbox.Program;
 import java.io.IOException;
-import io.spillway.functions.api.Deployments;
-import io.spillway.functions.sandbox.FairShare;
-import java.util.ArrayDeque;
-import io.spillway.functions.api.Invocation;
-import java.util.Deque;
-import io.spillway.functions.sandbox.Abort;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Predicate;
 import java.time.Duration;
-import io.spillway.cluster.api.object.ObjectStoreException;
-import java.util.Map;
-import java.util.Set;
-import io.spillway.functions.api.Deployment;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+
+import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.functions.api.Deployment;
+import io.spillway.functions.api.Deployment.Limits;
+import io.spillway.functions.api.Deployments;
 import io.spillway.functions.api.FunctionException;
+import io.spillway.functions.api.Invocation;
+import io.spillway.functions.sandbox.Abort;
+import io.spillway.functions.sandbox.Bytecode;
+import io.spillway.functions.sandbox.FairShare;
+import io.spillway.functions.sandbox.Guest;
+import io.spillway.functions.sandbox.Program;
+import org.jspecify.annotations.Nullable;
 /**
  * Loaded modules and their instances, within the node's memory budget. When memory is short, idle instances go first, then unused
  * modules. Nothing is shared between functions or versions.
@@ -154,7 +155,8 @@ final class InstancePool {
         }
     }
 
-    private Lease instance(Resident resident, Loaded module, Limits limits, Invocation invocation) throws InterruptedException {
+    private Lease instance(Resident resident, Loaded module, Limits limits, Invocation invocation)
+            throws InterruptedException {
         long deadline = System.nanoTime() + MEMORY_WAIT.toNanos();
         long bytes;
         synchronized (this) {
@@ -245,12 +247,13 @@ final class InstancePool {
     private void scheduleSweep() {
         if (!sweeping && !functions.isEmpty()) {
             sweeping = true;
-            CompletableFuture.delayedExecutor(SWEEP.toSeconds(), TimeUnit.SECONDS, Thread::startVirtualThread).execute(() -> {
-                synchronized (this) {
-                    sweeping = false;
-                }
-                sweep(Set.copyOf(deployments.current()));
-            });
+            CompletableFuture.delayedExecutor(SWEEP.toSeconds(), TimeUnit.SECONDS, Thread::startVirtualThread)
+                    .execute(() -> {
+                        synchronized (this) {
+                            sweeping = false;
+                        }
+                        sweep(Set.copyOf(deployments.current()));
+                    });
         }
     }
 

@@ -1,12 +1,13 @@
 package io.spillway.functions.runtime;
 
 import java.io.IOException;
-import java.util.concurrent.Semaphore;
-import io.spillway.functions.api.Deployment.Limits;
-import io.spillway.functions.sandbox.Bytecode;
-import io.spillway.cluster.api.text.DataSize;
 import java.nio.ByteBuffer;
+import java.util.concurrent.Semaphore;
+
+import io.spillway.cluster.api.text.DataSize;
+import io.spillway.functions.api.Deployment.Limits;
 import io.spillway.functions.api.FunctionException;
+import io.spillway.functions.sandbox.Bytecode;
 /** Refuses at deployment a module that could never run. None of its code is run. */
 public final class ModuleCheck {
     public static final int MAX_BYTES = 16 << 20;
@@ -24,10 +25,12 @@ public final class ModuleCheck {
         }
         ByteBuffer header = ByteBuffer.wrap(wasm);
         if (wasm.length < Long.BYTES || header.getInt() != MAGIC) {
-            throw new FunctionException("the file is not a WebAssembly module; give the .wasm file of a build for wasm32-wasip1");
+            throw new FunctionException(
+                    "the file is not a WebAssembly module; give the .wasm file of a build for wasm32-wasip1");
         }
         if (header.getInt() != CORE_VERSION) {
-            throw new FunctionException("the file is a WebAssembly component or of an unknown version; build it for wasm32-wasip1");
+            throw new FunctionException(
+                    "the file is a WebAssembly component or of an unknown version; build it for wasm32-wasip1");
         }
         try {
             COMPILER.acquire();
@@ -46,12 +49,14 @@ public final class ModuleCheck {
 
     static void checkMemory(long initial, Limits limits) throws FunctionException {
         if (initial > limits.memoryBytes()) {
-            throw new FunctionException("the module starts with " + new DataSize(initial) + " of memory, and its limit is "
-                    + new DataSize(limits.memoryBytes()) + "; raise --memory, or link it with less");
+            throw new FunctionException(
+                    "the module starts with " + new DataSize(initial) + " of memory, and its limit is "
+                            + new DataSize(limits.memoryBytes()) + "; raise --memory, or link it with less");
         }
     }
 
     static String compilerFailed(IOException cause) {
-        return "the node could not compile the module (" + cause.getMessage() + "); check its free memory and try again";
+        return "the node could not compile the module (" + cause.getMessage()
+                + "); check its free memory and try again";
     }
 }

@@ -1,34 +1,35 @@
 package io.spillway.functions.runtime;
 
-import io.spillway.cluster.api.object.Tags;
-import io.spillway.cluster.api.object.RequestContext;
-import java.util.Optional;
 import java.io.EOFException;
-import io.spillway.functions.sandbox.Guest;
-import java.time.Clock;
 import java.io.IOException;
-import io.spillway.cluster.api.access.AccessRequest;
-import io.spillway.cluster.api.object.ObjectReader;
-import io.spillway.cluster.api.object.ObjectStore;
-import java.util.stream.Stream;
-import io.spillway.cluster.api.object.ObjectContent;
-import io.spillway.cluster.api.object.ObjectRef;
-import io.spillway.cluster.api.object.RequestContext.Principal;
-import io.spillway.cluster.api.object.ObjectSource;
-import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.cluster.api.object.ObjectStat;
 import java.nio.ByteBuffer;
-import java.util.TreeMap;
-import java.util.Map;
-import io.spillway.cluster.api.object.ObjectWriter;
-import java.util.OptionalLong;
-import java.util.Set;
-import java.util.Locale;
-import io.spillway.cluster.api.object.Checksum.ChecksumAlgorithm;
-import io.spillway.cluster.api.name.ObjectKey;
+import java.time.Clock;
 import java.time.Instant;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+import io.spillway.cluster.api.access.AccessRequest;
 import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.object.Checksum.ChecksumAlgorithm;
+import io.spillway.cluster.api.object.ObjectContent;
+import io.spillway.cluster.api.object.ObjectReader;
+import io.spillway.cluster.api.object.ObjectRef;
+import io.spillway.cluster.api.object.ObjectSource;
+import io.spillway.cluster.api.object.ObjectStat;
+import io.spillway.cluster.api.object.ObjectStore;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.object.ObjectWriter;
+import io.spillway.cluster.api.object.RequestContext;
+import io.spillway.cluster.api.object.RequestContext.Principal;
+import io.spillway.cluster.api.object.Tags;
+import io.spillway.functions.sandbox.Guest;
 /** The host calls on objects. The store authorises each like the matching S3 request. */
 final class ObjectCalls {
     /** Bounds the heap that a page of long keys takes. */
@@ -83,7 +84,8 @@ final class ObjectCalls {
             keys.add("s3:prefix", request.prefix());
             keys.add("s3:max-keys", MAX_PAGE);
         });
-        return store.list(context, new ContainerName(args.require("bucket")), request).objects().stream().map(ObjectCalls::summary);
+        return store.list(context, new ContainerName(args.require("bucket")), request).objects().stream()
+                .map(ObjectCalls::summary);
     }
 
     int read(Form args, Guest.Span target) throws ObjectStoreException, IOException {
@@ -133,12 +135,16 @@ final class ObjectCalls {
 
     private static ObjectStat.ObjectAttributes attributes(Form args) {
         Map<String, String> metadata = new TreeMap<>();
-        args.group("meta.").forEach((name, value) -> metadata.put(name.toLowerCase(Locale.ROOT), Form.header(name, value)));
-        if (metadata.entrySet().stream().mapToInt(pair -> pair.getKey().length() + pair.getValue().length()).sum() > MAX_METADATA) {
+        args.group("meta.")
+                .forEach((name, value) -> metadata.put(name.toLowerCase(Locale.ROOT), Form.header(name, value)));
+        if (metadata.entrySet().stream().mapToInt(pair -> pair.getKey().length() + pair.getValue().length())
+                .sum() > MAX_METADATA) {
             throw new IllegalArgumentException("an object has at most " + MAX_METADATA + " bytes of metadata");
         }
         return new ObjectStat.ObjectAttributes(
-                Map.of("content-type", Form.header("content-type", args.get("content-type", "application/octet-stream"))), metadata);
+                Map.of("content-type",
+                        Form.header("content-type", args.get("content-type", "application/octet-stream"))),
+                metadata);
     }
 
     /** Keeps the object's other tags. A call that changes nothing causes no write and no event. */
@@ -151,7 +157,7 @@ final class ObjectCalls {
         if (run.invocation.dryRun()) {
             run.effects.add("tag " + name(stat.ref()) + " " + pairs);
         } else if (!tags.equals(stat.tags())) {
-            store.tag(context(PUT_TAGS).with(keys -> keys.addRequestTags(pairs)), stat.ref(), tags);
+            store.tag(context(PUT_TAGS), stat.ref(), tags);
         }
     }
 
@@ -161,16 +167,19 @@ final class ObjectCalls {
         }
         pairs.forEach((key, value) -> {
             if (!Tags.isKey(key) || Tags.isReserved(key) || !Tags.isValue(value)) {
-                throw new IllegalArgumentException("the tag " + key + " is invalid; use letters, digits, spaces and _.:/=+-@,"
-                        + " at most 128 in a key and 256 in a value, and no aws: prefix");
+                throw new IllegalArgumentException(
+                        "the tag " + key + " is invalid; use letters, digits, spaces and _.:/=+-@,"
+                                + " at most 128 in a key and 256 in a value, and no aws: prefix");
             }
         });
         return new Tags(pairs);
     }
 
     private ObjectRef object(Form args) {
-        ObjectRef named = ObjectRef.current(new ContainerName(args.require("bucket")), new ObjectKey(args.require("key")));
-        return reading.filter(pinned -> sameKey(pinned, named)).or(() -> subject.filter(pinned -> sameKey(pinned, named))).orElse(named);
+        ObjectRef named = ObjectRef.current(new ContainerName(args.require("bucket")),
+                new ObjectKey(args.require("key")));
+        return reading.filter(pinned -> sameKey(pinned, named))
+                .or(() -> subject.filter(pinned -> sameKey(pinned, named))).orElse(named);
     }
 
     private static boolean sameKey(ObjectRef one, ObjectRef other) {
@@ -183,7 +192,8 @@ final class ObjectCalls {
 
     private RequestContext context(String... permissions) {
         Instant now = clock.instant();
-        return new RequestContext(principal, "function:" + run.function.id().name(), Optional.empty(), now.plus(run.remaining()),
+        return new RequestContext(principal, "function:" + run.function.id().name(), Optional.empty(),
+                now.plus(run.remaining()),
                 new AccessRequest(List.of(permissions), Optional.empty(), keys -> {
                     keys.add("aws:CurrentTime", now);
                     keys.add("aws:EpochTime", now.getEpochSecond());

@@ -1,18 +1,19 @@
 package io.spillway.functions.runtime;
 
-import org.jspecify.annotations.Nullable;
-import java.util.Optional;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+
 import io.spillway.cluster.api.text.DataSize;
+import io.spillway.cluster.api.text.PrintableWriter;
+import io.spillway.functions.api.Deployment;
 import io.spillway.functions.api.Invocation;
+import io.spillway.functions.api.Outcome;
 import io.spillway.functions.api.Outcome.Status;
 import io.spillway.functions.sandbox.Abort;
-import io.spillway.cluster.api.text.PrintableWriter;
-import java.time.Duration;
-import java.util.OptionalLong;
-import io.spillway.functions.api.Deployment;
-import io.spillway.functions.api.Outcome;
-import java.util.List;
+import org.jspecify.annotations.Nullable;
 /** What one invocation has used and reported, held to its limits. */
 final class Run {
     /** Bytes that a host call copies at a time. */
@@ -100,14 +101,16 @@ final class Run {
     /** Called before the bytes are written. */
     void output(long bytes) {
         if (bytes > function.limits().outputBytes() - writtenBytes) {
-            throw Abort.failed("the function exceeded its output limit of " + new DataSize(function.limits().outputBytes())
-                    + "; raise the limit, or write less");
+            throw Abort
+                    .failed("the function exceeded its output limit of " + new DataSize(function.limits().outputBytes())
+                            + "; raise the limit, or write less");
         }
         writtenBytes += bytes;
     }
 
     Outcome outcome(Status status, @Nullable String reason) {
-        return new Outcome(status, line(String.valueOf(reason)), contentType, log.all(), effects.all(), elapsed(), memoryBytes,
+        return new Outcome(status, line(String.valueOf(reason)), contentType, log.all(), effects.all(), elapsed(),
+                memoryBytes,
                 readBytes, writtenBytes);
     }
 

@@ -1,22 +1,23 @@
 package io.spillway.functions.runtime;
 
-import io.spillway.functions.sandbox.HostCall;
-import io.spillway.functions.sandbox.Guest;
-import java.nio.ByteOrder;
-import java.util.ArrayList;
-import java.util.concurrent.TimeUnit;
-import java.io.IOException;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+
 import io.spillway.functions.api.Outcome.Status;
 import io.spillway.functions.sandbox.Abort;
-import java.nio.charset.StandardCharsets;
-import java.io.OutputStream;
-import java.io.InputStream;
-import java.nio.ByteBuffer;
-import java.util.TreeMap;
-import java.util.Map;
-import java.util.List;
+import io.spillway.functions.sandbox.Guest;
+import io.spillway.functions.sandbox.HostCall;
 /**
  * WASI preview 1 without files and sockets: standard streams, environment, clocks and random bytes. Chicory's implementation is not
  * used, because it allocates buffers of whatever size a guest names.
@@ -60,8 +61,10 @@ final class WasiCalls {
             case RANDOM_GET -> random(guest.span(args[0], args[1]));
             case POLL_ONEOFF -> poll(args[0], args[1], (int) args[2], args[3]);
             case FD_READ -> args[0] == 0 ? putInt(args[3], read(vectors(args[1], args[2]))) : BADF;
-            case FD_WRITE -> args[0] == 1 || args[0] == 2 ? putInt(args[3], write(args[0], vectors(args[1], args[2]))) : BADF;
-            case FD_FDSTAT_GET -> isOpen(args[0]) ? put(args[1], struct(24).putLong(8, args[0] == 0 ? RIGHT_READ : RIGHT_WRITE)) : BADF;
+            case FD_WRITE ->
+                args[0] == 1 || args[0] == 2 ? putInt(args[3], write(args[0], vectors(args[1], args[2]))) : BADF;
+            case FD_FDSTAT_GET ->
+                isOpen(args[0]) ? put(args[1], struct(24).putLong(8, args[0] == 0 ? RIGHT_READ : RIGHT_WRITE)) : BADF;
             case FD_FILESTAT_GET -> isOpen(args[0]) ? put(args[1], struct(64)) : BADF;
             case FD_CLOSE -> isOpen(args[0]) ? 0 : BADF;
             case FD_SEEK -> isOpen(args[0]) ? SPIPE : BADF;
@@ -74,8 +77,10 @@ final class WasiCalls {
 
     Abort exit(int code) {
         flush();
-        return code == 0 ? new Abort(Status.SUCCEEDED, "")
-                : Abort.failed("the function exited with code " + code + (run.log.last().isEmpty() ? "" : ": " + run.log.last()));
+        return code == 0
+                ? new Abort(Status.SUCCEEDED, "")
+                : Abort.failed("the function exited with code " + code
+                        + (run.log.last().isEmpty() ? "" : ": " + run.log.last()));
     }
 
     /** Logs an unfinished line of standard error. */
@@ -120,7 +125,9 @@ final class WasiCalls {
     }
 
     private static long now(long clock) {
-        return clock == 0 ? TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis()) : System.nanoTime() / RESOLUTION * RESOLUTION;
+        return clock == 0
+                ? TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis())
+                : System.nanoTime() / RESOLUTION * RESOLUTION;
     }
 
     private int random(Guest.Span target) {

@@ -1,28 +1,29 @@
 package io.spillway.functions.runtime;
 
-import io.spillway.functions.sandbox.Scheduler;
-import java.time.Clock;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.List;
+
 import io.spillway.cluster.api.object.ObjectStore;
-import io.spillway.functions.api.Deployments;
-import io.spillway.functions.sandbox.FairShare;
+import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.object.RequestContext.Principal;
 import io.spillway.cluster.api.text.DataSize;
-import io.spillway.functions.api.Invocation;
-import org.slf4j.LoggerFactory;
-import io.spillway.functions.sandbox.Abort;
-import io.spillway.functions.api.Outcome.Status;
-import java.io.OutputStream;
-import java.io.InputStream;
-import java.time.Duration;
-import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.functions.api.Invoker;
-import io.spillway.functions.api.UsageSource;
 import io.spillway.functions.api.Deployment;
-import io.spillway.functions.api.Outcome;
-import org.slf4j.Logger;
-import java.util.List;
+import io.spillway.functions.api.Deployments;
 import io.spillway.functions.api.FunctionException;
+import io.spillway.functions.api.Invocation;
+import io.spillway.functions.api.Invoker;
+import io.spillway.functions.api.Outcome;
+import io.spillway.functions.api.Outcome.Status;
+import io.spillway.functions.api.UsageSource;
+import io.spillway.functions.sandbox.Abort;
+import io.spillway.functions.sandbox.FairShare;
+import io.spillway.functions.sandbox.Scheduler;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 /** Runs functions in this process. Until the first invocation it starts no thread and loads no class of Chicory. */
 public final class WasmRuntime implements Invoker, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(WasmRuntime.class);
@@ -40,7 +41,8 @@ public final class WasmRuntime implements Invoker, AutoCloseable {
     /** Gives a function its permissions. The runtime replaces the access key id by {@code function:NAME:DEPTH}. */
     public interface Principals {
         /** @throws FunctionException if its role is gone or may not be assumed */
-        Principal.AccountPrincipal of(Deployment function, Invocation invocation) throws FunctionException, ObjectStoreException;
+        Principal.AccountPrincipal of(Deployment function, Invocation invocation)
+                throws FunctionException, ObjectStoreException;
     }
 
     /** What all functions of a node may use at once. One account gets half of the slots and three quarters of the memory. */
@@ -103,7 +105,8 @@ public final class WasmRuntime implements Invoker, AutoCloseable {
             reuse = lease.guest.isReusable() && !run.invocation.dryRun();
         } catch (Abort e) {
             throw e.status() == Status.FAILED && host.ranOutOfMemory()
-                    ? Abort.failed("the function exceeded its memory limit of " + new DataSize(run.function.limits().memoryBytes())
+                    ? Abort.failed("the function exceeded its memory limit of "
+                            + new DataSize(run.function.limits().memoryBytes())
                             + "; raise --memory, or read in smaller ranges")
                     : e;
         } finally {
@@ -113,9 +116,11 @@ public final class WasmRuntime implements Invoker, AutoCloseable {
         }
     }
 
-    private Principal principal(Deployment function, Invocation invocation) throws FunctionException, ObjectStoreException {
+    private Principal principal(Deployment function, Invocation invocation)
+            throws FunctionException, ObjectStoreException {
         Principal.AccountPrincipal role = principals.of(function, invocation);
-        return new Principal.AccountPrincipal(role.account(), "function:" + function.id().name() + ":" + (invocation.depth() + 1),
+        return new Principal.AccountPrincipal(role.account(),
+                "function:" + function.id().name() + ":" + (invocation.depth() + 1),
                 role.rights(), role.identity());
     }
 

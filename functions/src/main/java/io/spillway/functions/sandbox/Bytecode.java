@@ -1,31 +1,32 @@
 package io.spillway.functions.sandbox;
 
-import java.util.concurrent.ExecutionException;
-import java.util.HexFormat;
-import java.util.stream.Collectors;
-import java.util.zip.InflaterInputStream;
-import com.github.benmanes.caffeine.cache.Cache;
-import com.dylibso.chicory.runtime.Instance;
-import com.github.benmanes.caffeine.cache.Caffeine;
+import java.io.ByteArrayInputStream;
+import java.io.DataInputStream;
+import java.io.File;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import java.util.zip.InflaterInputStream;
+
+import com.dylibso.chicory.compiler.InterpreterFallback;
+import com.dylibso.chicory.runtime.Instance;
 import com.dylibso.chicory.runtime.Memory;
 import com.dylibso.chicory.wasm.Parser;
-import java.util.concurrent.FutureTask;
-import java.nio.charset.StandardCharsets;
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
 import io.spillway.cluster.api.text.PrintableWriter;
-import java.io.OutputStream;
-import java.io.File;
-import java.io.DataInputStream;
-import java.util.concurrent.Callable;
-import java.io.ByteArrayInputStream;
-import java.util.Set;
-import java.net.URI;
-import java.security.MessageDigest;
-import java.nio.file.Path;
-import java.security.NoSuchAlgorithmException;
 import io.spillway.functions.api.FunctionException;
-import com.dylibso.chicory.compiler.InterpreterFallback;
 import org.objectweb.asm.ClassReader;
 import org.objectweb.asm.commons.InstructionAdapter;
 
@@ -65,14 +66,16 @@ public final class Bytecode {
         }
     }
 
-    private static Bytecode exchange(Process process, byte[] wasm) throws FunctionException, IOException, InterruptedException {
+    private static Bytecode exchange(Process process, byte[] wasm)
+            throws FunctionException, IOException, InterruptedException {
         try (OutputStream out = process.getOutputStream()) {
             out.write(wasm);
         }
         byte[] result = process.getInputStream().readAllBytes();
         return switch (process.waitFor()) {
             case 0 -> new Bytecode(result);
-            case CompilerMain.REFUSED -> throw new FunctionException(PrintableWriter.line(new String(result, StandardCharsets.UTF_8)));
+            case CompilerMain.REFUSED ->
+                throw new FunctionException(PrintableWriter.line(new String(result, StandardCharsets.UTF_8)));
             case CompilerMain.OUT_OF_MEMORY -> throw new FunctionException(
                     "the module is damaged, or needs too much memory to compile; build it again, optimised for size");
             case CompilerMain.TIMED_OUT -> throw new FunctionException("the module takes more than "
@@ -84,11 +87,14 @@ public final class Bytecode {
     private static ProcessBuilder compiler() {
         String classPath = Stream.of(Parser.class, InterpreterFallback.class, Instance.class, ClassReader.class,
                 InstructionAdapter.class, CompilerMain.class)
-                .map(type -> Path.of(URI.create(type.getProtectionDomain().getCodeSource().getLocation().toString())).toString())
+                .map(type -> Path.of(URI.create(type.getProtectionDomain().getCodeSource().getLocation().toString()))
+                        .toString())
                 .collect(Collectors.joining(File.pathSeparator));
         ProcessBuilder compiler = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xms32m", "-Xmx" + Math.clamp(HEAP >> 20, 128, 1024) + "m", "-XX:+ExitOnOutOfMemoryError", "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData", "-Xlog:disable", "-Dcom.dylibso.chicory.wasm.Parser.DIGEST_ALGORITHM=none", "-cp", classPath,
+                "-Xms32m", "-Xmx" + Math.clamp(HEAP >> 20, 128, 1024) + "m", "-XX:+ExitOnOutOfMemoryError",
+                "-XX:+UseSerialGC",
+                "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData", "-Xlog:disable",
+                "-Dcom.dylibso.chicory.wasm.Parser.DIGEST_ALGORITHM=none", "-cp", classPath,
                 CompilerMain.class.getName(), Long.toString(HEAP / 6)).redirectError(ProcessBuilder.Redirect.DISCARD);
         // The locale decides how the class path is decoded. Nothing else is inherited.
         compiler.environment().keySet().retainAll(Set.of("LANG", "LC_ALL", "LC_CTYPE"));
@@ -118,7 +124,8 @@ public final class Bytecode {
     }
 
     /** Pipes and class verification would occupy a carrier of virtual threads. */
-    private static <T> T onPlatformThread(Callable<T> work) throws FunctionException, IOException, InterruptedException {
+    private static <T> T onPlatformThread(Callable<T> work)
+            throws FunctionException, IOException, InterruptedException {
         FutureTask<T> task = new FutureTask<>(work);
         Thread.ofPlatform().daemon().name("function-compiler").start(task);
         try {
@@ -128,7 +135,8 @@ public final class Bytecode {
                 case FunctionException refused -> throw refused;
                 case IOException failed -> throw failed;
                 case null, default -> throw new FunctionException("the module cannot be loaded ("
-                        + String.valueOf(e.getCause()).lines().findFirst().orElse("") + "); build it again for wasm32-wasip1");
+                        + String.valueOf(e.getCause()).lines().findFirst().orElse("")
+                        + "); build it again for wasm32-wasip1");
             }
         }
     }

@@ -1,33 +1,34 @@
 package io.spillway.functions.sandbox;
 
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataOutputStream;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
-import org.jspecify.annotations.Nullable;
-import java.io.DataOutputStream;
-import java.util.zip.DeflaterOutputStream;
-import com.dylibso.chicory.wasm.types.ActiveDataSegment;
-import java.util.Objects;
-import java.util.concurrent.TimeUnit;
 import java.io.IOException;
-import java.io.ByteArrayOutputStream;
-import java.util.ArrayList;
-import com.dylibso.chicory.wasm.WasmModule;
-import com.dylibso.chicory.wasm.WasmWriter;
-import com.dylibso.chicory.wasm.Parser;
-import com.dylibso.chicory.wasm.types.RawSection;
-import java.util.concurrent.CompletableFuture;
 import java.nio.charset.StandardCharsets;
-import java.util.Map;
-import java.io.ByteArrayInputStream;
-import com.dylibso.chicory.wasm.types.OpCode;
+import java.util.ArrayList;
 import java.util.HashMap;
-import com.dylibso.chicory.wasm.types.SectionId;
-import com.dylibso.chicory.wasm.types.DataSegment;
 import java.util.List;
-import io.spillway.functions.api.FunctionException;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.zip.DeflaterOutputStream;
+
 import com.dylibso.chicory.compiler.InterpreterFallback;
 import com.dylibso.chicory.compiler.internal.ByteClassCollector;
 import com.dylibso.chicory.compiler.internal.Compiler;
+import com.dylibso.chicory.wasm.Parser;
+import com.dylibso.chicory.wasm.WasmModule;
+import com.dylibso.chicory.wasm.WasmWriter;
+import com.dylibso.chicory.wasm.types.ActiveDataSegment;
+import com.dylibso.chicory.wasm.types.DataSegment;
+import com.dylibso.chicory.wasm.types.OpCode;
+import com.dylibso.chicory.wasm.types.RawSection;
+import com.dylibso.chicory.wasm.types.SectionId;
+import io.spillway.functions.api.FunctionException;
+import org.jspecify.annotations.Nullable;
 import org.objectweb.asm.ClassReader;
 import org.objectweb.asm.ClassVisitor;
 import org.objectweb.asm.ClassWriter;
@@ -59,10 +60,12 @@ final class CompilerMain {
         try {
             compile(System.in.readAllBytes(), Long.parseLong(arguments[0]));
         } catch (FunctionException | RuntimeException | StackOverflowError e) {
-            String reason = e instanceof FunctionException ? String.valueOf(e.getMessage())
+            String reason = e instanceof FunctionException
+                    ? String.valueOf(e.getMessage())
                     : e.getCause() instanceof MethodTooLargeException
                             ? "a function of the module compiles to more than 64 KiB; optimise for size, or split the function"
-                            : "the file is not a valid WebAssembly module (" + e.getMessage() + "); build it again for wasm32-wasip1";
+                            : "the file is not a valid WebAssembly module (" + e.getMessage()
+                                    + "); build it again for wasm32-wasip1";
             System.out.write(reason.substring(0, Math.min(reason.length(), 1000)).getBytes(StandardCharsets.UTF_8));
             System.out.flush();
             System.exit(REFUSED);
@@ -70,7 +73,8 @@ final class CompilerMain {
     }
 
     private static void compile(byte[] wasm, long maxWeight) throws FunctionException, IOException {
-        WasmModule module = Parser.builder().withCustomParsers(Map.of()).build().parse(() -> new ByteArrayInputStream(wasm));
+        WasmModule module = Parser.builder().withCustomParsers(Map.of()).build()
+                .parse(() -> new ByteArrayInputStream(wasm));
         ModuleRules.check(module);
         // The interpreter has loops without a checkpoint, so nothing may fall back to it.
         Map<String, byte[]> classes = new HashMap<>(Compiler.builder(module).withClassName(MACHINE)
@@ -84,7 +88,8 @@ final class CompilerMain {
             weight += 2L * bytes.length;
         }
         for (DataSegment segment : module.dataSection().dataSegments()) {
-            weight += DECLARATION_BYTES * (segment instanceof ActiveDataSegment active ? active.offsetInstructions().size() : 1);
+            weight += DECLARATION_BYTES
+                    * (segment instanceof ActiveDataSegment active ? active.offsetInstructions().size() : 1);
         }
         List<RawSection> sections = new ArrayList<>();
         Parser.parseWithoutDecoding(wasm, section -> sections.add((RawSection) section));
@@ -99,13 +104,15 @@ final class CompilerMain {
             }
         }
         if (weight > maxWeight) {
-            throw new FunctionException("the compiled module takes " + Math.ceilDiv(weight, 1 << 20) + " MiB, and this node allows "
-                    + (maxWeight >> 20) + " MiB; build it for size, or raise SPILLWAY_HEAP");
+            throw new FunctionException(
+                    "the compiled module takes " + Math.ceilDiv(weight, 1 << 20) + " MiB, and this node allows "
+                            + (maxWeight >> 20) + " MiB; build it for size, or raise SPILLWAY_HEAP");
         }
         write(module, weight, declarations.bytes(), classes);
     }
 
-    private static void write(WasmModule module, long weight, byte[] declarations, Map<String, byte[]> classes) throws IOException {
+    private static void write(WasmModule module, long weight, byte[] declarations, Map<String, byte[]> classes)
+            throws IOException {
         try (var out = new DataOutputStream(new DeflaterOutputStream(new FileOutputStream(FileDescriptor.out)))) {
             out.writeLong(weight);
             out.writeInt(module.memorySection().orElseThrow().getMemory(0).limits().initialPages());
@@ -123,7 +130,7 @@ final class CompilerMain {
         var code = new ByteArrayOutputStream();
         WasmWriter.writeVarUInt32(code, count);
         for (int body = 0; body < count; body++) {
-            code.writeBytes(new byte[] {2, 0, (byte) OpCode.END.opcode()});
+            code.writeBytes(new byte[]{2, 0, (byte) OpCode.END.opcode()});
         }
         return code.toByteArray();
     }
@@ -135,23 +142,25 @@ final class CompilerMain {
         ClassWriter writer = new ClassWriter(reader, 0);
         reader.accept(new ClassVisitor(Opcodes.ASM9, writer) {
             @Override
-            public @Nullable MethodVisitor visitMethod(int access, String name, String type, String signature, String[] exceptions) {
+            public @Nullable MethodVisitor visitMethod(int access, String name, String type, String signature,
+                    String[] exceptions) {
                 MethodVisitor method = super.visitMethod(access, name, type, signature, exceptions);
                 return switch (name) {
                     case "checkInterruption" -> {
                         method.visitMethodInsn(Opcodes.INVOKESTATIC, hooks, "checkpoint", "()V", false);
                         method.visitInsn(Opcodes.RETURN);
                         method.visitMaxs(0, 0);
-yield null;
+                        yield null;
                     }
                     case "memoryGrow" -> {
                         method.visitVarInsn(Opcodes.ILOAD, 0);
                         method.visitMethodInsn(Opcodes.INVOKESTATIC, hooks, "grow", "(I)I", false);
                         method.visitInsn(Opcodes.IRETURN);
                         method.visitMaxs(1, 2);
-yield null;
+                        yield null;
                     }
-                    case "memoryCopy", "memoryFill", "memoryInit", "tableCopy", "tableFill", "tableInit", "tableGrow" -> new MethodVisitor(Opcodes.ASM9, method) {
+                    case "memoryCopy", "memoryFill", "memoryInit", "tableCopy", "tableFill", "tableInit", "tableGrow" ->
+                        new MethodVisitor(Opcodes.ASM9, method) {
                             @Override
                             public void visitCode() {
                                 super.visitCode();
@@ -159,7 +168,7 @@ yield null;
                             }
                         };
                     default -> method;
-};
+                };
             }
         }, 0);
         return writer.toByteArray();

@@ -1,9 +1,10 @@
 package io.spillway.functions.sandbox;
 
-import org.jspecify.annotations.Nullable;
-import java.util.concurrent.locks.LockSupport;
-import com.dylibso.chicory.wasm.ChicoryException;
 import java.lang.management.ManagementFactory;
+import java.util.concurrent.locks.LockSupport;
+
+import com.dylibso.chicory.wasm.ChicoryException;
+import org.jspecify.annotations.Nullable;
 /**
  * The handoff between a guest's thread and the caller's, which serves its host calls. Exactly one of them runs at a time, so store
  * code never runs on a stack that the guest has filled.
@@ -73,7 +74,9 @@ final class Execution implements Runnable {
 
     /** Overflows a nearly full stack now. An overflow inside unpark could damage the scheduler of virtual threads. */
     private static long probe(int frames, long a, long b, long c, long d, long e, long f) {
-        return frames == 0 ? a : ((probe(frames - 1, b + 1, c + 1, d + 1, e + 1, f + 1, a + 1) * a + b) * c + d) * e + f;
+        return frames == 0
+                ? a
+                : ((probe(frames - 1, b + 1, c + 1, d + 1, e + 1, f + 1, a + 1) * a + b) * c + d) * e + f;
     }
 
     /** Waits for the guest's next host call or yield. Returns false once it has ended. */
@@ -119,6 +122,7 @@ final class Execution implements Runnable {
         }
         throw Abort.failed(failure instanceof StackOverflowError || failure.getCause() instanceof StackOverflowError
                 ? "the function exhausted its call stack; reduce its recursion"
-                : "the function trapped: " + (failure instanceof ChicoryException ? failure.getMessage() : "invalid access"));
+                : "the function trapped: "
+                        + (failure instanceof ChicoryException ? failure.getMessage() : "invalid access"));
     }
 }

@@ -1,11 +1,12 @@
 package io.spillway.functions.sandbox;
 
-import com.github.benmanes.caffeine.cache.LoadingCache;
-import java.util.concurrent.Semaphore;
-import io.spillway.cluster.api.name.AccountName;
 import java.time.Duration;
-import com.github.benmanes.caffeine.cache.Caffeine;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+
+import com.github.benmanes.caffeine.cache.Caffeine;
+import com.github.benmanes.caffeine.cache.LoadingCache;
+import io.spillway.cluster.api.name.AccountName;
 /** Permits of which one account holds or queues for only a share, so that accounts take turns. */
 public final class FairShare {
     private final Semaphore all;

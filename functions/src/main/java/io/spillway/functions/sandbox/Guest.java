@@ -1,11 +1,12 @@
 package io.spillway.functions.sandbox;
 
-import org.jspecify.annotations.Nullable;
-import com.dylibso.chicory.wasm.types.MemoryLimits;
 import java.nio.charset.StandardCharsets;
+
 import com.dylibso.chicory.runtime.ByteArrayMemory;
-import com.dylibso.chicory.runtime.Memory;
 import com.dylibso.chicory.runtime.Instance;
+import com.dylibso.chicory.runtime.Memory;
+import com.dylibso.chicory.wasm.types.MemoryLimits;
+import org.jspecify.annotations.Nullable;
 /** An instance of a module. Its thread and the host take turns, so nothing here is locked. */
 public final class Guest {
     public static final int PAGE = Memory.PAGE_SIZE;

@@ -1,13 +1,15 @@
 package io.spillway.functions.sandbox;
 
 import java.util.Objects;
+
 import org.jspecify.annotations.Nullable;
 /** A platform thread for guest code. The public methods are called by generated classes. */
 public final class GuestThread extends Thread {
     /** Some thousand guest frames. */
     private static final long STACK_BYTES = 512 * 1024;
 
-    @Nullable Execution execution;
+    @Nullable
+    Execution execution;
 
     GuestThread(Runnable work) {
         super(null, work, "function-guest", STACK_BYTES, false);

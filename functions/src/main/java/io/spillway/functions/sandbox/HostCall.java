@@ -1,8 +1,8 @@
 package io.spillway.functions.sandbox;
 
+import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
-import java.util.Locale;
 /** Everything that a module may import, as in docs/formats/function-abi.md. In a signature, i is i32 and I is i64. */
 public enum HostCall {
     GET_EVENT("spillway", "ii:i"), GET_RESULT("spillway", "ii:i"), //

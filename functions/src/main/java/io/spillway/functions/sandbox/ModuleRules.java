@@ -1,20 +1,21 @@
 package io.spillway.functions.sandbox;
 
-import com.dylibso.chicory.wasm.WasmModule;
-import com.dylibso.chicory.wasm.types.FunctionType;
-import com.dylibso.chicory.wasm.types.ValType;
-import java.util.OptionalInt;
+import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
-import com.dylibso.chicory.wasm.types.FunctionBody;
+import java.util.OptionalInt;
 import java.util.stream.IntStream;
+
+import com.dylibso.chicory.wasm.WasmModule;
+import com.dylibso.chicory.wasm.types.Export;
+import com.dylibso.chicory.wasm.types.ExternalType;
+import com.dylibso.chicory.wasm.types.FunctionBody;
+import com.dylibso.chicory.wasm.types.FunctionImport;
+import com.dylibso.chicory.wasm.types.FunctionType;
 import com.dylibso.chicory.wasm.types.Import;
 import com.dylibso.chicory.wasm.types.Instruction;
-import com.dylibso.chicory.wasm.types.Export;
 import com.dylibso.chicory.wasm.types.OpCode;
-import java.util.Locale;
-import com.dylibso.chicory.wasm.types.ExternalType;
-import com.dylibso.chicory.wasm.types.FunctionImport;
-import java.util.List;
+import com.dylibso.chicory.wasm.types.ValType;
 import io.spillway.functions.api.FunctionException;
 /** What a valid module must also satisfy to be a function. Runs in the compiler's process. */
 final class ModuleRules {
@@ -34,8 +35,10 @@ final class ModuleRules {
         checkFeatures(module);
         checkImports(module);
         checkExports(module);
-        if (module.memorySection().filter(all -> all.memoryCount() == 1 && !all.getMemory(0).limits().shared()).isEmpty()) {
-            throw new FunctionException("the module must define exactly one unshared memory; build it for wasm32-wasip1");
+        if (module.memorySection().filter(all -> all.memoryCount() == 1 && !all.getMemory(0).limits().shared())
+                .isEmpty()) {
+            throw new FunctionException(
+                    "the module must define exactly one unshared memory; build it for wasm32-wasip1");
         }
     }
 
@@ -52,7 +55,8 @@ final class ModuleRules {
             for (Instruction instruction : body.instructions()) {
                 OpCode code = instruction.opcode();
                 int prefix = code.opcode() >> 8;
-                if ((prefix != 0 && prefix != 0xfc) || code == OpCode.THROW || code == OpCode.THROW_REF || code == OpCode.TRY_TABLE) {
+                if ((prefix != 0 && prefix != 0xfc) || code == OpCode.THROW || code == OpCode.THROW_REF
+                        || code == OpCode.TRY_TABLE) {
                     throw unsupported("the instruction " + code.name().toLowerCase(Locale.ROOT));
                 }
             }
@@ -85,8 +89,9 @@ final class ModuleRules {
                 int own = function.getAsInt() - module.importSection().importCount();
                 if (own < 0 || !signature(module.functionSection().getFunctionType(own, module.typeSection()))
                         .equals(name.equals(HANDLE) ? ":i" : ":")) {
-                    throw new FunctionException("the export " + name + " has the wrong type; it must take no parameters and return "
-                            + (name.equals(HANDLE) ? "an i32" : "nothing"));
+                    throw new FunctionException(
+                            "the export " + name + " has the wrong type; it must take no parameters and return "
+                                    + (name.equals(HANDLE) ? "an i32" : "nothing"));
                 }
             }
         }
@@ -105,7 +110,8 @@ final class ModuleRules {
     private static String letters(List<ValType> types) {
         StringBuilder letters = new StringBuilder();
         for (ValType type : types) {
-            letters.append("?iIfF".charAt(1 + List.of(ValType.I32, ValType.I64, ValType.F32, ValType.F64).indexOf(type)));
+            letters.append(
+                    "?iIfF".charAt(1 + List.of(ValType.I32, ValType.I64, ValType.F32, ValType.F64).indexOf(type)));
         }
         return letters.toString();
     }
@@ -118,6 +124,7 @@ final class ModuleRules {
     }
 
     private static FunctionException unsupported(String what) {
-        return new FunctionException("the module uses " + what + "; build it without SIMD, threads, exceptions and WasmGC");
+        return new FunctionException(
+                "the module uses " + what + "; build it without SIMD, threads, exceptions and WasmGC");
     }
 }

@@ -1,30 +1,31 @@
 package io.spillway.functions.sandbox;
 
-import com.dylibso.chicory.wasm.WasmModule;
+import java.io.ByteArrayInputStream;
+import java.io.DataInputStream;
+import java.io.IOException;
 import java.lang.reflect.Constructor;
-import com.dylibso.chicory.runtime.TableInstance;
-import com.dylibso.chicory.wasm.types.TypeSection;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+import com.dylibso.chicory.runtime.ConstantEvaluators;
+import com.dylibso.chicory.runtime.HostFunction;
+import com.dylibso.chicory.runtime.ImportFunction;
 import com.dylibso.chicory.runtime.ImportValues;
 import com.dylibso.chicory.runtime.Instance;
-import com.dylibso.chicory.wasm.types.Table;
-import java.io.IOException;
 import com.dylibso.chicory.runtime.Machine;
-import com.dylibso.chicory.wasm.types.Value;
-import java.util.ArrayList;
-import com.dylibso.chicory.runtime.ImportFunction;
-import com.dylibso.chicory.runtime.ConstantEvaluators;
-import java.util.stream.Stream;
-import com.dylibso.chicory.wasm.types.TableLimits;
 import com.dylibso.chicory.runtime.Memory;
-import com.dylibso.chicory.wasm.Parser;
-import com.dylibso.chicory.wasm.types.MemoryLimits;
 import com.dylibso.chicory.runtime.OpcodeImpl;
-import java.io.DataInputStream;
-import com.dylibso.chicory.wasm.types.PassiveDataSegment;
-import java.io.ByteArrayInputStream;
+import com.dylibso.chicory.runtime.TableInstance;
+import com.dylibso.chicory.wasm.Parser;
+import com.dylibso.chicory.wasm.WasmModule;
 import com.dylibso.chicory.wasm.types.FunctionImport;
-import com.dylibso.chicory.runtime.HostFunction;
-import java.util.List;
+import com.dylibso.chicory.wasm.types.MemoryLimits;
+import com.dylibso.chicory.wasm.types.PassiveDataSegment;
+import com.dylibso.chicory.wasm.types.Table;
+import com.dylibso.chicory.wasm.types.TableLimits;
+import com.dylibso.chicory.wasm.types.TypeSection;
+import com.dylibso.chicory.wasm.types.Value;
 /** A loaded module, shared by its instances. Its classes are unloaded with it. */
 public final class Program {
     /** Entries that table.grow may add to a table. They are budgeted in advance. */
@@ -57,7 +58,7 @@ public final class Program {
     private static ImportFunction link(FunctionImport wanted, TypeSection types) {
         HostCall call = HostCall.find(wanted.module(), wanted.name()).orElseThrow();
         return new HostFunction(wanted.module(), wanted.name(), types.getType(wanted.typeIndex()),
-                (_, arguments) -> new long[] {GuestThread.call(call, arguments)});
+                (_, arguments) -> new long[]{GuestThread.call(call, arguments)});
     }
 
     /** Whether an instance serves many invocations. A WASI command runs once. */
@@ -74,8 +75,9 @@ public final class Program {
             entries += module.tableSection().getTable(table).limits().min() + TABLE_GROWTH;
         }
         // memory.init copies its whole segment.
-        return 16 * entries + Stream.of(module.dataSection().dataSegments()).filter(PassiveDataSegment.class::isInstance)
-                .mapToLong(segment -> segment.data().length).max().orElse(0);
+        return 16 * entries
+                + Stream.of(module.dataSection().dataSegments()).filter(PassiveDataSegment.class::isInstance)
+                        .mapToLong(segment -> segment.data().length).max().orElse(0);
     }
 
     MemoryLimits memory() {

@@ -1,15 +1,16 @@
 package io.spillway.functions.sandbox;
 
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ConcurrentHashMap;
-import io.spillway.cluster.api.name.AccountName;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.CompletableFuture;
 import java.time.Duration;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+import io.spillway.cluster.api.name.AccountName;
 /**
  * Runs guests on platform threads and preempts them at each tick, without interrupts. After its first tick, a guest pays for its
  * CPU time at a rate limiter that accounts share in turn.

@@ -1,30 +1,32 @@
 package io.spillway.functions.runtime;
 
-import java.util.List;
-import io.spillway.functions.api.Invocation;
-import io.spillway.functions.api.UsageSource;
-import java.nio.file.Files;
+import java.awt.image.BufferedImage;
 import java.io.ByteArrayInputStream;
-import io.spillway.functions.api.Outcome.Status;
-import io.spillway.cluster.api.name.AccountName;
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.api.Test;
-import java.nio.file.Path;
 import java.io.ByteArrayOutputStream;
-import org.junit.jupiter.params.ParameterizedTest;
-import io.spillway.cluster.api.object.ObjectRef;
-import io.spillway.functions.api.Deployment;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.io.IOException;
+import java.util.OptionalDouble;
+import javax.imageio.ImageIO;
+
+import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.object.ObjectRef;
+import io.spillway.functions.api.Deployment;
+import io.spillway.functions.api.Invocation;
+import io.spillway.functions.api.Outcome.Status;
+import io.spillway.functions.api.UsageSource;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
 import static io.spillway.functions.runtime.RuntimeFixture.event;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import java.awt.image.BufferedImage;
-import javax.imageio.ImageIO;
-import java.util.OptionalDouble;
-import org.junit.jupiter.api.AutoClose;
 
 /** The committed modules. */
 class ExamplesTest {
@@ -36,7 +38,8 @@ class ExamplesTest {
     }
 
     Deployment deploy(String name, String account, Map<String, String> environment) throws IOException {
-        return node.deploy(account, Files.readAllBytes(modules().resolve(name + ".wasm")), RuntimeFixture.LIMITS, environment);
+        return node.deploy(account, Files.readAllBytes(modules().resolve(name + ".wasm")), RuntimeFixture.LIMITS,
+                environment);
     }
 
     @Test
@@ -46,10 +49,13 @@ class ExamplesTest {
         ObjectRef overwritten = node.put(key, new byte[0]).ref();
         node.put(key, "%PDF-1.7".getBytes(UTF_8));
 
-        assertThat(node.invoke(tagger, new Invocation("Batch", Instant.EPOCH, Optional.of(overwritten), 0, Map.of(), 0, false)).reason()).isEmpty();
+        assertThat(node
+                .invoke(tagger, new Invocation("Batch", Instant.EPOCH, Optional.of(overwritten), 0, Map.of(), 0, false))
+                .reason()).isEmpty();
         assertThat(node.stat(key).tags().pairs()).containsOnlyKeys("owner");
         assertThat(node.invoke(tagger, event("Batch", key)).reason()).isEmpty();
-        assertThat(node.stat(key).tags().pairs()).isEqualTo(Map.of("owner", "ada", "kind", "document", "format", "pdf"));
+        assertThat(node.stat(key).tags().pairs())
+                .isEqualTo(Map.of("owner", "ada", "kind", "document", "format", "pdf"));
     }
 
     @Test
@@ -57,7 +63,8 @@ class ExamplesTest {
         Deployment redact = deploy("redact", "default", Map.of());
 
         assertThat(node.invoke(redact, event("Put", "a"), (byte) 0xff).status()).isEqualTo(Status.REJECTED);
-        assertThat(node.invoke(redact, event("Get", "a"), "to ada@example.com.\n@home".getBytes(UTF_8)).reason()).isEmpty();
+        assertThat(node.invoke(redact, event("Get", "a"), "to ada@example.com.\n@home".getBytes(UTF_8)).reason())
+                .isEmpty();
         assertThat(node.text()).isEqualTo("to [redacted].\n@home");
     }
 
@@ -90,7 +97,8 @@ class ExamplesTest {
         }
 
         node.invoke(deploy("chargeback", "sales", Map.of()), event("Schedule", "a"));
-        assertThat(node.text().lines().skip(1)).containsExactly("2026-12,sales,cold,\"'=a,b\",10,5,1,2,3,4,0.500000,1.000000,USD");
+        assertThat(node.text().lines().skip(1))
+                .containsExactly("2026-12,sales,cold,\"'=a,b\",10,5,1,2,3,4,0.500000,1.000000,USD");
         node.invoke(deploy("chargeback", "default", Map.of()), event("Schedule", "a"));
         String report = node.text();
         assertThat(report).contains("sales", "lab");

@@ -1,49 +1,55 @@
 package io.spillway.functions.runtime;
 
-import java.util.List;
-import io.spillway.functions.api.Invocation;
-import io.spillway.functions.api.Outcome;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.params.provider.CsvSource;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.net.InetAddress;
-import io.spillway.functions.api.Outcome.Status;
 import java.net.InetSocketAddress;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.params.ParameterizedTest;
-import io.spillway.functions.api.Deployment;
-import java.util.stream.Collectors;
-import java.time.Instant;
-import java.util.Map;
 import java.nio.ByteBuffer;
-import io.spillway.functions.api.Deployment.Limits;
-import java.util.Optional;
-import io.spillway.cluster.api.object.ObjectStat;
 import java.nio.ByteOrder;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
+
+import com.sun.net.httpserver.HttpServer;
+import io.spillway.cluster.api.object.ObjectStat;
+import io.spillway.functions.api.Deployment;
+import io.spillway.functions.api.Deployment.Limits;
+import io.spillway.functions.api.Invocation;
+import io.spillway.functions.api.Outcome;
+import io.spillway.functions.api.Outcome.Status;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import com.sun.net.httpserver.HttpServer;
 
 class HostCallsTest {
-    private static final List<String> CALLS = List.of("stat_object", "list_objects", "read_object", "write_object", "tag_object", "http_request");
+    private static final List<String> CALLS = List.of("stat_object", "list_objects", "read_object", "write_object",
+            "tag_object", "http_request");
     /** A WASI command. It reads a call's index and arguments, and prints the code, a buffer of four bytes and the result. */
-    private static final byte[] RELAY = RuntimeFixture.wat("(module (type $call (func (param i32 i32 i32 i32) (result i32)))"
-            + CALLS.stream().map(name -> "(import \"spillway\" \"" + name + "\" (func (type $call)))").collect(Collectors.joining()) + """
-              (import "spillway" "get_result" (func $result (param i32 i32) (result i32)))
-              (import "wasi_snapshot_preview1" "fd_read" (func $read (type $call)))
-              (import "wasi_snapshot_preview1" "fd_write" (func $write (type $call)))
-              (memory 1) (table funcref (elem 0 1 2 3 4 5)) (data (i32.const 2004) "body")
-              (func (export "_start")
-                (i32.store (i32.const 0) (i32.const 100)) (i32.store (i32.const 4) (i32.const 1000))
-                (drop (call $read (i32.const 0) (i32.const 0) (i32.const 1) (i32.const 8)))
-                (i32.store (i32.const 2000) (call_indirect (type $call) (i32.const 101) (i32.sub (i32.load (i32.const 8)) (i32.const 1))
-                  (i32.const 2004) (i32.const 4) (i32.load8_u (i32.const 100))))
-                (i32.store (i32.const 0) (i32.const 2000))
-                (i32.store (i32.const 4) (i32.add (i32.const 8) (call $result (i32.const 2008) (i32.const 9000))))
-                (drop (call $write (i32.const 1) (i32.const 0) (i32.const 1) (i32.const 8)))))
-            """);
+    private static final byte[] RELAY = RuntimeFixture
+            .wat("(module (type $call (func (param i32 i32 i32 i32) (result i32)))"
+                    + CALLS.stream().map(name -> "(import \"spillway\" \"" + name + "\" (func (type $call)))")
+                            .collect(Collectors.joining())
+                    + """
+                              (import "spillway" "get_result" (func $result (param i32 i32) (result i32)))
+                              (import "wasi_snapshot_preview1" "fd_read" (func $read (type $call)))
+                              (import "wasi_snapshot_preview1" "fd_write" (func $write (type $call)))
+                              (memory 1) (table funcref (elem 0 1 2 3 4 5)) (data (i32.const 2004) "body")
+                              (func (export "_start")
+                                (i32.store (i32.const 0) (i32.const 100)) (i32.store (i32.const 4) (i32.const 1000))
+                                (drop (call $read (i32.const 0) (i32.const 0) (i32.const 1) (i32.const 8)))
+                                (i32.store (i32.const 2000) (call_indirect (type $call) (i32.const 101) (i32.sub (i32.load (i32.const 8)) (i32.const 1))
+                                  (i32.const 2004) (i32.const 4) (i32.load8_u (i32.const 100))))
+                                (i32.store (i32.const 0) (i32.const 2000))
+                                (i32.store (i32.const 4) (i32.add (i32.const 8) (call $result (i32.const 2008) (i32.const 9000))))
+                                (drop (call $write (i32.const 1) (i32.const 0) (i32.const 1) (i32.const 8)))))
+                            """);
     private static final String OBJECT = "bucket=photos&key=a";
 
     private final List<String> received = new CopyOnWriteArrayList<>();
@@ -57,10 +63,12 @@ class HostCallsTest {
     void start() throws Exception {
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/", exchange -> {
-            received.add(exchange.getRequestHeaders().getFirst("x-token") + " " + new String(exchange.getRequestBody().readAllBytes(), UTF_8));
+            received.add(exchange.getRequestHeaders().getFirst("x-token") + " "
+                    + new String(exchange.getRequestBody().readAllBytes(), UTF_8));
             exchange.getResponseHeaders().add("Location", "/next");
             exchange.sendResponseHeaders(307, 0);
-            exchange.getResponseBody().write("moved".repeat(exchange.getRequestURI().getPath().equals("/large") ? 300_000 : 1).getBytes(UTF_8));
+            exchange.getResponseBody().write(
+                    "moved".repeat(exchange.getRequestURI().getPath().equals("/large") ? 300_000 : 1).getBytes(UTF_8));
             exchange.close();
         });
         server.createContext("/silent", _ -> {});
@@ -95,7 +103,8 @@ class HostCallsTest {
         assertThat(call("stat_object", OBJECT + "b")).startsWith("-1");
         call("write_object", OBJECT + "b&meta.By=me&tag.x=1&tag.y=2");
         call("tag_object", OBJECT + "b&remove.x&tag.z=3");
-        assertThat(call("stat_object", OBJECT + "b")).contains("size=4", "meta.by=me", "tag.y=2&tag.z=3").doesNotContain("tag.x");
+        assertThat(call("stat_object", OBJECT + "b")).contains("size=4", "meta.by=me", "tag.y=2&tag.z=3")
+                .doesNotContain("tag.x");
         assertThat(call("list_objects", "bucket=photos&after=a")).contains("key=ab&").hasLineCount(1);
         for (String invalid : List.of("&tag.aws:x=1", "&content-type=a%0Db", "&key=", "%zz", "&meta.a+b=1")) {
             assertThat(call("write_object", OBJECT + invalid)).startsWith("-3");
@@ -104,7 +113,8 @@ class HostCallsTest {
 
     @Test
     void eachCallNeedsItsPermission() {
-        Map.of("stat_object", "s3:GetObject", "read_object", "s3:GetObject", "list_objects", "s3:ListBucket", "write_object",
+        Map.of("stat_object", "s3:GetObject", "read_object", "s3:GetObject", "list_objects", "s3:ListBucket",
+                "write_object",
                 "s3:PutObject", "tag_object", "s3:PutObjectTagging").forEach((name, permission) -> {
                     node.denied.add(permission);
                     assertThat(call(name, OBJECT + "&tag.x=1")).startsWith("-2").contains("--role");
@@ -126,7 +136,8 @@ class HostCallsTest {
         invocation = new Invocation("Batch", Instant.EPOCH, Optional.empty(), 0, Map.of(), 0, true);
 
         assertThat(invoke("write_object", OBJECT).effects()).containsExactly("write photos/a (4 bytes)");
-        assertThat(invoke("tag_object", OBJECT + "&tag.x=1").effects()).containsExactly("tag photos/a {owner=ada, x=1}");
+        assertThat(invoke("tag_object", OBJECT + "&tag.x=1").effects())
+                .containsExactly("tag photos/a {owner=ada, x=1}");
         assertThat(invoke("http_request", "url=http://" + host).effects()).containsExactly("http GET " + host);
         assertThat(node.stat("a")).isEqualTo(before);
         assertThat(received).isEmpty();

@@ -1,12 +1,14 @@
 package io.spillway.functions.runtime;
 
 import java.util.HexFormat;
+
 import io.spillway.functions.api.FunctionException;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 class ModuleCheckTest {
     @ParameterizedTest
@@ -34,7 +36,8 @@ class ModuleCheckTest {
 
     /** The last file declares a name of 2 GiB. */
     @ParameterizedTest
-    @CsvSource({"'', not a WebAssembly module", "7f454c4602010100, not a WebAssembly module", "0061736d0d000100, component",
+    @CsvSource({"'', not a WebAssembly module", "7f454c4602010100, not a WebAssembly module",
+            "0061736d0d000100, component",
             "0061736d01000000017f, not a valid", "0061736d010000000005f0ffffff07, damaged"})
     void aDamagedFileIsRefused(String hex, String reason) {
         assertRefused(HexFormat.of().parseHex(hex), reason);
@@ -46,6 +49,7 @@ class ModuleCheckTest {
     }
 
     private static void assertRefused(byte[] wasm, String reason) {
-        assertThatThrownBy(() -> ModuleCheck.check(wasm, RuntimeFixture.LIMITS)).isInstanceOf(FunctionException.class).hasMessageContaining(reason);
+        assertThatThrownBy(() -> ModuleCheck.check(wasm, RuntimeFixture.LIMITS)).isInstanceOf(FunctionException.class)
+                .hasMessageContaining(reason);
     }
 }

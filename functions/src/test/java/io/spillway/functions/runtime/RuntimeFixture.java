@@ -1,49 +1,51 @@
 package io.spillway.functions.runtime;
 
-import org.junit.jupiter.api.Assertions;
-import java.util.List;
-import java.util.Collections;
-import io.spillway.functions.api.Deployments;
-import io.spillway.functions.api.Invocation;
-import io.spillway.cluster.api.object.ObjectStore;
-import io.spillway.functions.api.FunctionId;
-import io.spillway.functions.api.Outcome;
-import java.util.ArrayList;
-import io.spillway.functions.api.UsageSource;
-import io.spillway.cluster.api.object.RequestContext;
 import java.io.ByteArrayInputStream;
-import io.spillway.cluster.api.object.Tags;
-import io.spillway.cluster.api.name.ObjectKey;
-import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.cluster.api.name.AccountName;
 import java.io.ByteArrayOutputStream;
-import io.spillway.cluster.api.name.ContainerName;
-import io.spillway.cluster.api.object.RequestContext.Principal;
-import java.util.concurrent.ConcurrentHashMap;
-import io.spillway.cluster.api.object.ObjectRef;
-import io.spillway.functions.api.Deployment;
-import java.time.Clock;
-import java.util.Random;
-import java.time.Instant;
-import io.spillway.cluster.api.object.KeyRights;
-import java.util.Map;
-import io.spillway.functions.api.Deployment.Limits;
-import java.util.Set;
-import io.spillway.cluster.api.object.ObjectStat;
-import io.spillway.cluster.api.name.StoragePolicyName;
-import java.util.Optional;
-import io.spillway.cluster.api.object.ObjectWriter;
 import java.nio.charset.StandardCharsets;
+import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
 import com.dylibso.chicory.wabt.Wat2Wasm;
-import io.spillway.cluster.api.object.InMemoryObjectStore;
+import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.name.StoragePolicyName;
 import io.spillway.cluster.api.object.BytesSource;
+import io.spillway.cluster.api.object.InMemoryObjectStore;
+import io.spillway.cluster.api.object.KeyRights;
+import io.spillway.cluster.api.object.ObjectRef;
+import io.spillway.cluster.api.object.ObjectStat;
+import io.spillway.cluster.api.object.ObjectStore;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.object.ObjectWriter;
+import io.spillway.cluster.api.object.RequestContext;
+import io.spillway.cluster.api.object.RequestContext.Principal;
+import io.spillway.cluster.api.object.Tags;
+import io.spillway.functions.api.Deployment;
+import io.spillway.functions.api.Deployment.Limits;
+import io.spillway.functions.api.Deployments;
+import io.spillway.functions.api.FunctionId;
+import io.spillway.functions.api.Invocation;
+import io.spillway.functions.api.Outcome;
+import io.spillway.functions.api.UsageSource;
+import org.junit.jupiter.api.Assertions;
 
 /** A runtime over a store in memory, with the bucket "photos". */
 final class RuntimeFixture implements Deployments, AutoCloseable {
     static final Limits LIMITS = new Limits(32 << 20, Duration.ofSeconds(60), 1 << 20);
     static final ContainerName BUCKET = new ContainerName("photos");
-    private static final RequestContext OPERATOR = new RequestContext(principal(AccountName.DEFAULT), "test", Instant.MAX);
+    private static final RequestContext OPERATOR = new RequestContext(principal(AccountName.DEFAULT), "test",
+            Instant.MAX);
 
     final Set<String> denied = ConcurrentHashMap.newKeySet();
     final List<UsageSource.Line> usage = new ArrayList<>();
@@ -75,14 +77,16 @@ final class RuntimeFixture implements Deployments, AutoCloseable {
     }
 
     Deployment deploy(String account, byte[] wasm, Limits limits, Map<String, String> environment, String... hosts) {
-        var function = new Deployment(new FunctionId(new AccountName(account), "f"), modules.size() + 1, Instant.EPOCH, "",
+        var function = new Deployment(new FunctionId(new AccountName(account), "f"), modules.size() + 1, Instant.EPOCH,
+                "",
                 List.of(), Optional.empty(), environment, List.of(hosts), limits, 0);
         modules.put(function, wasm);
         return function;
     }
 
     static Invocation event(String name, String key) {
-        return new Invocation(name, Instant.parse("2027-01-01T00:05:00Z"), Optional.of(ref(key)), 0, Map.of(), 0, false);
+        return new Invocation(name, Instant.parse("2027-01-01T00:05:00Z"), Optional.of(ref(key)), 0, Map.of(), 0,
+                false);
     }
 
     Outcome invoke(Deployment function, Invocation invocation, byte... input) {
@@ -95,8 +99,11 @@ final class RuntimeFixture implements Deployments, AutoCloseable {
     }
 
     ObjectStat put(String key, byte[] bytes) throws Exception {
-        return store.put(OPERATOR, new ObjectWriter.PutRequest(BUCKET, new ObjectKey(key), ObjectStat.ObjectAttributes.NONE,
-                new Tags(Map.of("owner", "ada")), Set.of(), Optional.empty(), ObjectWriter.WriteCondition.ALWAYS), BytesSource.of(bytes));
+        return store.put(OPERATOR,
+                new ObjectWriter.PutRequest(BUCKET, new ObjectKey(key), ObjectStat.ObjectAttributes.NONE,
+                        new Tags(Map.of("owner", "ada")), Set.of(), Optional.empty(),
+                        ObjectWriter.WriteCondition.ALWAYS),
+                BytesSource.of(bytes));
     }
 
     ObjectStat stat(String key) throws ObjectStoreException {

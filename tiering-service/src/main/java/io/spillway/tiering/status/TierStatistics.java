@@ -1,7 +1,5 @@
 package io.spillway.tiering.status;
 
-import io.spillway.cluster.api.transition.Intent;
-import io.spillway.cluster.api.name.AccountName;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
@@ -20,6 +18,7 @@ import java.util.stream.Stream;
 
 import io.spillway.cloud.api.CloudKey;
 import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
@@ -32,6 +31,7 @@ import io.spillway.cluster.api.transition.Candidates.Candidate;
 import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
 import io.spillway.cluster.api.transition.Cohort;
 import io.spillway.cluster.api.transition.ContainerBackups;
+import io.spillway.cluster.api.transition.Intent;
 import io.spillway.cluster.api.transition.Intent.Movement;
 import io.spillway.cluster.api.transition.LocalChunks;
 import io.spillway.cluster.api.transition.RemoteObjects;
@@ -100,7 +100,8 @@ public final class TierStatistics {
      * @param lostObjects whose bytes went with a former node, and that nobody has put again or deleted
      */
     public record Count(Instant at, Duration took, Map<String, InTarget> targets,
-            Map<ContainerName, Map<String, Long>> buckets, Map<Share, InTarget> shares, long lostObjects, long lostBytes) {
+            Map<ContainerName, Map<String, Long>> buckets, Map<Share, InTarget> shares, long lostObjects,
+            long lostBytes) {
         /** What a target holds, alone or as one of a pair. */
         public InTarget of(String target) {
             return targets.entrySet().stream().filter(in -> TargetRecords.members(in.getKey()).contains(target))
@@ -206,17 +207,17 @@ public final class TierStatistics {
         while (!page.isEmpty()) {
             for (ContainerEntry container : page) {
                 Map<String, InTarget> held = new TreeMap<>();
- Map<String, Map<String, InTarget>> byPolicy = new HashMap<>();
+                Map<String, Map<String, InTarget>> byPolicy = new HashMap<>();
                 try {
                     count(container.ref(), held, byPolicy, begin);
                 } catch (ObjectStoreException.Damaged | ObjectStoreException.Unavailable e) {
                     LOG.warn("bucket {} is not counted in full: {}", container.name(), e.getMessage());
                 }
                 byPolicy.forEach((policy, moved) -> moved.forEach((target, in) -> {
-held.merge(target, in, InTarget::plus);
-shares.merge(new Share(container.account(), target, policy), in, InTarget::plus);
-}));
-held.forEach((target, in) -> {
+                    held.merge(target, in, InTarget::plus);
+                    shares.merge(new Share(container.account(), target, policy), in, InTarget::plus);
+                }));
+                held.forEach((target, in) -> {
                     targets.merge(target, in, InTarget::plus);
                     if (in.bytesOnlyThere() > 0) {
                         buckets.computeIfAbsent(container.name(), _ -> new TreeMap<>()).put(target,
@@ -275,7 +276,8 @@ held.forEach((target, in) -> {
         }
     }
 
-    private void count(ContainerRef container, Map<String, InTarget> targets, Map<String, Map<String, InTarget>> byPolicy, long begin)
+    private void count(ContainerRef container, Map<String, InTarget> targets,
+            Map<String, Map<String, InTarget>> byPolicy, long begin)
             throws ObjectStoreException, InterruptedException {
         for (ContainerBackups.Recorded backup : backups.recorded(container)) {
             targets.merge(backup.object().target(), new InTarget(0, 0, 0, 0, 0, 0, 0,
@@ -284,7 +286,10 @@ held.forEach((target, in) -> {
         long pageBegin = System.nanoTime();
         List<Cohort> cohorts = transitions.cohorts(container, 0, COHORTS);
         while (!cohorts.isEmpty()) {
-            cohorts.forEach(cohort -> count(cohort, byPolicy.computeIfAbsent(cohort.course().cause() instanceof Intent.Cause.ByRule rule ? rule.policy() : "", _ -> new HashMap<>())));
+            cohorts.forEach(cohort -> count(cohort,
+                    byPolicy.computeIfAbsent(
+                            cohort.course().cause() instanceof Intent.Cause.ByRule rule ? rule.policy() : "",
+                            _ -> new HashMap<>())));
             pageBegin = rest(begin, pageBegin);
             cohorts = cohorts.size() < COHORTS
                     ? List.of()

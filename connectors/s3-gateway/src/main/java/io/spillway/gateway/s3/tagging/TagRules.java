@@ -25,7 +25,6 @@ public enum TagRules {
     BUCKET(50, "Bucket tag count cannot be greater than 50", "System tags cannot be added/updated by requester");
 
     public static final String HEADER = "x-amz-tagging";
-    
 
     private final int most;
     private final String tooMany;

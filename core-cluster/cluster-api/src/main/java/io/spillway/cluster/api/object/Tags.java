@@ -1,9 +1,9 @@
 package io.spillway.cluster.api.object;
 
-import java.util.regex.Pattern;
 import java.util.Collections;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 
 /**
  * Words by which people sort objects and containers: a value for each key, in the order of the keys. Those of an object
