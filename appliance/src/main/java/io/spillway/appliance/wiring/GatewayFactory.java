@@ -1,5 +1,6 @@
 package io.spillway.appliance.wiring;
 
+import io.spillway.functions.api.Deployments;
 import java.io.IOException;
 import java.security.cert.CertificateException;
 import java.time.Clock;
@@ -48,8 +49,8 @@ final class GatewayFactory {
     @Singleton
     S3Gateway gateway(ClusterNode cluster, Authenticator keys, IamApi iam, PolicyRegistry policies,
             TieringEngine engine,
-            Recalls recalls, SitePair pair, Metrics metrics, Traffic traffic, AccessLogs accessLogs)
-            throws StartException {
+            Recalls recalls, SitePair pair, Metrics metrics, Traffic traffic, AccessLogs accessLogs, Deployments functions, Invoker invoker) throws StartException {
+cluster.filterBy(new RequestFunctions(functions, invoker, Runtime.getRuntime().maxMemory() / 8, clock));
         RequestLog requestLog = new RequestLog();
         ClientLatency latency = new ClientLatency(engine.clients());
         var classes = new TargetClasses(policies, engine, recalls, cluster.directory().levels());

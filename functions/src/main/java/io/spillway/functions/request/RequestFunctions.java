@@ -40,7 +40,7 @@ public final class RequestFunctions implements ObjectFilters {
         if (current.isEmpty() || context.access().isOperator() || !(context.principal() instanceof AccountPrincipal caller)) {
             return Optional.empty();
         }
-        boolean byFunction = caller.accessKeyId().startsWith("function:");
+        boolean byFunction = caller.accessKeyId().startsWith(Origin.FUNCTION);
         if (byFunction && caller.account().equals(route.owner)) {
             return Optional.empty();
         }

@@ -1,0 +1,20 @@
+package io.spillway.system.functions;
+
+/** Functions on GET and PUT, through boto3. */
+class RequestFunctionsIT {
+    private static final Path REDACT = Path.of("../functions/examples/wasm/redact.wasm");
+
+    @Test
+    void noRequestBypassesAFunctionAlsoRightAfterARestart(@TempDir Path folder) throws Exception {
+        Path data = folder.resolve("data");
+        try (ApplianceProcess node = ApplianceProcess.start(ApplianceProcess.Launch.on(data))) {
+            IdentityScripts.run("request_functions.py", node, data, "fill");
+            assertThat(CommandProcess.within("function", "deploy", REDACT, "--name", "reads", "--on", "get:mail/out/", "--data", data)).matches(run -> run.code() == 0);
+            assertThat(CommandProcess.within("function", "deploy", REDACT, "--name", "writes", "--on", "put:mail/in/", "--filter", "object.key.endsWith('.txt')", "--data", data)).matches(run -> run.code() == 0);
+        }
+        try (ApplianceProcess node = ApplianceProcess.start(ApplianceProcess.Launch.on(data))) {
+            IdentityScripts.run("request_functions.py", node, data, "check");
+            assertThat(CommandProcess.within("search", "mail", "tag:kind=letter", "--data", data).out()).contains("free", "out/a").doesNotContain("binary");
+        }
+    }
+}
