@@ -1,5 +1,8 @@
 package io.spillway.appliance.command;
 
+import io.spillway.admin.FunctionBatchAnswer;
+import io.spillway.admin.call.FunctionTriggerCalls;
+import io.spillway.cluster.api.text.Plural;
 import io.spillway.admin.AdminClient.RefusedException;
 import java.util.Base64;
 import java.util.List;
@@ -221,5 +224,59 @@ try (AdminClient client = request.appliance.connect()) {
 request.answer.print(out, client, call, text);
 }
 return ExitCode.DONE;
+}
+
+@Command(name = "batch", description = {"Runs a function on the existing objects of a prefix, in idle time.", "It first counts them, and says what reading the tiered ones would cost."}, footer = {"%nExample:", "  spillway function batch tagger photos/2026/ --yes --wait"})
+int batch(@Parameters(index = "0", paramLabel = "NAME", description = "The function.") String name,
+@Parameters(index = "1", paramLabel = "BUCKET[/PREFIX]", description = "The objects.") String path,
+@Option(names = "--filter", paramLabel = "CEL", description = "Run only for objects that match.") @Nullable String filter,
+@Mixin Confirmation confirmation, @Mixin Waiting waiting, @Mixin Request request) throws Exception {
+Map<String, Object> owner = Map.copyOf(request.fields);
+request.put("path", path);
+request.put("filter", filter);
+PrintWriter err = spec.commandLine().getErr();
+try (AdminClient client = request.appliance.connect()) {
+FunctionBatchAnswer planned = client.call(FunctionTriggerCalls.plan(name, request.fields));
+Waiting.Question<FunctionBatchAnswer> status = () -> client.call(FunctionTriggerCalls.batch(name, planned.batch(), owner));
+FunctionBatchAnswer counted = Waiting.until(now -> !now.state().equals("counting"), waiting.end(), planned, status, _ -> "counting objects", err);
+try {
+if (!counted.state().equals("ready")) {
+throw new RefusedException("counting was cancelled or timed out; try again with a longer --limit");
+}
+request.answer.preface(out, err, FunctionTriggerText.estimate(counted));
+confirmation.require("The function may change these objects.");
+} catch (RefusedException e) {
+client.execute(FunctionTriggerCalls.cancel(name, planned.batch(), owner));
+throw e;
+}
+FunctionBatchAnswer batch = Waiting.until(now -> !waiting.wanted() || !now.state().equals("running"), waiting.end(),
+client.call(FunctionTriggerCalls.start(name, planned.batch(), owner)), status, now -> "%,d of %,d objects".formatted(now.succeeded() + now.failed(), now.objects()), err);
+request.answer.print(out, client, FunctionTriggerCalls.batch(name, planned.batch(), owner), FunctionTriggerText::batches);
+return !waiting.wanted() || (batch.state().equals("done") && batch.failed() == 0) ? ExitCode.DONE : ExitCode.FAILED;
+}
+}
+
+@Command(name = "batches", description = "Lists the batches of a function, or cancels one.", footer = {"%nExample:", "  spillway function batches tagger --cancel 5f0c21aa"})
+int batches(@Parameters(index = "0", paramLabel = "NAME", description = "The function.") String name,
+@Option(names = "--cancel", paramLabel = "BATCH", description = "Cancel this batch.") @Nullable String cancel,
+@Mixin Request request) throws Exception {
+return cancel == null ? print(request, FunctionTriggerCalls.batches(name, request.fields), FunctionTriggerText::batches)
+: print(request, FunctionTriggerCalls.cancel(name, cancel, request.fields), FunctionTriggerText::batches);
+}
+
+@Command(name = "dead-letters", description = "Lists the events that a function could not process, and retries or drops them.", footer = {"%nExample:", "  spillway function dead-letters tagger --retry all"})
+int deadLetters(@Parameters(index = "0", paramLabel = "NAME", description = "The function.") String name,
+@Option(names = "--retry", paramLabel = "ID", description = "Run this dead letter, or all, once more with the current version.") @Nullable String retry,
+@Option(names = "--drop", paramLabel = "ID", description = "Delete this dead letter, or all.") @Nullable String drop,
+@Mixin Request request) throws Exception {
+if (retry != null && drop != null) {
+throw new ParameterException(spec.commandLine(), "--retry and --drop exclude each other; give one");
+}
+if (retry == null && drop == null) {
+return print(request, FunctionTriggerCalls.events(name, request.fields), FunctionTriggerText::events);
+}
+request.put("id", retry != null ? retry : drop);
+return print(request, retry != null ? FunctionTriggerCalls.retry(name, request.fields) : FunctionTriggerCalls.drop(name, request.fields),
+count -> (retry != null ? "retrying " : "dropped ") + Plural.count(count.deadLetters(), "dead letter") + "\n");
 }
 }

@@ -1,5 +1,6 @@
 package io.spillway.appliance.function;
 
+import io.spillway.functions.trigger.FunctionTriggers;
 import java.time.Instant;
 import io.spillway.functions.api.Deployment;
 import io.spillway.functions.registry.FunctionSettings;
@@ -61,9 +62,11 @@ public class FunctionController {
     private final FunctionCatalog catalog;
     private final RunHistory history;
     private final DryRuns dryRuns;
+private final FunctionTriggers triggers;
     private final ModuleUploads uploads = new ModuleUploads();
 
-    FunctionController(FunctionRegistry registry, FunctionCatalog catalog, RunHistory history, DryRuns dryRuns) {
+    FunctionController(FunctionRegistry registry, FunctionCatalog catalog, RunHistory history, DryRuns dryRuns, FunctionTriggers triggers) {
+this.triggers = triggers;
         this.registry = registry;
         this.catalog = catalog;
         this.history = history;
@@ -100,7 +103,7 @@ public class FunctionController {
         if (FunctionVersion.DAMAGED.equals(old) && function.on() == null) {
             throw new FunctionException("the settings of function " + id + " are damaged; give all of them again, including the triggers");
         }
-        return answer(registry.deploy(id, wasm, function.over(old == null ? FunctionSettings.DEFAULT : old.settings())));
+        return activate(id, registry.deploy(id, wasm, function.over(old == null ? FunctionSettings.DEFAULT : old.settings())));
     }
 
     /** A function's settings and resource use. */
@@ -124,7 +127,8 @@ public class FunctionController {
 @Needs(Role.OPERATOR)
 @ForOwners
     FunctionVersionAnswer rollBack(HttpRequest<?> request, @PathVariable String name, @Body Rollback to) throws FunctionException, ObjectStoreException {
-        return answer(registry.rollBack(find(request, to.account, name).id(), Optional.ofNullable(to.version)));
+        FunctionId id = find(request, to.account, name).id();
+return activate(id, registry.rollBack(id, Optional.ofNullable(to.version)));
     }
 
     /** Runs the function without effects, on the object BUCKET/KEY or as if scheduled. */
@@ -155,7 +159,9 @@ public class FunctionController {
 @Needs(Role.OPERATOR)
 @ForOwners
     void removeFunction(HttpRequest<?> request, @PathVariable String name, @QueryValue @Nullable String account) throws FunctionException, ObjectStoreException {
-        registry.remove(find(request, account, name).id());
+        FunctionId id = find(request, account, name).id();
+registry.remove(id);
+triggers.sync(id);
     }
 
     /** What an account's functions use, and may use. */
@@ -181,7 +187,12 @@ public class FunctionController {
         return functionQuota(request, quota.account);
     }
 
-    private Deployment find(HttpRequest<?> request, @Nullable String account, String name) {
+    private FunctionVersionAnswer activate(FunctionId id, FunctionVersion version) throws ObjectStoreException {
+triggers.sync(id);
+return answer(version);
+}
+
+private Deployment find(HttpRequest<?> request, @Nullable String account, String name) {
         var id = new FunctionId(TenantFilter.account(request, account), name);
         return catalog.current().stream().filter(function -> function.id().equals(id)).findAny().orElseThrow(() -> new HttpStatusException(HttpStatus.NOT_FOUND,
             "account " + id.account() + " has no function " + name + "; list them with: spillway function list"));

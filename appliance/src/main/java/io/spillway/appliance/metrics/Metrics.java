@@ -1,5 +1,11 @@
 package io.spillway.appliance.metrics;
 
+import java.util.Collection;
+import java.util.function.Supplier;
+import io.micrometer.core.instrument.Gauge;
+import io.spillway.functions.trigger.FunctionTriggers;
+import java.util.function.ToLongFunction;
+import io.spillway.functions.trigger.ActiveFunction;
 import io.spillway.functions.api.Outcome;
 import java.util.Locale;
 import java.util.stream.Stream;
@@ -37,7 +43,8 @@ public final class Metrics implements RequestObserver, AutoCloseable {
 
     private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     private final JvmGcMetrics collections = new JvmGcMetrics();
-    private final StateMetrics state;
+    private volatile Supplier<Collection<ActiveFunction>> functions = List::of;
+private final StateMetrics state;
     private final Counter droppedLogRecords;
     private final Counter failedInventories;
 private final Counter functionReads;
@@ -61,6 +68,9 @@ private final List<Timer> functionRuns;
         new ProcessorMetrics().bindTo(registry);
         new FileDescriptorMetrics().bindTo(registry);
         new UptimeMetrics().bindTo(registry);
+functionGauge("backlog", "Changes that wait for functions, including unread ones that may match no trigger. On the leader.", all -> all.mapToLong(ActiveFunction::backlog).sum());
+functionGauge("lag.seconds", "Age of the oldest change that waits for a function. On the leader.", all -> all.mapToLong(function -> function.lag().toSeconds()).max().orElse(0));
+functionGauge("dead.letters", "Entries in the dead-letter lists of functions. On the leader.", all -> all.mapToLong(function -> function.deadLetters().count()).sum());
         state = new StateMetrics(registry, sources);
         droppedLogRecords = Counter.builder(PREFIX + "s3.access.log.dropped.records")
                 .description("Server access log records that could not be delivered.").register(registry);
@@ -82,7 +92,15 @@ functionWrites.increment((double) outcome.writtenBytes());
         droppedLogRecords.increment();
     }
 
-    public void inventoryFailed() {
+    private void functionGauge(String name, String description, ToLongFunction<Stream<ActiveFunction>> value) {
+Gauge.builder(PREFIX + "function." + name, () -> value.applyAsLong(functions.get().stream())).description(description).register(registry);
+}
+
+public void observe(FunctionTriggers triggers) {
+functions = triggers::all;
+}
+
+public void inventoryFailed() {
         failedInventories.increment();
     }
 

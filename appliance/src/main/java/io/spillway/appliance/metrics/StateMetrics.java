@@ -62,7 +62,7 @@ public final class StateMetrics {
     private static final int MOST_GARBAGE = 1000;
     /** What alarms are about. Anything else is counted as other, so that no label grows with the data. */
     private static final Set<String> ALARM_KINDS = Set.of("target", "object", "volume", "bucket", "policy", "backup",
-            "certificate", "directory", "webhook", "site", "transfer");
+            "certificate", "directory", "webhook", "site", "transfer", "function");
     private static final String TARGET = "target";
 
     private final MeterRegistry registry;

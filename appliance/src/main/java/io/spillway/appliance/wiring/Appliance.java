@@ -1,5 +1,7 @@
 package io.spillway.appliance.wiring;
 
+import io.spillway.appliance.metrics.Metrics;
+import io.spillway.functions.trigger.FunctionTriggers;
 import io.spillway.functions.api.Invoker;
 import java.io.IOException;
 import java.net.URI;
@@ -70,6 +72,7 @@ public final class Appliance implements AutoCloseable {
     private Appliance(ApplicationContext context) throws StartException {
         START_ORDER.forEach(context::getBean);
         context.getBean(BackReferences.class).resolve();
+context.getBean(Metrics.class).observe(context.getBean(FunctionTriggers.class));
         context.getBean(Bootstrap.class).createBuckets(context.getBean(ClusterNode.class));
         PORTS.forEach(context::getBean);
         context.getBean(Bootstrap.class).finish(context.getBean(ClusterMembership.class));
@@ -78,6 +81,7 @@ public final class Appliance implements AutoCloseable {
         context.getBean(PolicyScheduler.class).start();
         context.getBean(BackupScheduler.class).start();
         context.getBean(TransferRequests.class).jobs().start();
+context.getBean(FunctionTriggers.class).start();
         this.shutdown = context.getBean(ShutdownStack.class);
         this.data = context.getBean(DataDirectory.class).path();
         this.login = Doctor.isRemote(context.getBean(AdminConfiguration.class).address())

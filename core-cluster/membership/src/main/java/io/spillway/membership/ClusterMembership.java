@@ -49,6 +49,7 @@ import org.slf4j.LoggerFactory;
 public final class ClusterMembership implements AutoCloseable {
     static final String JOIN = "/join";
     private static final String FILES = "/files";
+    private static final String INVOKE = "/function-invocations";
     private static final String CHANGED = "/files/changed";
     private static final String ADMIN = "/administration";
     private static final String SITE = "/site";
@@ -95,6 +96,10 @@ private volatile UnaryOperator<String> runs = _ -> "";
         throw new RefusedCall(RefusedCall.BUSY, "it is a member that is starting, or that has no cluster.secret-file");
     };
     private volatile Reading newFiles = () -> {};
+    private volatile NodeCall.Service invocations = _ -> {
+        throw new RefusedCall(RefusedCall.BUSY, "this node starts");
+    };
+    private volatile Runnable heartbeat = () -> {};
     private final Upgrade upgrade;
     private final PeriodicTask watch;
     private long round;
@@ -224,6 +229,7 @@ private volatile UnaryOperator<String> runs = _ -> "";
             call.caller().ifPresent(invitations::confirm);
             switch (call.path()) {
                 case JOIN -> takeIn(call);
+                case INVOKE -> invocations.serve(call);
                 case PeerProtocol.PATH -> admission.serve(call);
                 case FILES -> call.answer(200, files.read());
                 case Upgrade.SUPPORTED -> call.answer(200, Upgrade.supportedHere());
@@ -419,7 +425,21 @@ case SITE -> call.answer(200, answerSite(body(call)));
         byte[] answer(byte[] call) throws IOException;
     }
 
-    public void sitesAnsweredBy(OfSite own) {
+    /** Runs a brief check every two seconds, for a feature that has no task of its own while it is unused. */
+public void onHeartbeat(Runnable check) {
+heartbeat = check;
+}
+
+public void functionsInvokedBy(UnaryOperator<byte[]> own) {
+invocations = call -> call.answer(200, own.apply(body(call)));
+}
+
+/** Runs a function on another node. A node of format 23 refuses the call. */
+public byte[] invokeFunction(NodeId node, byte[] request, Duration timeout) throws IOException {
+return client(GroupMember.addressOf(memberOf(node))).call("POST", INVOKE, request, timeout);
+}
+
+public void sitesAnsweredBy(OfSite own) {
         site = own;
     }
 
@@ -563,6 +583,7 @@ return answers;
                 renewCertificate(known.get());
             }
         }
+        heartbeat.run();
     }
 
     private void look() {

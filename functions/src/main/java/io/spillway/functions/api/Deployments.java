@@ -10,4 +10,9 @@ public interface Deployments {
     List<Deployment> current();
 
     byte[] module(Deployment function) throws ObjectStoreException;
+
+    /** Includes the triggers on buckets that the account no longer has. Too slow for each request. */
+    default List<Trigger> declaredTriggers(Deployment function) {
+        return function.triggers();
+    }
 }

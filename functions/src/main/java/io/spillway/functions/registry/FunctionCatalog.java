@@ -49,7 +49,12 @@ public final class FunctionCatalog implements Deployments {
         return new ModuleStore(rows).read(function.id(), function.sha256());
     }
 
-    /** The current version of each function, by account and name. */
+    @Override
+public List<Trigger> declaredTriggers(Deployment function) {
+return declared(functions().getOrDefault(function.id(), FunctionVersion.DAMAGED));
+}
+
+/** The current version of each function, by account and name. */
     public Map<FunctionId, FunctionVersion> functions() {
         return snapshot().records.functions;
     }
@@ -119,8 +124,12 @@ functions.put(id, FunctionVersion.DAMAGED);
             // It may have redacted or validated any of them, so all fail closed.
             return owned.stream().flatMap(bucket -> Stream.<Trigger>of(new Trigger.Get(bucket, "", ""), new Trigger.Put(bucket, "", ""))).toList();
         }
-        try {
-            return version.settings().triggers().stream().filter(trigger -> FunctionSettings.bucket(trigger).map(owned::contains).orElse(true)).toList();
+        return declared(version).stream().filter(trigger -> FunctionSettings.bucket(trigger).map(owned::contains).orElse(true)).toList();
+}
+
+private static List<Trigger> declared(FunctionVersion version) {
+try {
+return version.settings().triggers();
         } catch (FunctionException e) {
             throw new IllegalStateException("a trigger that was valid at deployment is refused", e);
         }

@@ -57,8 +57,8 @@ public final class ActiveFunction {
     }
 
     /** The names of the buckets whose events a function asks for. */
-    static List<ContainerName> buckets(Deployment function) {
-        return function.triggers().stream().filter(Trigger.Event.class::isInstance)
+    static List<ContainerName> buckets(List<Trigger> triggers) {
+        return triggers.stream().filter(Trigger.Event.class::isInstance)
                 .map(trigger -> ((Trigger.Event) trigger).bucket()).distinct().toList();
     }
 
@@ -87,14 +87,14 @@ public final class ActiveFunction {
     }
 
     /** Makes followers and tasks match a version. A secondary site follows too, so that a promotion misses no write. */
-    void reconcile(Deployment function, boolean primary) throws ObjectStoreException {
-        delivery.use(function);
-        reconcileSchedules(primary ? function.triggers() : List.of());
+    void reconcile(Deployment function, List<Trigger> triggers, boolean primary) throws ObjectStoreException {
+        delivery.use(function, triggers);
+        reconcileSchedules(primary ? triggers : List.of());
         if (primary) {
             tasks.start(prefix + "dead letters", delivery::redeliver);
             batches.resume();
         }
-        List<ContainerName> wanted = buckets(function);
+        List<ContainerName> wanted = buckets(triggers);
         for (ContainerName name : wanted) {
             Optional<TriggerSite.Bucket> bucket = ports.site().bucket(name).filter(found -> found.account().equals(id.account()));
             if (bucket.isPresent()) {

@@ -1,5 +1,7 @@
 package io.spillway.functions.trigger;
 
+import io.spillway.functions.api.Trigger;
+import java.util.List;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import java.time.Duration;
 import io.spillway.functions.api.Deployment;
@@ -20,6 +22,7 @@ final class Delivery {
     private final DeadLetters deadLetters;
     private final long term;
     private volatile Deployment function;
+private volatile List<Trigger> triggers = List.of();
 
     enum Verdict {
         DONE, DEAD, RETRY, DEFERRED
@@ -38,8 +41,13 @@ final class Delivery {
         return function;
     }
 
-    void use(Deployment version) {
-        function = version;
+    List<Trigger> triggers() {
+return triggers;
+}
+
+void use(Deployment version, List<Trigger> declared) {
+function = version;
+triggers = declared;
     }
 
     /** One second after the first failure, doubling up to about a minute. */

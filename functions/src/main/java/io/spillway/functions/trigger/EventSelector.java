@@ -4,7 +4,6 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.name.ContainerName;
 import java.util.List;
 import io.spillway.cluster.api.change.ChangeLog;
-import io.spillway.functions.api.Deployment;
 import java.util.ArrayList;
 import io.spillway.cluster.api.change.Origin;
 import io.spillway.functions.api.Trigger;
@@ -15,28 +14,30 @@ import io.spillway.policy.fact.Truth;
 import io.spillway.cluster.api.change.ChangeLog.Change;
 /** Selects the changes that trigger one version of a function. */
 final class EventSelector {
-    private final Deployment function;
+    private final Delivery delivery;
+private final List<Trigger> triggers;
     private final String ownWrites;
     private final List<Rule> rules = new ArrayList<>();
 
     private record Rule(List<ObjectEvent> events, String prefix, TriggerFilter filter) {}
 
-    EventSelector(Deployment function, ContainerName bucket) throws FunctionException {
-        this.function = function;
-        ownWrites = Origin.FUNCTION + function.id().name() + ":";
-        for (Trigger trigger : function.triggers()) {
+    EventSelector(Delivery delivery, ContainerName bucket) throws FunctionException {
+        this.delivery = delivery;
+triggers = delivery.triggers();
+        ownWrites = Origin.FUNCTION + delivery.function().id().name() + ":";
+        for (Trigger trigger : triggers) {
             if (trigger instanceof Trigger.Event on && on.bucket().equals(bucket)) {
                 rules.add(new Rule(ObjectEvent.named(on.event()), on.prefix(), TriggerFilter.compile(on.filter())));
             }
         }
     }
 
-    boolean isFor(Deployment version) {
-        return function.equals(version);
+    boolean isCurrent() {
+        return triggers.equals(delivery.triggers());
     }
 
     /** A change causes one event, however many triggers match it. */
-    Optional<FunctionEvent> select(Change change, Delivery delivery) throws ObjectStoreException {
+    Optional<FunctionEvent> select(Change change) throws ObjectStoreException {
         Optional<ObjectEvent> kind = ObjectEvent.of(change);
         String origin = change.origin().by();
         if (kind.isEmpty() || change.slot().isEmpty() || origin.startsWith(ownWrites)) {

@@ -19,7 +19,6 @@ import io.spillway.cluster.api.change.ChangeLog;
 import org.jspecify.annotations.Nullable;
 import io.spillway.functions.api.Deployments;
 import java.util.concurrent.atomic.AtomicReference;
-import io.spillway.functions.api.FunctionException;
 import java.util.Set;
 import io.spillway.cluster.api.name.AccountName;
 import java.util.Optional;
@@ -57,9 +56,22 @@ public final class FunctionTriggers implements AutoCloseable {
         this.ports = ports;
     }
 
-    /** To be called at start and whenever the deployments change, on every node. Does not block. */
-    public void wake() {
-        if (!closed && watch.get() == null && !isUnused()) {
+    /** Resumes the triggers, and any removal that a crash has cut short. */
+public void start() {
+if (!isUnused()) {
+startWatching();
+}
+}
+
+/** Notices functions that were deployed on another node or site. Without any, it reads only memory. */
+public void wake() {
+if (!deployments.current().isEmpty()) {
+startWatching();
+}
+}
+
+private void startWatching() {
+if (!closed && watch.get() == null) {
             PeriodicTask task = PeriodicTask.of("function triggers", CHECK, this::check);
             if (watch.compareAndSet(null, task)) {
                 task.startNow();
@@ -84,17 +96,16 @@ public final class FunctionTriggers implements AutoCloseable {
         }
     }
 
-    public ActiveFunction of(FunctionId id) throws FunctionException, ObjectStoreException {
+    public Optional<ActiveFunction> find(FunctionId id) throws ObjectStoreException {
         if (!active.containsKey(id)) {
             sync(id);
         }
-        return Optional.ofNullable(active.get(id)).orElseThrow(() -> new FunctionException(
-                "there is no function " + id + "; spillway function list shows them"));
+        return Optional.ofNullable(active.get(id));
     }
 
     /** Empty unless this node is the leader. */
-    public Map<FunctionId, ActiveFunction> all() {
-        return Map.copyOf(active);
+    public List<ActiveFunction> all() {
+        return List.copyOf(active.values());
     }
 
     private synchronized void check() throws ObjectStoreException {
@@ -112,7 +123,7 @@ public final class FunctionTriggers implements AutoCloseable {
             return;
         }
         List<Deployment> functions = deployments.current();
-        int subscriptions = functions.stream().mapToInt(function -> ActiveFunction.buckets(function).size()).sum();
+        int subscriptions = functions.stream().mapToInt(function -> ActiveFunction.buckets(function.triggers()).size()).sum();
         window = Math.clamp(TOTAL_WINDOW / Math.max(1, subscriptions), MIN_WINDOW, MAX_WINDOW);
         Set<FunctionId> removed = ports.texts.all(INDEX).keySet().stream().map(name -> name.split("/"))
                 .map(parts -> new FunctionId(new AccountName(parts[1]), parts[2])).collect(Collectors.toCollection(HashSet::new));
@@ -159,11 +170,11 @@ public final class FunctionTriggers implements AutoCloseable {
     }
 
     private void activate(Deployment function) throws ObjectStoreException {
-        var wanted = new Wanted(function, ActiveFunction.buckets(function).stream().map(ports.site::bucket).toList());
+        var wanted = new Wanted(function, ActiveFunction.buckets(function.triggers()).stream().map(ports.site::bucket).toList());
         if (!wanted.equals(reconciled.get(function.id()))) {
             reconciled.remove(function.id());
             active.computeIfAbsent(function.id(), _ -> new ActiveFunction(function, ports, () -> window))
-                    .reconcile(function, role.orElseThrow().primary);
+                    .reconcile(function, deployments.declaredTriggers(function), role.orElseThrow().primary);
             reconciled.put(function.id(), wanted);
         }
     }

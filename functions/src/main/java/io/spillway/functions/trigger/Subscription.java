@@ -102,7 +102,7 @@ final class Subscription {
         this.bucket = bucket;
         this.delivery = delivery;
         this.window = window;
-        selector = new EventSelector(delivery.function(), bucket.name());
+        selector = new EventSelector(delivery, bucket.name());
     }
 
     Backlog backlog() {
@@ -150,7 +150,7 @@ final class Subscription {
         }
         List<Change> changes = read(read, limit);
         for (Change change : changes) {
-            selector.select(change, delivery).ifPresent(event -> enqueue(new Queued(change.position(), event)));
+            selector.select(change).ifPresent(event -> enqueue(new Queued(change.position(), event)));
             read = change.position();
         }
         poll = changes.size() == limit ? 0 : changes.isEmpty() ? Math.clamp(poll * 2, MIN_POLL, INTERVAL) : MIN_POLL;
@@ -160,8 +160,8 @@ final class Subscription {
     private List<Change> read(long after, int limit) throws ObjectStoreException, FunctionException {
         Feed<Change> feed = log.read(follower, bucket.ref(), after, limit);
         // Checked after the read, so that no change is judged by a version that was replaced before it.
-        if (!selector.isFor(delivery.function())) {
-            selector = new EventSelector(delivery.function(), bucket.name());
+        if (!selector.isCurrent()) {
+            selector = new EventSelector(delivery, bucket.name());
         }
         if (feed instanceof Feed.Changes(List<Change> changes)) {
             return changes;
@@ -251,7 +251,7 @@ final class Subscription {
         List<Change> changes = read(lane.evictedAfter.orElseThrow(), pageSize());
         for (Change change : changes) {
             if (change.position() <= read && change.slot().filter(slot -> slot.key().value().equals(lane.key)).isPresent()) {
-                selector.select(change, delivery).ifPresent(event -> lane.events.add(new Queued(change.position(), event)));
+                selector.select(change).ifPresent(event -> lane.events.add(new Queued(change.position(), event)));
             }
         }
         queued += lane.events.size();

@@ -130,10 +130,15 @@ public final class Recalls {
 
     /** Estimates a job, target by target. */
     public List<Estimate> estimates(RecallJob job) {
-        return job.found().entrySet().stream().map(from -> estimate(from.getKey(), from.getValue(), job)).toList();
+        return job.found().entrySet().stream().map(from -> estimate(from.getKey(), from.getValue(), job.speed())).toList();
     }
 
-    private Estimate estimate(String target, Amount amount, RecallJob job) {
+    /** Estimates one GET of each object. In an archive class, each counts as one restore. */
+public Estimate reading(String target, long objects, long bytes) {
+return estimate(target, new Amount(objects, bytes, objects), Speed.BULK);
+}
+
+private Estimate estimate(String target, Amount amount, Speed speed) {
         Optional<Tariff> tariff = prices.of(target);
         long restores = prices.isArchive(target) ? Math.round(Math.ceil(amount.remoteObjects())) : 0;
         if (tariff.isEmpty()) {
@@ -142,7 +147,7 @@ public final class Recalls {
                     null, 0, null, download(target, amount));
         }
         Recall recall = tariff.get().recalling(amount.objects(), amount.remoteObjects(), amount.bytes(),
-                job.speed().name().toLowerCase(Locale.ROOT));
+                speed.name().toLowerCase(Locale.ROOT));
         return new Estimate(target, amount.objects(), amount.bytes(), restores, recall.hours(), recall.cost().amount(),
                 recall.cost().complete(), tariff.get().book().currency(), tariff.get().least().days(),
                 recall.early().amount(), download(target, amount));
