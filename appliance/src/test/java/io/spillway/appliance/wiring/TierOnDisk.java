@@ -277,6 +277,10 @@ public final class TierOnDisk implements AutoCloseable {
         cluster.store().setNotifications(context(), new ContainerName(bucket), rules);
     }
 
+    ClusterNode cluster() {
+        return cluster;
+    }
+
     public DirectoryEngine engine() {
         return cluster.directory();
     }

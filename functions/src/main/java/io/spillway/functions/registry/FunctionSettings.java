@@ -1,5 +1,7 @@
 package io.spillway.functions.registry;
 
+import io.spillway.functions.trigger.Triggers;
+import io.spillway.functions.trigger.TriggerFilter;
 import java.nio.charset.StandardCharsets;
 import io.spillway.functions.api.FunctionException;
 import io.spillway.functions.api.Deployment;
