@@ -1,5 +1,7 @@
 package io.spillway.system.function;
 
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import org.junit.jupiter.api.io.TempDir;
 import io.spillway.system.appliance.ApplianceProcess;
 import org.junit.jupiter.api.Test;
@@ -76,14 +78,23 @@ var tenant = new CommandLine(List.of("--admin", appliance.admin(), "--token", "s
 Path hello = CommandLine.example("hello");
 assertThat(tenant.refused("function deploy --name hi --on get:notes", hello)).contains("lab has no bucket notes");
 assertThat(tenant.refused("function list --account default")).contains("another account");
-tenant.done("function deploy --name hi", hello);
+var credentials = StaticCredentialsProvider.create(AwsBasicCredentials.create(key.findValue("accessKeyId").asText(), key.findValue("secretAccessKey").asText()));
+try (var own = new Bucket(appliance.s3(), credentials, "reused"); var foreign = new Bucket(appliance.s3(), ApplianceCredentials.of(folder.resolve("data")), "reused")) {
+own.create();
+tenant.done("function deploy --name hi --on get:reused", hello);
+own.remove();
+foreign.create();
+foreign.put("a", new byte[3]);
+assertThat(foreign.read("a").orElseThrow()).hasSize(3);
+assertThat(tenant.done("function list")).contains("no longer has the bucket");
+}
 assertThat(tenant.done("function test hi")).contains("hello, world");
 assertThat(tenant.refused("function test hi notes/a")).doesNotContain("hello");
 tenant.refused("function quota --functions 100");
 
 cli.done("function quota --account lab --functions 1 --modules 30KiB --run-time 0s");
 assertThat(tenant.refused("function deploy --name second", hello)).contains("quota of functions");
-assertThat(tenant.refused("function deploy --name hi", CommandLine.example("tagger"))).contains("quota of 30 KiB");
+assertThat(tenant.refused("function deploy --name hi --on", "", CommandLine.example("tagger"))).contains("quota of 30 KiB");
 assertThat(tenant.refused("function test hi")).contains("deferred", "run time");
 
 cli.done("account remove lab --yes");
