@@ -1,22 +1,15 @@
 """The example `redact` guards reads of mail/out/ and writes of .txt files to mail/in/."""
 
-import configparser
 import io
 import json
 import sys
 import urllib.request
 
-import boto3
 from boto3.s3.transfer import TransferConfig
-from botocore.config import Config
 from botocore.exceptions import ClientError
+from support import ADMIN, ROOT, client
 
-endpoint, admin, data, phase = sys.argv[1:]
-keys = configparser.ConfigParser()
-keys.read(data + "/credentials")
-key = keys[keys.sections()[0]]
-session = boto3.Session(key["aws_access_key_id"], key["aws_secret_access_key"], region_name="us-east-1")
-s3 = session.client("s3", endpoint_url=endpoint, config=Config(retries={"total_max_attempts": 1}))
+s3 = client("s3", ROOT)
 PLAIN = b"write to ada@example.org soon\n" * 2000
 MASKED = b"write to [redacted] soon\n" * 2000
 
@@ -36,14 +29,14 @@ def read(name, **arguments):
 
 def search(access_key, text):
     request = urllib.request.Request(
-        f"{admin}/v1/s3/objects?bucket=mail&view=name&search={text}",
+        f"{ADMIN}/v1/s3/objects?bucket=mail&view=name&search={text}",
         headers={"Authorization": "Bearer s3:{AccessKeyId}:{SecretAccessKey}".format(**access_key)},
     )
     with urllib.request.urlopen(request) as response:
         return [found["key"] for found in json.load(response)["objects"]]
 
 
-if phase == "fill":
+if sys.argv[4] == "fill":
     s3.create_bucket(Bucket="mail")
     s3.put_object(Bucket="mail", Key="out/a", Body=PLAIN, ServerSideEncryption="AES256", Tagging="kind=letter")
     s3.put_object(Bucket="mail", Key="free", Body=PLAIN, Tagging="kind=letter")
@@ -74,7 +67,7 @@ s3.copy_object(Bucket="mail", Key="in/a.bin", CopySource="mail/free", TaggingDir
 assert read("in/a.bin") == PLAIN
 s3.create_multipart_upload(Bucket="mail", Key="in/b.bin")
 
-iam = session.client("iam", endpoint_url=endpoint)
+iam = client("iam", ROOT)
 iam.create_user(UserName="reader")
 statements = [
     {"Effect": "Allow", "Action": "s3:ListBucket", "Resource": "*"},

@@ -1,5 +1,11 @@
 package io.spillway.bench;
 
+import java.util.ArrayList;
+import java.util.OptionalLong;
+import io.spillway.bench.Measurement.Figure;
+import java.util.List;
+import java.io.IOException;
+import java.time.Duration;
 /** The first call after a deployment, the overhead of a warm call, and the rate at which the tagger drains a backlog of events. */
 record FunctionRuns(Bed bed) implements Scenario {
     private static final int TURNS = 7;

@@ -1,5 +1,6 @@
 package io.spillway.demo;
 
+import java.util.function.BiFunction;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

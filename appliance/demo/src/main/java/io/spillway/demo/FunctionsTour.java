@@ -1,5 +1,20 @@
 package io.spillway.demo;
 
+import java.io.ByteArrayOutputStream;
+import java.util.Arrays;
+import java.nio.file.Files;
+import io.spillway.demo.DemoPolicy.DemoRule;
+import java.util.stream.Stream;
+import io.spillway.appliance.credentials.CredentialsFile;
+import java.util.function.BooleanSupplier;
+import java.util.List;
+import software.amazon.awssdk.core.ResponseBytes;
+import software.amazon.awssdk.services.s3.model.S3Object;
+import software.amazon.awssdk.core.sync.RequestBody;
+import java.io.IOException;
+import software.amazon.awssdk.services.s3.S3Client;
+import java.time.Duration;
+import java.nio.file.Path;
 import javax.imageio.ImageIO;
 import java.awt.image.BufferedImage;
 /** Deploys the example functions, and fails unless each result is right. */

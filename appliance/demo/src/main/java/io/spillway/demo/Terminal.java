@@ -1,5 +1,10 @@
 package io.spillway.demo;
 
+import java.util.stream.Stream;
+import io.spillway.appliance.command.SpillwayCommand;
+import java.io.PrintWriter;
+import java.util.List;
+import java.io.StringWriter;
 /** Runs commands against the demo's appliance. */
 record Terminal(Narration narration, CommandText commands, DemoFolder folder) {
     /** The exit code of a command that has listed what it could not do. */

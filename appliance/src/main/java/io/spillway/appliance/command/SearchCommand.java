@@ -1,5 +1,20 @@
 package io.spillway.appliance.command;
 
+import io.spillway.cluster.api.name.Shell;
+import java.util.Objects;
+import io.spillway.cluster.api.text.DataSize;
+import io.spillway.appliance.text.TextTable;
+import java.util.Map;
+import io.spillway.cluster.api.object.ObjectReader.ListRequest;
+import io.spillway.admin.call.S3Calls;
+import io.spillway.admin.AdminClient;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import io.spillway.admin.FolderAnswer;
+import java.io.PrintWriter;
+import picocli.CommandLine.Command;
+import java.util.concurrent.Callable;
 @Command(name = "search", description = {"Finds current objects by key or by tag.", "It scans the bucket's metadata and reads nothing from targets."}, footer = {
  "%nExamples:", "  spillway search photos tag:kind=image", "  spillway search reports/2026/ invoice --json"})
 final class SearchCommand implements Callable<Integer> {

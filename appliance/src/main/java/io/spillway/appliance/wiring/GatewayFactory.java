@@ -1,5 +1,7 @@
 package io.spillway.appliance.wiring;
 
+import io.spillway.functions.request.RequestFunctions;
+import io.spillway.functions.api.Invoker;
 import io.spillway.functions.api.Deployments;
 import java.io.IOException;
 import java.security.cert.CertificateException;

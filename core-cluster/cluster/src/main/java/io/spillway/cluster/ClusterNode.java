@@ -1,5 +1,6 @@
 package io.spillway.cluster;
 
+import io.spillway.cluster.api.object.ObjectFilters;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;

@@ -1,5 +1,22 @@
 package io.spillway.functions.request;
 
+import java.util.Collections;
+import java.io.SequenceInputStream;
+import java.io.ByteArrayInputStream;
+import io.spillway.cluster.api.object.ChecksumDigest;
+import java.time.Duration;
+import io.spillway.cluster.api.text.DataSize;
+import java.util.ArrayList;
+import org.jspecify.annotations.Nullable;
+import io.spillway.cluster.api.object.ObjectContent.ByteRange;
+import java.io.InputStream;
+import io.spillway.cluster.api.object.Checksum.ChecksumAlgorithm;
+import java.nio.ByteBuffer;
+import java.io.IOException;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import java.util.List;
+import io.spillway.cluster.api.name.AccountName;
+import java.io.OutputStream;
 /** One body in memory, charged to an account until it is closed. A function that has timed out may still use it, hence the locks. */
 final class BodyBuffer extends OutputStream {
     private static final int BLOCK = 16 << 10;

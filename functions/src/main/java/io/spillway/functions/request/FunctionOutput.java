@@ -1,5 +1,15 @@
 package io.spillway.functions.request;
 
+import java.util.List;
+import io.spillway.cluster.api.object.Checksum.ChecksumAlgorithm;
+import java.util.HexFormat;
+import java.nio.channels.Channels;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import io.spillway.cluster.api.object.ObjectContent.ByteRange;
+import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
+import io.spillway.cluster.api.object.ObjectStat;
+import io.spillway.cluster.api.object.ObjectContent;
 /** A function's output, served in place of the stored object. */
 final class FunctionOutput implements ObjectContent {
     private final BodyBuffer body;

@@ -1,5 +1,29 @@
 package io.spillway.functions.request;
 
+import java.util.HashMap;
+import io.spillway.functions.api.Invocation;
+import java.util.Arrays;
+import java.nio.channels.Channels;
+import java.time.Duration;
+import java.util.Map;
+import java.nio.ByteBuffer;
+import io.spillway.cluster.api.object.Checksum.ChecksumAlgorithm;
+import java.util.OptionalLong;
+import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
+import io.spillway.cluster.api.object.ObjectRef;
+import java.io.IOException;
+import io.spillway.cluster.api.object.ObjectStat;
+import io.spillway.cluster.api.object.ObjectFilters;
+import io.spillway.cluster.api.object.ObjectSource;
+import io.spillway.cluster.api.object.ObjectWriter.PutRequest;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.object.ObjectContent;
+import io.spillway.cluster.api.object.RequestContext;
+import java.util.Optional;
+import java.time.Instant;
+import io.spillway.functions.api.Invoker;
+import io.spillway.functions.api.Deployment;
+import java.util.List;
 import io.spillway.functions.api.Outcome;
 /** Passes one request's body through the functions that apply to it, in order. Any failure fails the request. */
 final class Pipeline {

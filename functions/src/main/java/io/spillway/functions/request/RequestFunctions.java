@@ -1,5 +1,30 @@
 package io.spillway.functions.request;
 
+import io.spillway.functions.api.FunctionException;
+import java.util.stream.Collectors;
+import java.util.Comparator;
+import io.spillway.cluster.api.change.Origin;
+import io.spillway.cluster.api.object.RequestContext.Principal.AccountPrincipal;
+import java.util.stream.Stream;
+import io.spillway.functions.api.Trigger;
+import io.spillway.cluster.api.object.Tags;
+import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
+import io.spillway.cluster.api.name.ObjectKey;
+import java.util.OptionalLong;
+import io.spillway.cluster.api.object.ObjectWriter.PutRequest;
+import io.spillway.cluster.api.object.ObjectStat;
+import io.spillway.cluster.api.object.RequestContext;
+import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.name.AccountName;
+import io.spillway.functions.trigger.TriggerFilter;
+import java.util.Optional;
+import java.util.Map;
+import io.spillway.functions.api.Deployment;
+import java.util.List;
+import java.time.Clock;
+import io.spillway.functions.api.Invoker;
+import io.spillway.functions.api.Deployments;
+import io.spillway.cluster.api.object.ObjectFilters;
 /** Selects the functions that apply to a GET or a PUT. */
 public final class RequestFunctions implements ObjectFilters {
     private final Deployments deployments;

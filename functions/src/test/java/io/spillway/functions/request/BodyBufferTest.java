@@ -1,5 +1,14 @@
 package io.spillway.functions.request;
 
+import io.spillway.cluster.api.object.ObjectStoreException;
+import java.io.IOException;
+import io.spillway.cluster.api.object.ChecksumDigest;
+import io.spillway.cluster.api.object.Checksum.ChecksumAlgorithm;
+import java.util.Arrays;
+import io.spillway.cluster.api.object.ObjectContent.ByteRange;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+import io.spillway.cluster.api.name.AccountName;
 class BodyBufferTest {
     private static final AccountName ACCOUNT = new AccountName("one");
     private static final int LARGEST = 64 << 10;

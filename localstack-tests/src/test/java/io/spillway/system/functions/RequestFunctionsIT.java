@@ -1,5 +1,11 @@
 package io.spillway.system.functions;
 
+import io.spillway.system.command.CommandProcess;
+import io.spillway.system.identity.IdentityScripts;
+import io.spillway.system.appliance.ApplianceProcess;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import java.nio.file.Path;
 /** Functions on GET and PUT, through boto3. */
 class RequestFunctionsIT {
     private static final Path REDACT = Path.of("../functions/examples/wasm/redact.wasm");

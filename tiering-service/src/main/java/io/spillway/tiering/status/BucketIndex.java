@@ -1,5 +1,6 @@
 package io.spillway.tiering.status;
 
+import java.util.function.Predicate;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;

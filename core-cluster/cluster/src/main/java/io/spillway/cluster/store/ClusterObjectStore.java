@@ -1,5 +1,8 @@
 package io.spillway.cluster.store;
 
+import java.util.OptionalLong;
+import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.object.ObjectFilters;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,5 +1,8 @@
 package io.spillway.cluster.store;
 
+import java.util.OptionalLong;
+import io.spillway.cluster.api.object.ObjectFilters;
+import java.util.function.Supplier;
 import java.io.IOException;
 import java.util.EnumSet;
 import java.util.List;

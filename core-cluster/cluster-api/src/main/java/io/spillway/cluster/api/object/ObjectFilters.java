@@ -1,5 +1,10 @@
 package io.spillway.cluster.api.object;
 
+import java.io.IOException;
+import java.util.OptionalLong;
+import io.spillway.cluster.api.object.ObjectWriter.PutRequest;
+import java.util.Optional;
+import io.spillway.cluster.api.name.AccountName;
 /**
  * Lets functions inspect or replace an object's bytes during a request. The store asks after it has authorised the request, so
  * every front end gets the same filters.
