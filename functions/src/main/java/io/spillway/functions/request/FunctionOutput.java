@@ -1,5 +1,6 @@
 package io.spillway.functions.request;
 
+import java.nio.channels.ReadableByteChannel;
 import java.util.List;
 import io.spillway.cluster.api.object.Checksum.ChecksumAlgorithm;
 import java.util.HexFormat;

@@ -1,5 +1,6 @@
 package io.spillway.functions.request;
 
+import java.nio.channels.ReadableByteChannel;
 import java.util.HashMap;
 import io.spillway.functions.api.Invocation;
 import java.util.Arrays;

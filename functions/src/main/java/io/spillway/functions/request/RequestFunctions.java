@@ -72,7 +72,7 @@ public final class RequestFunctions implements ObjectFilters {
         // A filter that cannot be evaluated must not let an object pass unchecked.
         List<Deployment> functions = index(current).hooks.getOrDefault(route, List.of()).stream()
                 .filter(hook -> key.value().startsWith(hook.prefix)
-                        && hook.filter.flatMap(filter -> filter.test(route.event, route.bucket, key, size, attributes, tags)).orElse(true))
+                        && hook.filter.flatMap(filter -> filter.test( route.bucket, key, size, attributes, tags)).orElse(true))
                 .map(Hook::function).distinct().toList();
         return functions.isEmpty() ? Optional.empty() : Optional.of(new Pipeline(functions, invoker, budget, clock.instant(), byFunction));
     }

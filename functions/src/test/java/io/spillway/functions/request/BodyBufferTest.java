@@ -1,5 +1,8 @@
 package io.spillway.functions.request;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import io.spillway.cluster.api.object.ObjectStoreException;
 import java.io.IOException;
 import io.spillway.cluster.api.object.ChecksumDigest;

@@ -1,5 +1,7 @@
 package io.spillway.system.functions;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.spillway.system.command.CommandProcess;
 import io.spillway.system.identity.IdentityScripts;
 import io.spillway.system.appliance.ApplianceProcess;
