@@ -49,6 +49,7 @@
 </table>
 </section>
 </div>
+@template.function.work(visit = visit, path = path, work = details.work())
 <section id="runs">
 <h2>Recent runs</h2>
 <nav class="tabs" aria-label="Runs"><ul>

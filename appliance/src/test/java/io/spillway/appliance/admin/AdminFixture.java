@@ -59,6 +59,7 @@ public final class AdminFixture {
                 .forEach(context::registerSingleton);
         var functions = new FunctionCatalog(tier.functions());
 context.registerSingleton(functions);
+context.registerSingleton(tier.triggers().get());
 context.registerSingleton(new FunctionRegistry(tier.functions(), functions, (_, _) -> AccountPrincipal.ANONYMOUS, List.of(), ports.clock()));
 context.registerSingleton(new RunHistory(functions, "node", _ -> List.of(), ports.clock()));
 context.registerSingleton(new DryRuns((_, _, _, _) -> {

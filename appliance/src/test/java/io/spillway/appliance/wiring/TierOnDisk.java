@@ -1,5 +1,10 @@
 package io.spillway.appliance.wiring;
 
+import java.util.function.Supplier;
+import io.spillway.functions.registry.FunctionCatalog;
+import io.spillway.functions.trigger.FunctionTriggers;
+import io.spillway.tier.alarm.AlarmBook;
+import java.security.KeyFactory;
 import io.spillway.cluster.api.object.ObjectStore;
 import io.spillway.cluster.account.SealedFunctions;
 import java.io.IOException;
@@ -212,7 +217,7 @@ public final class TierOnDisk implements AutoCloseable {
 
     /** What the administration's routes ask. */
     public Tier routes() {
-        return new Tier(cluster.store(), beans.getBean(SealedFunctions.class), beans.getBean(Authenticator.class), beans.getBean(IdentityAdministration.class),
+        return new Tier(this::idleTriggers, cluster.store(), beans.getBean(SealedFunctions.class), beans.getBean(Authenticator.class), beans.getBean(IdentityAdministration.class),
                 beans.getBean(SingleSignOn.class), beans.getBean(TargetAdministration.class),
                 beans.getBean(Evacuations.class),
                 beans.getBean(PolicyRegistry.class), beans.getBean(PolicyRecords.class),
@@ -227,7 +232,7 @@ public final class TierOnDisk implements AutoCloseable {
     }
 
     /** What the routes of the tier ask. */
-    public record Tier(ObjectStore store, SealedFunctions functions, Authenticator credentials, IdentityAdministration identities, SingleSignOn providers,
+    public record Tier(Supplier<FunctionTriggers> triggers, ObjectStore store, SealedFunctions functions, Authenticator credentials, IdentityAdministration identities, SingleSignOn providers,
             TargetAdministration targets, Evacuations evacuations, PolicyRegistry policies,
             PolicyRecords records,
             PolicyPlans plans, PolicyScheduler runs, BackupScheduler backups,
@@ -286,7 +291,13 @@ public final class TierOnDisk implements AutoCloseable {
         cluster.store().setNotifications(context(), new ContainerName(bucket), rules);
     }
 
-    ClusterNode cluster() {
+    private FunctionTriggers idleTriggers() {
+return new FunctionTriggerFactory().triggers(new FunctionCatalog(beans.getBean(SealedFunctions.class)), (_, _, _, _) -> {
+throw new AssertionError("these tests deploy no function");
+}, cluster, beans.getBean(ClusterMembership.class), beans.getBean(AlarmBook.class), clock, parts);
+}
+
+ClusterNode cluster() {
         return cluster;
     }
 

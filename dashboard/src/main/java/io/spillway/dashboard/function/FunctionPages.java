@@ -41,7 +41,7 @@ public class FunctionPages {
 private static final int SHOWN_RUNS = 25;
 
 /** @param failed whether only failed runs are shown */
-public record Details(FunctionAnswer function, List<FunctionVersionAnswer> versions, List<FunctionRun> runs, boolean failed, FunctionQuotaAnswer quota) {}
+public record Details(FunctionAnswer function, List<FunctionVersionAnswer> versions, List<FunctionRun> runs, boolean failed, FunctionQuotaAnswer quota, FunctionWorkPages.Work work) {}
 
 @Get
 HttpResponse<String> list(HttpRequest<?> request) throws UnreachableException, RefusedException {
@@ -80,7 +80,7 @@ Visit visit = PageAccess.visit(request);
 Map<String, String> owner = Map.of("account", account);
 boolean failed = request.getParameters().contains("failed");
 List<FunctionRun> runs = visit.may("operator") ? Stream.of(visit.call(FunctionCalls.runs(name, Map.of("account", account, "failed", failed)))).limit(SHOWN_RUNS).toList() : List.of();
-var details = new Details(visit.call(FunctionCalls.show(name, owner)), List.of(visit.call(FunctionCalls.versions(name, owner))), runs, failed, visit.call(FunctionCalls.quota(owner)));
+var details = new Details(visit.call(FunctionCalls.show(name, owner)), List.of(visit.call(FunctionCalls.versions(name, owner))), runs, failed, visit.call(FunctionCalls.quota(owner)), FunctionWorkPages.work(visit, account, name));
 return Visit.show(out -> JtefunctionGenerated.render(out, null, visit, details));
 }
 

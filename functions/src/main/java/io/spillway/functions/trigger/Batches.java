@@ -81,7 +81,9 @@ public final class Batches {
         for (Batch old : list().stream().filter(batch -> !batch.active()).skip(MAX_INACTIVE - 1).toList()) {
             texts.forget(prefix + old.id());
         }
-        return launch(new Batch(UUID.randomUUID().toString().substring(0, 8), clock.millis(), bucket.ref().value(), parts[0],
+        // Objects are stamped by the directory's time, which may be ahead of the clock.
+long now = Math.max(clock.millis(), objects.standing(bucket.ref()).time().toEpochMilli());
+return launch(new Batch(UUID.randomUUID().toString().substring(0, 8), now, bucket.ref().value(), parts[0],
                 parts.length > 1 ? parts[1] : "", filter, State.COUNTING, Amount.NONE, Map.of(), new Batch.Checkpoint("", 0, 0)));
     }
 

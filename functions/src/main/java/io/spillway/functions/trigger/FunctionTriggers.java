@@ -38,7 +38,7 @@ public final class FunctionTriggers implements AutoCloseable {
     private final Ports ports;
     private final Map<FunctionId, ActiveFunction> active = new ConcurrentHashMap<>();
     private final Map<FunctionId, Wanted> reconciled = new HashMap<>();
-    private final Map<FunctionId, ObjectStoreException> failures = new HashMap<>();
+    private final Map<FunctionId, Exception> failures = new HashMap<>();
     private final AtomicReference<@Nullable PeriodicTask> watch = new AtomicReference<>();
     private Map<String, String> alarms = Map.of();
     private Optional<Role> role = Optional.empty();
@@ -90,9 +90,9 @@ if (!closed && watch.get() == null) {
         if (role.isEmpty()) {
             throw new ObjectStoreException.Unavailable("the leader is changing; try again in a few seconds", CHECK);
         }
-        ObjectStoreException failure = failures.get(id);
+        Exception failure = failures.get(id);
         if (failure != null) {
-            throw failure;
+            throw new ObjectStoreException.Unavailable("the triggers of function " + id + " are not updated yet; retrying: " + failure.getMessage(), CHECK, failure);
         }
     }
 
@@ -134,7 +134,7 @@ if (!closed && watch.get() == null) {
                     ports.texts.keep(INDEX + function.id(), "active");
                 }
                 activate(function);
-            } catch (ObjectStoreException e) {
+            } catch (ObjectStoreException | RuntimeException e) {
                 failures.put(function.id(), e);
             }
         }
@@ -144,7 +144,7 @@ if (!closed && watch.get() == null) {
                 reconciled.remove(id);
                 ActiveFunction.purge(ports, id);
                 ports.texts.forget(INDEX + id);
-            } catch (ObjectStoreException e) {
+            } catch (ObjectStoreException | RuntimeException e) {
                 failures.put(id, e);
             }
         }

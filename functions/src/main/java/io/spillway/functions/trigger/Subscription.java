@@ -83,7 +83,8 @@ final class Subscription {
         final Deque<Queued> events = new ArrayDeque<>(1);
         long due;
         int failures;
-        /** The key's events after this position were evicted from the window, and must be read again. */
+boolean failing;
+/** The key's events after this position were evicted from the window, and must be read again. */
         OptionalLong evictedAfter = OptionalLong.empty();
 
         Lane(String key) {
@@ -175,11 +176,13 @@ final class Subscription {
         if (lane == null) {
             lane = new Lane(next.event.key());
             lanes.put(lane.key, lane);
-            schedule(lane, Duration.ZERO);
+// A new key is probed first: the cause, such as a target that is down, may not affect it.
+schedule(lane, deferrals < MAX_DEFERRALS ? Duration.ZERO : Duration.ofDays(-1));
         }
         if (lane.evictedAfter.isEmpty()) {
             lane.events.add(next);
             queued++;
+evict(lane);
         }
     }
 
@@ -234,14 +237,13 @@ final class Subscription {
                 schedule(lane, Duration.ZERO);
             }
         }
-        if (verdict != Verdict.DONE && lane.events.size() > 1 && queued + pageSize() > window.getAsInt()) {
-            evict(lane);
-        }
+        lane.failing = verdict != Verdict.DONE;
+evict(lane);
     }
 
     /** Keeps a failing key from filling the window. */
     private void evict(Lane lane) {
-        while (lane.events.size() > 1) {
+        while (lane.failing && lane.events.size() > 1 && queued > window.getAsInt() / 4) {
             lane.evictedAfter = OptionalLong.of(lane.events.removeLast().position - 1);
             queued--;
         }

@@ -1,5 +1,6 @@
 package io.spillway.system.pages;
 
+import io.spillway.system.command.CommandProcess;
 import org.junit.jupiter.api.io.TempDir;
 import io.spillway.system.appliance.ApplianceProcess;
 import org.junit.jupiter.api.Test;
@@ -63,6 +64,39 @@ console.readable(Map.of("function", "/functions/default/greeter"));
 page.click(".title .danger");
 page.getByText("No functions yet").waitFor();
 }
+}
+
+@Test
+void anOperatorRunsABatchAndRetriesItsDeadLetter(@TempDir Path data) throws Exception {
+try (var console = Console.open(); var appliance = ApplianceProcess.start(Launch.on(data));
+var bucket = new Bucket(appliance.s3(), ApplianceCredentials.of(data), "notes")) {
+bucket.create();
+bucket.put("<b>a", new byte[1]);
+// Without its settings, this example fails.
+deploy(data, "chargeback");
+Page page = console.page();
+page.setDefaultTimeout(Console.SLOW_MILLIS);
+console.logIn(appliance);
+console.go("/functions/default/job");
+page.click("[data-open=batch]");
+page.fill("#batch [name=path]", "notes");
+page.click("#batch button.main");
+page.click("#batch-list button.main");
+page.getByText("0 succeeded, 1 failed").waitFor();
+console.readable(Map.of("function-work", "/functions/default/job"));
+assertThat(page.textContent("#dead-letters")).contains("Batch notes/<b>a");
+
+deploy(data, "hello");
+console.press("Retry all");
+Poll.awaitThat("the retry", Duration.ofMinutes(1), () -> {
+page.reload();
+return page.textContent("#dead-letters").contains("No dead letters");
+});
+}
+}
+
+private static void deploy(Path data, String example) {
+assertThat(CommandProcess.within("function", "deploy", "../functions/examples/wasm/" + example + ".wasm", "--name", "job", "--retries", 0, "--data", data).code()).isZero();
 }
 
 private static void deploy(Page page, String file) {
