@@ -173,7 +173,7 @@ class TargetBudgetTest {
         NodeIdentity identity = NodeIdentity.fresh(clock);
         try (TierOnDisk node = TierOnDisk.open(folder, identity, clock);
                 var statistics = new Statistics(node.engine().texts(), () -> false, List::of, node.view(identity),
-                        node.routes().census(), node.routes().bills().prices(), Optional::empty, Duration.ZERO,
+                        node.routes().census(), node.routes().prices(), Optional::empty, Duration.ZERO,
                         clock)) {
             add(node, Map.of());
             node.createBucket("one");

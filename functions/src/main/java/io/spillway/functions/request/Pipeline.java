@@ -110,15 +110,13 @@ BodyBuffer output = new BodyBuffer(budget, function.id().account());
                     body.stream(), output);
             output.requireComplete();
             String name = "function " + function.id().name();
-            switch (outcome.status()) {
-                case SUCCEEDED -> contentType = outcome.contentType().or(() -> contentType);
+            contentType = switch (outcome.status()) { case SUCCEEDED -> outcome.contentType().or(() -> contentType);
                 case REJECTED -> throw new ObjectStoreException.FunctionRefused(name + " rejected the object: " + outcome.reason());
                 // The reason may quote the data that the function was to redact.
                 case FAILED -> throw new ObjectStoreException.FunctionRefused(name + " failed; its owner finds the cause with: spillway function logs " + function.id().name());
                 case DEFERRED -> throw new ObjectStoreException.Unavailable(name + " cannot run now: " + outcome.reason(), Duration.ofSeconds(1));
-            }
-            return output;
-        } catch (ObjectStoreException | RuntimeException e) {
+            };
+return output; } catch (ObjectStoreException | RuntimeException e) {
             output.close();
             throw e;
         }
