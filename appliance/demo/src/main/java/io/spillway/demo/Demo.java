@@ -1,5 +1,6 @@
 package io.spillway.demo;
 
+import java.util.List;
 import java.util.function.BiFunction;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -230,7 +231,7 @@ private void onOneNode(DemoFolder folder, BiFunction<DemoCloud, ApplianceChild, 
     }
 
     private ApplianceChild start(Children children, DemoFolder folder) throws Exception {
-        Launch launch = Launch.on(folder);
+        Launch launch = Launch.on(folder).with(functions ? List.of("--set", "prices.disks=20") : List.of());
         narration.command(commands.spillway(launch.arguments().toArray()));
         ApplianceChild appliance = ApplianceChild.start(children, launch);
         narration.line("S3 at %s, administration at %s".formatted(appliance.s3Address(), appliance.adminAddress()));

@@ -73,7 +73,7 @@ record FunctionsTour(Terminal terminal, DemoCloud cloud, ApplianceChild applianc
                 applies: { account: default, containers: [%s] }
                 rules:
                   - name: pictures
-                    when: tag("kind") == "image"
+                    when: '"kind" in object.tags && tag("kind") == "image"'
                     then: { tier: %s }
                 """.formatted(BUCKET, DemoRule.TARGET);
         Path file = Files.writeString(terminal.folder().policy(), policy);
@@ -96,8 +96,11 @@ record FunctionsTour(Terminal terminal, DemoCloud cloud, ApplianceChild applianc
 
     private void report(S3Client s3) throws Exception {
         deploy("chargeback", "schedule:0 1 1 * *", "--on", "created:" + BUCKET + "/report-now", "--env", "BUCKET=" + BUCKET);
-        put(s3, "report-now", RequestBody.empty());
-        await("the report", () -> !list(s3, "chargeback/").isEmpty());
+        // Requests are metered every ten seconds, in a line without a place.
+await("the report", () -> {
+put(s3, "report-now", RequestBody.empty());
+return list(s3, "chargeback/").stream().anyMatch(report -> get(s3, report).asUtf8String().contains(",default,,,"));
+});
         S3Object report = list(s3, "chargeback/").getFirst();
         terminal.narration().line("An upload of report-now has produced " + report.key() + ":\n" + get(s3, report).asUtf8String());
     }
@@ -120,7 +123,7 @@ record FunctionsTour(Terminal terminal, DemoCloud cloud, ApplianceChild applianc
             if (System.nanoTime() - begin > TIMEOUT.toNanos()) {
                 throw new DemoException(what + " did not appear; the appliance's log is " + terminal.folder().log());
             }
-            Thread.sleep(200);
+            Thread.sleep(1000);
         }
     }
 
