@@ -49,6 +49,7 @@ final class FunctionFactory {
             Configuration configuration, ShutdownStack shutdown) {
         var runtime = shutdown.add("function runtime", new WasmRuntime(cluster.store(), catalog, new FunctionPrincipals(identities), usage,
             configuration.functionHosts(), WasmRuntime.Capacity.ofHeap(), clock));
+        catalog.onReload(runtime::precompile);
         var throttled = new ThrottledInvoker(runtime, catalog, clock);
         return (function, invocation, input, output) -> {
             Outcome outcome = throttled.invoke(function, invocation, input, output);

@@ -10,6 +10,7 @@ import java.util.List;
 import io.spillway.functions.api.Trigger;
 import java.util.Arrays;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import io.spillway.functions.api.FunctionException;
 import java.util.HashSet;
@@ -27,6 +28,7 @@ public final class FunctionCatalog implements Deployments {
     static final String QUOTA = "quota";
 
     private final FunctionRows rows;
+    private Consumer<List<Deployment>> listener = _ -> {};
     private volatile Snapshot snapshot = new Snapshot(new Records(new Object(), Map.of(), Map.of()), new Object(), List.of());
 
     private record Records(Object stamp, Map<FunctionId, FunctionVersion> functions, Map<AccountName, FunctionQuota> quotas) {}
@@ -36,6 +38,12 @@ public final class FunctionCatalog implements Deployments {
     public FunctionCatalog(FunctionRows rows) {
         this.rows = rows;
         var _ = reload();
+    }
+
+    /** Sets the listener, which gets the deployments now and after each reload. It must not block. */
+    public synchronized void onReload(Consumer<List<Deployment>> listener) {
+        this.listener = listener;
+        listener.accept(snapshot.deployments);
     }
 
     /** Omits triggers on buckets that the account no longer owns, since another account may take their names. */
@@ -87,6 +95,7 @@ return declared(functions().getOrDefault(function.id(), FunctionVersion.DAMAGED)
             List<Deployment> deployments = records.functions.entrySet().stream().map(function -> function.getValue().deployment(function.getKey(),
                 triggers(function.getValue(), buckets.computeIfAbsent(function.getKey().account(), rows::buckets)))).toList();
             snapshot = new Snapshot(records, bucketStamp, deployments.equals(old.deployments) ? old.deployments : deployments);
+            listener.accept(deployments);
         }
         return snapshot;
     }

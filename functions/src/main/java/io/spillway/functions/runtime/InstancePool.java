@@ -122,6 +122,14 @@ final class InstancePool {
         }
     }
 
+    /** Fills only the bytecode cache, so that nothing in use is evicted. */
+    void precompile(Deployment function)
+            throws FunctionException, ObjectStoreException, IOException, InterruptedException {
+        try (var _ = compiler.acquire(function.id().account(), COMPILE_WAIT, "the compiler is busy")) {
+            var _ = Bytecode.compile(deployments.module(function));
+        }
+    }
+
     private Loaded load(Resident resident, Deployment function)
             throws FunctionException, ObjectStoreException, IOException, InterruptedException {
         try (var _ = compiler.acquire(resident.account, COMPILE_WAIT, "the node is still compiling; try again")) {

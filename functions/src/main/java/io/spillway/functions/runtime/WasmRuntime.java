@@ -24,7 +24,7 @@ import io.spillway.functions.sandbox.FairShare;
 import io.spillway.functions.sandbox.Scheduler;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-/** Runs functions in this process. Until the first invocation it starts no thread and loads no class of Chicory. */
+/** Runs functions in this process. Until the first deployment it starts no thread and loads no class of Chicory. */
 public final class WasmRuntime implements Invoker, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(WasmRuntime.class);
     private static final Duration SLOT_WAIT = Duration.ofSeconds(5);
@@ -36,6 +36,7 @@ public final class WasmRuntime implements Invoker, AutoCloseable {
     private final Clock clock;
     private final FairShare slots;
     private final InstancePool pool;
+    private final Precompiler precompiler;
     private final Scheduler scheduler = new Scheduler();
 
     /** Gives a function its permissions. The runtime replaces the access key id by {@code function:NAME:DEPTH}. */
@@ -63,6 +64,12 @@ public final class WasmRuntime implements Invoker, AutoCloseable {
         this.clock = clock;
         slots = new FairShare(capacity.slots, capacity.slots / 2);
         pool = new InstancePool(deployments, capacity.memoryBytes);
+        precompiler = new Precompiler(pool);
+    }
+
+    /** Starts compiling the modules that are new since the last call. Does not block. */
+    public void precompile(List<Deployment> current) {
+        precompiler.update(current);
     }
 
     /** The store and both streams are used only on the calling thread. A call of theirs that blocks delays the timeout. */
@@ -126,6 +133,7 @@ public final class WasmRuntime implements Invoker, AutoCloseable {
 
     @Override
     public void close() {
+        precompiler.close();
         scheduler.close();
     }
 }
