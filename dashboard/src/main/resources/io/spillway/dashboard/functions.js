@@ -31,6 +31,7 @@ document.body.addEventListener('htmx:confirm', async event => {
   const button = form.querySelector('button.main');
   button.disabled = true;
   answer.textContent = 'Uploading and compiling…';
+  answer.scrollIntoView({ block: 'nearest' });
   try {
     form.elements.parts.value = await uploadModule(form.querySelector('[data-module]').files[0], form.elements.account.value);
     await event.detail.issueRequest(true);
@@ -38,5 +39,6 @@ document.body.addEventListener('htmx:confirm', async event => {
     answer.replaceChildren(Object.assign(document.createElement('p'), { className: 'alarm', textContent: error.message }));
   } finally {
     button.disabled = false;
+    answer.scrollIntoView({ block: 'nearest' });
   }
 });

@@ -67,8 +67,9 @@ Poll.awaitThat("a backup", SOON, () -> cli.run("backup --to cold").code() == 0);
 }
 Path data = folder.resolve("restored");
 var cli = CommandLine.of(data);
-cli.done("restore --yes --from cold --type directory --path", cold, "--master-key", old.resolve("master.key"));
-try (var appliance = startDamaged(data, "current/f")) {
+assertThat(cli.run("restore --yes --from cold --type directory --path", cold, "--master-key", old.resolve("master.key")).code()).as("restored, without the object that was only local").isEqualTo(4);
+try (var appliance = startDamaged(data, "current/f"); var bucket = new Bucket(appliance.s3(), ApplianceCredentials.of(data), "notes")) {
+bucket.put("a", TEXT);
 assertThat(read(appliance, data)).isEqualTo("[redacted]");
 }
 try (var appliance = startDamaged(data, "module/*/5")) {
