@@ -29,7 +29,7 @@ ${letters.isEmpty() ? "No dead letters" : Words.count(letters.size(), "dead lett
 <section id="batches">
 <h2>Batches</h2>
 @template.function.batches(visit = visit, path = path, batches = work.batches())
-<button data-open="batch">New batch</button>
+<button data-dialog="batch">New batch</button>
 <div class="answer" aria-live="polite"></div>
 </section>
 @template.part.operatorDialog(visit = visit, id = "batch", title = "Run on existing objects", action = path + "/batches", label = "Estimate", content = @`

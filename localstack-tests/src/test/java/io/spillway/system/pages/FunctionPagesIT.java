@@ -78,7 +78,7 @@ Page page = console.page();
 page.setDefaultTimeout(Console.SLOW_MILLIS);
 console.logIn(appliance);
 console.go("/functions/default/job");
-page.click("[data-open=batch]");
+page.click("[data-dialog=batch]");
 page.fill("#batch [name=path]", "notes");
 page.click("#batch button.main");
 page.click("#batch-list button.main");
