@@ -64,7 +64,7 @@ fields.put(field, value);
 }
 
 @Command(name = "deploy", description = {"Checks a module and makes it the current version of a function.", "An omitted option keeps its value from the previous version, and an empty one clears it."}, footer = {"%nExamples:", "  spillway function deploy tagger.wasm --name tagger --on created:photos", "  spillway function deploy redact.wasm --name redact --on get:logs/public/"})
-int deploy(@Parameters(paramLabel = "FILE.wasm", description = "A module built for wasm32-wasip1.") Path file,
+int deploy(@Parameters(paramLabel = "FILE.wasm", description = "A module built for wasm32-wasip1 or wasm32-unknown-unknown.") Path file,
 @Option(names = "--name", required = true, paramLabel = "NAME", description = "1 to 63 letters, digits, - and _") String name,
 @Option(names = "--on", paramLabel = "TRIGGER", description = "EVENT:BUCKET[/PREFIX] with created, removed, expired, tagged, tiered, recalled, get or put; or schedule:CRON. Repeatable.") @Nullable List<String> on,
 @Option(names = "--filter", paramLabel = "CEL", description = "Run only for objects that match.") @Nullable String filter,

@@ -29,9 +29,9 @@ public final class FunctionCatalog implements Deployments {
 
     private final FunctionRows rows;
     private Consumer<List<Deployment>> listener = _ -> {};
-    private volatile Snapshot snapshot = new Snapshot(new Records(new Object(), Map.of(), Map.of()), new Object(), List.of());
+    private volatile Snapshot snapshot = new Snapshot(new Records(new Object(), Map.of(), Map.of(), Map.of()), new Object(), List.of());
 
-    private record Records(Object stamp, Map<FunctionId, FunctionVersion> functions, Map<AccountName, FunctionQuota> quotas) {}
+    private record Records(Object stamp, Map<FunctionId, FunctionVersion> functions, Map<FunctionId, List<Trigger>> triggers, Map<AccountName, FunctionQuota> quotas) {}
 
     private record Snapshot(Records records, Object bucketStamp, List<Deployment> deployments) {}
 
@@ -59,7 +59,7 @@ public final class FunctionCatalog implements Deployments {
 
     @Override
 public List<Trigger> declaredTriggers(Deployment function) {
-return declared(functions().getOrDefault(function.id(), FunctionVersion.DAMAGED));
+return snapshot().records.triggers.getOrDefault(function.id(), List.of());
 }
 
 /** The current version of each function, by account and name. */
@@ -93,7 +93,7 @@ return declared(functions().getOrDefault(function.id(), FunctionVersion.DAMAGED)
             Records records = old.records.stamp.equals(rows.stamp()) ? old.records : load();
             Map<AccountName, List<ContainerName>> buckets = new HashMap<>();
             List<Deployment> deployments = records.functions.entrySet().stream().map(function -> function.getValue().deployment(function.getKey(),
-                triggers(function.getValue(), buckets.computeIfAbsent(function.getKey().account(), rows::buckets)))).toList();
+                triggers(function.getValue(), records.triggers.getOrDefault(function.getKey(), List.of()), buckets.computeIfAbsent(function.getKey().account(), rows::buckets)))).toList();
             snapshot = new Snapshot(records, bucketStamp, deployments.equals(old.deployments) ? old.deployments : deployments);
             listener.accept(deployments);
         }
@@ -121,26 +121,30 @@ functions.put(id, FunctionVersion.DAMAGED);
                 }
             }
         }
-        return new Records(stamp, Collections.unmodifiableMap(functions), quotas);
+        Map<FunctionId, List<Trigger>> triggers = new HashMap<>();
+functions.replaceAll((id, version) -> {
+try {
+triggers.put(id, version.settings().triggers());
+return version;
+} catch (FunctionException _) {
+// A later release wrote it. Other accounts must go on.
+return FunctionVersion.DAMAGED;
+}
+});
+return new Records(stamp, Collections.unmodifiableMap(functions), triggers, quotas);
     }
 
     private Optional<FunctionVersion> readCurrent(FunctionId id) {
         return Json.read(rows, id.account() + "/" + CURRENT + id.name(), FunctionVersion.class);
     }
 
-    private static List<Trigger> triggers(FunctionVersion version, List<ContainerName> owned) {
+    private static List<Trigger> triggers(FunctionVersion version, List<Trigger> declared, List<ContainerName> owned) {
         if (version.equals(FunctionVersion.DAMAGED)) {
             // It may have redacted or validated any of them, so all fail closed.
             return owned.stream().flatMap(bucket -> Stream.<Trigger>of(new Trigger.Get(bucket, "", ""), new Trigger.Put(bucket, "", ""))).toList();
         }
-        return declared(version).stream().filter(trigger -> FunctionSettings.bucket(trigger).map(owned::contains).orElse(true)).toList();
+        return declared.stream().filter(trigger -> FunctionSettings.bucket(trigger).map(owned::contains).orElse(true)).toList();
 }
 
-private static List<Trigger> declared(FunctionVersion version) {
-try {
-return version.settings().triggers();
-        } catch (FunctionException e) {
-            throw new IllegalStateException("a trigger that was valid at deployment is refused", e);
-        }
-    }
+
 }

@@ -41,6 +41,8 @@ final class InstancePool {
     private final long budget;
     private final long share;
     private final FairShare compiler = new FairShare(1, 1);
+/** Separate, so that a slow compilation does not hold up modules that are compiled already. */
+private final FairShare loader = new FairShare(1, 1);
     /** Least recently used first. */
     private final Map<Deployment, Resident> functions = new LinkedHashMap<>(16, 0.75f, true);
     private final Map<AccountName, Long> usedBy = new HashMap<>();
@@ -132,16 +134,25 @@ final class InstancePool {
 
     private Loaded load(Resident resident, Deployment function)
             throws FunctionException, ObjectStoreException, IOException, InterruptedException {
-        try (var _ = compiler.acquire(resident.account, COMPILE_WAIT, "the node is still compiling; try again")) {
-            Loaded loaded = resident.loaded;
-            FunctionException refusal = resident.refusal;
-            if (loaded != null) {
-                return loaded;
-            }
-            if (refusal != null) {
-                throw refusal;
-            }
-            Bytecode code = Bytecode.compile(deployments.module(function));
+        Optional<Bytecode> cached = Bytecode.cached(function.sha256());
+try (var _ = cached.isPresent() ? null : compiler.acquire(resident.account, COMPILE_WAIT, "the node is still compiling; try again")) {
+FunctionException refusal = resident.refusal;
+if (refusal != null) {
+throw refusal;
+}
+return load(resident, function, cached.isPresent() ? cached.get() : Bytecode.compile(deployments.module(function)));
+} catch (FunctionException e) {
+resident.refusal = e;
+throw e;
+}
+}
+
+private Loaded load(Resident resident, Deployment function, Bytecode code) throws FunctionException, IOException, InterruptedException {
+try (var _ = loader.acquire(resident.account, COMPILE_WAIT, "the node is still loading modules; try again")) {
+Loaded loaded = resident.loaded;
+if (loaded != null) {
+return loaded;
+}
             ModuleCheck.checkMemory(code.initialMemory(), function.limits());
             requireShare(code.weight());
             if (!tryReserve(resident.account, code.weight())) {
@@ -155,12 +166,9 @@ final class InstancePool {
             } finally {
                 if (loaded == null) {
                     charge(resident.account, -code.weight());
-                }
-            }
-        } catch (FunctionException e) {
-            resident.refusal = e;
-            throw e;
-        }
+}
+}
+}
     }
 
     private Lease instance(Resident resident, Loaded module, Limits limits, Invocation invocation)

@@ -1,5 +1,6 @@
 package io.spillway.functions.sandbox;
 
+import java.util.Optional;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.File;
@@ -66,7 +67,11 @@ public final class Bytecode {
         }
     }
 
-    private static Bytecode exchange(Process process, byte[] wasm)
+    public static Optional<Bytecode> cached(String sha256) {
+return Optional.ofNullable(RECENT.getIfPresent(sha256));
+}
+
+private static Bytecode exchange(Process process, byte[] wasm)
             throws FunctionException, IOException, InterruptedException {
         try (OutputStream out = process.getOutputStream()) {
             out.write(wasm);
