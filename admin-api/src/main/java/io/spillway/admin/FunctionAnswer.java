@@ -1,32 +1,37 @@
 package io.spillway.admin;
 
-import java.time.Instant;
 import java.nio.charset.StandardCharsets;
-import io.micronaut.serde.annotation.Serdeable;
+import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
+import java.util.stream.Collectors;
+
+import io.micronaut.serde.annotation.Serdeable;
 import io.spillway.cluster.api.text.PrintableWriter;
 import org.jspecify.annotations.Nullable;
-import java.util.stream.Collectors;
 /**
  * A function, with its current version.
  *
  * @param problem why it cannot run as deployed
  */
 @Serdeable
-public record FunctionAnswer(String account, String name, FunctionVersionAnswer version, FunctionUsage usage, @Nullable String problem) {
+public record FunctionAnswer(String account, String name, FunctionVersionAnswer version, FunctionUsage usage,
+        @Nullable String problem) {
     /**
      * A module and its settings.
      *
      * @param environment names only; values are never returned
      */
     @Serdeable
-    public record FunctionVersionAnswer(int version, Instant created, String sha256, long moduleBytes, List<String> on, String filter, String role,
-        List<String> environment, List<String> hosts, long memoryBytes, long timeoutMillis, long outputBytes, int retries) {}
+    public record FunctionVersionAnswer(int version, Instant created, String sha256, long moduleBytes, List<String> on,
+            String filter, String role,
+            List<String> environment, List<String> hosts, long memoryBytes, long timeoutMillis, long outputBytes,
+            int retries) {}
 
     /** Totals of the nodes that answer, since each started. */
     @Serdeable
-    public record FunctionUsage(long succeeded, long rejected, long failed, long deferred, double millis, long peakMemoryBytes, long readBytes, long writtenBytes) {
+    public record FunctionUsage(long succeeded, long rejected, long failed, long deferred, double millis,
+            long peakMemoryBytes, long readBytes, long writtenBytes) {
         public long runs() {
             return succeeded + rejected + failed;
         }
@@ -38,7 +43,8 @@ public record FunctionAnswer(String account, String name, FunctionVersionAnswer 
      * @param status succeeded, rejected, failed or deferred
      */
     @Serdeable
-    public record FunctionRun(Instant time, String node, int version, String event, String object, String status, String reason, double millis, long memoryBytes, List<String> log) {}
+    public record FunctionRun(Instant time, String node, int version, String event, String object, String status,
+            String reason, double millis, long memoryBytes, List<String> log) {}
 
     /**
      * A dry run.
@@ -47,7 +53,8 @@ public record FunctionAnswer(String account, String name, FunctionVersionAnswer 
      * @param output the first MiB, in Base64
      */
     @Serdeable
-    public record FunctionDryRun(String event, String status, String reason, double millis, long memoryBytes, List<String> log, List<String> effects,
+    public record FunctionDryRun(String event, String status, String reason, double millis, long memoryBytes,
+            List<String> log, List<String> effects,
             @Nullable String contentType, String output, long outputBytes) {
         private static final int PREVIEW = 4096;
 
@@ -55,7 +62,9 @@ public record FunctionAnswer(String account, String name, FunctionVersionAnswer 
         public String preview() {
             String text = new String(Base64.getDecoder().decode(output), StandardCharsets.UTF_8);
             String start = text.length() > PREVIEW ? text.substring(0, PREVIEW) + "..." : text;
-            return start.indexOf(0) >= 0 ? "" : start.lines().map(PrintableWriter::line).collect(Collectors.joining("\n"));
+            return start.indexOf(0) >= 0
+                    ? ""
+                    : start.lines().map(PrintableWriter::line).collect(Collectors.joining("\n"));
         }
     }
 
@@ -65,7 +74,8 @@ public record FunctionAnswer(String account, String name, FunctionVersionAnswer 
      * @param maxRunMillis per minute on each node; null if unlimited
      */
     @Serdeable
-    public record FunctionQuotaAnswer(String account, long functions, long maxFunctions, long moduleBytes, long maxModuleBytes, @Nullable Long maxRunMillis) {}
+    public record FunctionQuotaAnswer(String account, long functions, long maxFunctions, long moduleBytes,
+            long maxModuleBytes, @Nullable Long maxRunMillis) {}
 
     /** An uploaded part of a module. */
     @Serdeable

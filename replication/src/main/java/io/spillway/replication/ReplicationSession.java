@@ -1,6 +1,5 @@
 package io.spillway.replication;
 
-import io.spillway.replication.stream.FunctionSync;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -46,6 +45,7 @@ import io.spillway.replication.status.ReplicationLag;
 import io.spillway.replication.status.VerificationReport;
 import io.spillway.replication.stream.ChangeReceiver;
 import io.spillway.replication.stream.ChangeSender;
+import io.spillway.replication.stream.FunctionSync;
 import io.spillway.replication.stream.PointerVerifier;
 import io.spillway.replication.stream.Replicator;
 import io.spillway.replication.transport.LongPollLink;
@@ -87,7 +87,7 @@ final class ReplicationSession implements AutoCloseable {
     private volatile @Nullable String problem;
     private Instant lastBeat = Instant.EPOCH;
     private Message.Age accountsAsOf = new Message.Age(0, 0);
-private Predicate<AccountName> replicatedAccounts = _ -> false;
+    private Predicate<AccountName> replicatedAccounts = _ -> false;
 
     /** @param doubt for how long it is not sure that the roles are as they were */
     ReplicationSession(SiteContext members, Site site, ChangeSender.Timeouts timeouts, Duration doubt) {
@@ -265,7 +265,7 @@ private Predicate<AccountName> replicatedAccounts = _ -> false;
                 case Said _ when roles.site().role() != Role.FOLLOWS -> new Message.Failed(
                         "the other site is also a primary, in epoch " + roles.site().epoch());
                 case Message.Accounts accounts -> take(accounts);
-case Message.Functions functions -> take(functions);
+                case Message.Functions functions -> take(functions);
                 case Message.Where(ContainerRef container) -> receiver.where(container);
                 case Message.Take(ContainerRef container, var section, var targets) -> {
                     Answered stands = receiver.take(container, section, targets);
@@ -321,15 +321,18 @@ case Message.Functions functions -> take(functions);
         if (accounts.identities().isPresent()) {
             Set<AccountName> shared = receiver.sharedAccounts();
             accounts.containers().forEach(container -> shared.add(container.account()));
-            replicatedAccounts = account -> shared.contains(account) || members.node().directory().containersOf(account).isEmpty();
-members.identities().takeOver(accounts.identities().get(), replicatedAccounts);
-}
-return adopted;
-}
+            replicatedAccounts = account -> shared.contains(account)
+                    || members.node().directory().containersOf(account).isEmpty();
+            members.identities().takeOver(accounts.identities().get(), replicatedAccounts);
+        }
+        return adopted;
+    }
 
-private synchronized Answered take(Message.Functions functions) throws ObjectStoreException {
-return functions.as().equals(accountsAsOf) ? FunctionSync.receive(members.functions(), functions, replicatedAccounts) : new Message.Failed("the standby needs the accounts first");
-}
+    private synchronized Answered take(Message.Functions functions) throws ObjectStoreException {
+        return functions.as().equals(accountsAsOf)
+                ? FunctionSync.receive(members.functions(), functions, replicatedAccounts)
+                : new Message.Failed("the standby needs the accounts first");
+    }
 
     Optional<Instant> asOf() {
         return sites.find().filter(site -> site.role() == Role.FOLLOWS).map(_ -> roles.complete());
@@ -470,7 +473,7 @@ return functions.as().equals(accountsAsOf) ? FunctionSync.receive(members.functi
         if (site.role() != Role.FOLLOWS) {
             kept.addAll(replicator.chosen().keptThere());
             replicator.functionProblem().ifPresent(problem -> troubles.add("functions are not replicated: " + problem));
-if (replicator.withholdsIdentities()) {
+            if (replicator.withholdsIdentities()) {
                 troubles.add("IAM users, roles and policies are not replicated, and a failover would lose them;"
                         + " upgrade the standby and run there: spillway upgrade finish");
             }

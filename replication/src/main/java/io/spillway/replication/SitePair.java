@@ -1,6 +1,5 @@
 package io.spillway.replication;
 
-import io.spillway.cluster.api.registry.FunctionRows;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.ByteBuffer;
@@ -16,6 +15,7 @@ import io.spillway.cluster.api.account.Secret;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.registry.FunctionRows;
 import io.spillway.cluster.api.schedule.PeriodicTask;
 import io.spillway.cluster.api.transition.SiteCopies;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
@@ -176,9 +176,10 @@ public final class SitePair implements AutoCloseable {
                         + "; a site that is to follow begins without any");
             }
             if (!members.functions().names(account + "/" + FunctionRows.MODULE).isEmpty()) {
-throw new IllegalStateException("account " + account + " has functions at this site, which a standby would lose; remove them first");
-}
-if (!members.identities().documents(account).isEmpty()) {
+                throw new IllegalStateException("account " + account
+                        + " has functions at this site, which a standby would lose; remove them first");
+            }
+            if (!members.identities().documents(account).isEmpty()) {
                 throw new IllegalStateException(
                         "account " + account + " has IAM users, groups, roles or policies at this site,"
                                 + " which a standby would lose; delete them first");

@@ -1,6 +1,5 @@
 package io.spillway.replication;
 
-import io.spillway.cluster.account.SealedFunctions;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -43,6 +42,7 @@ import io.spillway.cluster.ClusterConfiguration.Storage;
 import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.account.MasterKey;
 import io.spillway.cluster.account.SealedAccessKeys;
+import io.spillway.cluster.account.SealedFunctions;
 import io.spillway.cluster.account.SealedIdentities;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.location.RemoteChunks;
@@ -216,7 +216,8 @@ final class SiteOnDisk implements AutoCloseable {
         SealedSites sites = SealedSites.open(opened.directory(), master);
         stored = sites;
         pair = new SitePair(new SiteContext(opened, opened.reader(RemoteChunks.NONE), sites, opening,
-                new SealedIdentities(opened.directory(), master), new SealedFunctions(opened.directory(), master), LocalTargets.NONE, owner.cluster(), new PresentChoice(), new AlarmMap(), others::ask,
+                new SealedIdentities(opened.directory(), master), new SealedFunctions(opened.directory(), master),
+                LocalTargets.NONE, owner.cluster(), new PresentChoice(), new AlarmMap(), others::ask,
                 new PairClock(), random, Duration.ofMinutes(5)), timeouts);
     }
 

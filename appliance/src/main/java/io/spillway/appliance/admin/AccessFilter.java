@@ -47,13 +47,14 @@ import org.slf4j.LoggerFactory;
 public final class AccessFilter implements Ordered {
     private static final String SCHEME = "Bearer ";
     static final String ACCOUNT = "spillway.account";
-static final String CALLER = "spillway.caller";
+    static final String CALLER = "spillway.caller";
     private static final String KEY = "spillway.key";
     /** What names a thing in bodies and answers. Whatever else they hold, secrets among it, is not written. */
     private static final Set<String> NAMES = Set.of("name", "account", "accessKeyId", "role", "bucket", "prefix", "key",
             "method", "query", "seconds", "versions", "deleted",
             "target", "type", "policy", "rule", "version", "next", "remove", "run", "backup", "recall", "dryRun",
-            "arn", "transfer", "source", "destination", "folder", "rate", "sha256", "on", "object", "maxFunctions", "maxModuleBytes", "maxRunMillis");
+            "arn", "transfer", "source", "destination", "folder", "rate", "sha256", "on", "object", "maxFunctions",
+            "maxModuleBytes", "maxRunMillis");
     private static final int LONGEST_PATH = 200;
     /** Holds any object key whole. */
     private static final int LONGEST = 1024;
@@ -165,7 +166,7 @@ static final String CALLER = "spillway.caller";
     private void audit(HttpRequest<?> request, String caller, HttpResponse<?> response) {
         Map<String, String> subject = new TreeMap<>();
         request.getAttribute(ACCOUNT, String.class).ifPresent(account -> subject.put("account", account));
-request.getBody().ifPresent(body -> name(body, subject));
+        request.getBody().ifPresent(body -> name(body, subject));
         if (response.code() < HttpStatus.BAD_REQUEST.getCode()) {
             response.getBody().ifPresent(body -> name(body, subject));
         }

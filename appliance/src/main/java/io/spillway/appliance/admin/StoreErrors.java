@@ -1,6 +1,5 @@
 package io.spillway.appliance.admin;
 
-import io.spillway.functions.api.FunctionException;
 import io.micronaut.http.HttpResponse;
 import io.micronaut.http.HttpStatus;
 import io.micronaut.http.annotation.Controller;
@@ -42,6 +41,7 @@ import io.spillway.cluster.api.object.ObjectStoreException.UnknownStoragePolicy;
 import io.spillway.cluster.api.object.ObjectStoreException.WrongClaim;
 import io.spillway.cluster.api.object.ObjectStoreException.WrongLength;
 import io.spillway.cluster.api.object.ObjectStoreException.WrongVersioning;
+import io.spillway.functions.api.FunctionException;
 import io.spillway.notifications.WebhookException;
 import io.spillway.tiering.TierException;
 
@@ -61,7 +61,7 @@ class StoreErrors {
             case Unavailable _,OutcomeUnknown _,Damaged _ -> HttpStatus.SERVICE_UNAVAILABLE;
             case ObjectStoreException.AclsDisabled _,ObjectStoreException.PublicAccessBlocked _ -> HttpStatus.FORBIDDEN;
             case ObjectStoreException.FunctionRefused _ -> HttpStatus.BAD_REQUEST;
-case InsufficientStorage _ -> HttpStatus.INSUFFICIENT_STORAGE;
+            case InsufficientStorage _ -> HttpStatus.INSUFFICIENT_STORAGE;
             case ContainerExists _,ContainerNotEmpty _,PreconditionFailed _,Archived _,NotArchived _,ObjectStoreException.KeyRefused _,WrongVersioning _,ObjectStoreException.UpgradeUnfinished _ ->
                 HttpStatus.CONFLICT;
             case ChecksumMismatch _,WrongLength _,WrongClaim _,InvalidPart _,InvalidPartOrder _,PartTooSmall _,RangeOutsideObject _,TooLarge _,UnknownStoragePolicy _,NotLocking _,RetentionOver _,RetentionTooLong _,ChecksumMissing _,NoSuchWebhook _ ->
@@ -81,8 +81,8 @@ case InsufficientStorage _ -> HttpStatus.INSUFFICIENT_STORAGE;
         return HttpResponse.<ErrorAnswer>badRequest().body(new ErrorAnswer(String.valueOf(e.getMessage())));
     }
 
-@Error(global = true)
-HttpResponse<ErrorAnswer> answer(FunctionException e) {
-return HttpResponse.<ErrorAnswer>badRequest().body(new ErrorAnswer(String.valueOf(e.getMessage())));
-}
+    @Error(global = true)
+    HttpResponse<ErrorAnswer> answer(FunctionException e) {
+        return HttpResponse.<ErrorAnswer>badRequest().body(new ErrorAnswer(String.valueOf(e.getMessage())));
+    }
 }

@@ -1,31 +1,31 @@
 package io.spillway.appliance.admin;
 
-import java.lang.annotation.RetentionPolicy;
-import io.spillway.appliance.log.AuditLog;
-import io.micronaut.http.exceptions.HttpStatusException;
-import io.spillway.cluster.api.name.AccountName;
-import io.spillway.cluster.api.object.KeyRights;
 import java.lang.annotation.ElementType;
-import io.spillway.cluster.api.access.Identity;
-import io.micronaut.http.HttpMethod;
 import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 import java.util.Optional;
 
 import io.micronaut.core.order.Ordered;
+import io.micronaut.http.HttpMethod;
 import io.micronaut.http.HttpRequest;
 import io.micronaut.http.HttpResponse;
 import io.micronaut.http.HttpStatus;
 import io.micronaut.http.annotation.RequestFilter;
 import io.micronaut.http.annotation.ServerFilter;
+import io.micronaut.http.exceptions.HttpStatusException;
 import io.micronaut.scheduling.TaskExecutors;
 import io.micronaut.scheduling.annotation.ExecuteOn;
 import io.micronaut.web.router.RouteAttributes;
 import io.spillway.admin.ErrorAnswer;
 import io.spillway.admin.S3Answer;
+import io.spillway.appliance.log.AuditLog;
+import io.spillway.cluster.api.access.Identity;
 import io.spillway.cluster.api.account.AccessKeys.AccessKey;
 import io.spillway.cluster.api.account.IamException;
 import io.spillway.cluster.api.account.Secret;
+import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.object.KeyRights;
 import io.spillway.identity.credential.Authenticator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -54,36 +54,42 @@ public final class TenantFilter implements Ordered {
 
     static boolean decides(HttpRequest<?> request) {
         return request.getHeaders().getAuthorization().orElse("").startsWith(SCHEME)
-                && RouteAttributes.getRouteInfo(request).isPresent() && (request.getPath().startsWith(ROUTES + "/") || isForOwners(request));
-}
+                && RouteAttributes.getRouteInfo(request).isPresent()
+                && (request.getPath().startsWith(ROUTES + "/") || isForOwners(request));
+    }
 
-private static boolean isForOwners(HttpRequest<?> request) {
-return RouteAttributes.getRouteInfo(request).filter(route -> route.getAnnotationMetadata().hasAnnotation(ForOwners.class)).isPresent();
-}
+    private static boolean isForOwners(HttpRequest<?> request) {
+        return RouteAttributes.getRouteInfo(request)
+                .filter(route -> route.getAnnotationMetadata().hasAnnotation(ForOwners.class)).isPresent();
+    }
 
-/** The account that a request concerns: a tenant's own, or the one that an administrator names. */
-public static AccountName account(HttpRequest<?> request, @Nullable String named) {
-Optional<AccountName> own = tenant(request).map(AccessKey::account);
-AccountName account = named == null ? own.orElse(AccountName.DEFAULT) : Parameter.read(AccountName::new, named);
-if (!own.orElse(account).equals(account)) {
-throw new HttpStatusException(HttpStatus.FORBIDDEN, "the access key belongs to another account; leave the account out");
-}
-request.setAttribute(AccessFilter.ACCOUNT, account.value());
-return account;
-}
+    /** The account that a request concerns: a tenant's own, or the one that an administrator names. */
+    public static AccountName account(HttpRequest<?> request, @Nullable String named) {
+        Optional<AccountName> own = tenant(request).map(AccessKey::account);
+        AccountName account = named == null ? own.orElse(AccountName.DEFAULT) : Parameter.read(AccountName::new, named);
+        if (!own.orElse(account).equals(account)) {
+            throw new HttpStatusException(HttpStatus.FORBIDDEN,
+                    "the access key belongs to another account; leave the account out");
+        }
+        request.setAttribute(AccessFilter.ACCOUNT, account.value());
+        return account;
+    }
 
-private @Nullable HttpResponse<?> admitOwner(HttpRequest<?> request, AccessKey key) {
-if (!(key.identity() instanceof Identity.Account) || key.rights().container().isPresent() || key.rights().access() == KeyRights.Access.READ_ONLY || credentials.expires(key)) {
-return HttpResponse.status(HttpStatus.FORBIDDEN).body(new ErrorAnswer("this access key is restricted; use a read-write key of the account itself, without a bucket or an expiry"));
-}
-if (request.getMethod() != HttpMethod.GET) {
-if (!AuditLog.hasRoom()) {
-return HttpResponse.status(HttpStatus.SERVICE_UNAVAILABLE).body(new ErrorAnswer("the audit log cannot be written fast enough; try again"));
-}
-request.setAttribute(AccessFilter.CALLER, key.id());
-}
-return null;
-}
+    private @Nullable HttpResponse<?> admitOwner(HttpRequest<?> request, AccessKey key) {
+        if (!(key.identity() instanceof Identity.Account) || key.rights().container().isPresent()
+                || key.rights().access() == KeyRights.Access.READ_ONLY || credentials.expires(key)) {
+            return HttpResponse.status(HttpStatus.FORBIDDEN).body(new ErrorAnswer(
+                    "this access key is restricted; use a read-write key of the account itself, without a bucket or an expiry"));
+        }
+        if (request.getMethod() != HttpMethod.GET) {
+            if (!AuditLog.hasRoom()) {
+                return HttpResponse.status(HttpStatus.SERVICE_UNAVAILABLE)
+                        .body(new ErrorAnswer("the audit log cannot be written fast enough; try again"));
+            }
+            request.setAttribute(AccessFilter.CALLER, key.id());
+        }
+        return null;
+    }
 
     /** The tenant's key; empty for an administrator. */
     public static Optional<AccessKey> tenant(HttpRequest<?> request) {
@@ -110,9 +116,9 @@ return null;
             connections.showed(request.getRemoteAddress(), key.isPresent());
             key.ifPresent(found -> request.setAttribute(KEY, found));
             if (key.isPresent() && isForOwners(request)) {
-return admitOwner(request, key.get());
-}
-long refused = key.isPresent() ? 0 : refusals.add();
+                return admitOwner(request, key.get());
+            }
+            long refused = key.isPresent() ? 0 : refusals.add();
             if (refused > 0) {
                 // The key ID is left out: it may be a secret in the wrong field.
                 LOG.warn(
@@ -133,8 +139,9 @@ long refused = key.isPresent() ? 0 : refusals.add();
         return HIGHEST_PRECEDENCE;
     }
 
-/** Opens a route to an account's own unrestricted key. The route takes its account from {@link TenantFilter#account}. */
-@Retention(RetentionPolicy.RUNTIME)
-@Target(ElementType.METHOD)
-public @interface ForOwners {}
+    /** Opens a route to an account's own unrestricted key. The route takes its account from {@link TenantFilter#account}. */
+    @Retention(RetentionPolicy.RUNTIME)
+    @Target(ElementType.METHOD)
+    public @interface ForOwners {
+    }
 }

@@ -59,7 +59,7 @@ public final class SpillwayCommand {
             new Part("upgrade", UpgradeCommand::new), new Part("jobs", JobsCommand::new),
             new Part("site", SpillwayCommand::site),
             new Part("webhook", WebhookCommand::new),
-new Part("function", FunctionCommand::new),
+            new Part("function", FunctionCommand::new),
             new Part("alert", AlertCommand::new),
             new Part("usage", UsageCommand::new),
             new Part("stats", StatsCommand::new),

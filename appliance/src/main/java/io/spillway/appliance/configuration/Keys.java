@@ -139,8 +139,8 @@ final class Keys {
             "Folders from which operators may import through the API or the dashboard. A local command line may name any folder.");
     static final Key<Path> EXPORT_FOLDERS = new Key<>(TransferConfiguration.EXPORT_FOLDERS, LIST, ValueType.PATH, "",
             "Folders to which operators may export through the API or the dashboard.");
-static final Key<String> FUNCTION_HOSTS = new Key<>("functions.allowed-hosts", LIST, ValueType.HOST, "",
-"Hosts that functions of any account may call over HTTP. A name that resolves to a private address needs that address listed too.");
+    static final Key<String> FUNCTION_HOSTS = new Key<>("functions.allowed-hosts", LIST, ValueType.HOST, "",
+            "Hosts that functions of any account may call over HTTP. A name that resolves to a private address needs that address listed too.");
     static final Key<Optional<HostPort>> CLUSTER_ADDRESS = new Key<>("cluster.address", SINGLE,
             ValueType.optional(ValueType.HOST_PORT), "",
             "The address at which other nodes reach this node; they also use the next port. If unset: this"
@@ -242,7 +242,8 @@ static final Key<String> FUNCTION_HOSTS = new Key<>("functions.allowed-hosts", L
             ACCOUNT_BYTES, READERS_GRACE, RELEASE_GRACE,
             GARBAGE_GRACE, LONGEST_UPLOAD, ERASE_WITHIN, PARALLEL_MOVES, BESIDE_CLIENTS, TIER_INTERVAL,
             BACKUP_INTERVAL, AUDIT_EVERY, AUDIT_REQUESTS, AUDIT_BYTES, PRICES_CONTRACT,
-            PRICES_DISKS, SITE_RPO, IMPORT_FOLDERS, EXPORT_FOLDERS, FUNCTION_HOSTS, CLUSTER_ADDRESS, CLUSTER_PEERS, CLUSTER_SECRET_FILE,
+            PRICES_DISKS, SITE_RPO, IMPORT_FOLDERS, EXPORT_FOLDERS, FUNCTION_HOSTS, CLUSTER_ADDRESS, CLUSTER_PEERS,
+            CLUSTER_SECRET_FILE,
             CLUSTER_LOCATION, CLUSTER_TAGS,
             SCORES.get(Score.VOLUME_WRITE),
             SCORES.get(Score.VOLUME_READ), SCORES.get(Score.NODE_WRITE), SCORES.get(Score.NODE_READ), S3_ADDRESS,

@@ -36,8 +36,10 @@ record ValueType<T>(String name, Function<String, T> reader) {
         case "no", "false" -> false;
         default -> throw new IllegalArgumentException("write yes or no");
     });
-    static final ValueType<String> HOST = text("host or host:port", "([A-Za-z0-9.-]{1,253}|\\[[0-9a-fA-F:]+])(:\\d{1,5})?", "write a host, such as api.example.com or 10.0.0.7:8080");
-static final ValueType<String> REGION = text("name", "[a-z0-9-]{1,32}",
+    static final ValueType<String> HOST = text("host or host:port",
+            "([A-Za-z0-9.-]{1,253}|\\[[0-9a-fA-F:]+])(:\\d{1,5})?",
+            "write a host, such as api.example.com or 10.0.0.7:8080");
+    static final ValueType<String> REGION = text("name", "[a-z0-9-]{1,32}",
             "write a region's name of a-z 0-9 -, such as us-east-1");
     static final ValueType<Optional<String>> DOMAIN = optional(text("domain name",
             "[a-z0-9]([a-z0-9-]*[a-z0-9])?(\\.[a-z0-9]([a-z0-9-]*[a-z0-9])?)+",

@@ -1,58 +1,59 @@
 package io.spillway.appliance.function;
 
-import io.spillway.functions.trigger.FunctionTriggers;
 import java.time.Instant;
-import io.spillway.functions.api.Deployment;
-import io.spillway.functions.registry.FunctionSettings;
-import java.util.Locale;
-import io.spillway.cluster.api.name.ContainerName;
-import java.util.HashMap;
-import io.spillway.functions.registry.FunctionQuota;
-import io.spillway.admin.FunctionAnswer;
-import io.spillway.cluster.api.name.ObjectKey;
-import java.util.Map;
-import io.spillway.functions.registry.DryRuns;
-import io.spillway.functions.api.Outcome;
 import java.util.Base64;
-import io.spillway.appliance.admin.TenantFilter;
-import java.util.Objects;
-import io.spillway.cluster.api.object.ObjectRef;
-import io.spillway.functions.registry.FunctionCatalog;
-import io.spillway.functions.api.FunctionException;
-import io.spillway.appliance.admin.Parameter;
-import io.spillway.functions.api.FunctionId;
-import io.spillway.functions.registry.FunctionVersion;
-import io.micronaut.http.exceptions.HttpStatusException;
-import io.spillway.cluster.api.text.PrintableWriter;
-import io.micronaut.http.annotation.QueryValue;
-import io.micronaut.http.HttpStatus;
-import io.spillway.functions.registry.FunctionRegistry;
-import io.spillway.functions.registry.RunHistory;
-import io.spillway.functions.registry.ModuleUploads;
-import io.spillway.admin.FunctionAnswer.FunctionVersionAnswer;
-import io.spillway.admin.FunctionAnswer.FunctionUsage;
-import io.spillway.admin.FunctionAnswer.FunctionRun;
-import io.spillway.admin.FunctionAnswer.FunctionDryRun;
-import io.spillway.admin.FunctionAnswer.FunctionQuotaAnswer;
-import io.spillway.admin.FunctionAnswer.ModulePart;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+
+import io.micronaut.http.HttpRequest;
+import io.micronaut.http.HttpStatus;
 import io.micronaut.http.annotation.Body;
 import io.micronaut.http.annotation.Controller;
 import io.micronaut.http.annotation.Delete;
 import io.micronaut.http.annotation.Get;
 import io.micronaut.http.annotation.PathVariable;
 import io.micronaut.http.annotation.Post;
+import io.micronaut.http.annotation.QueryValue;
+import io.micronaut.http.exceptions.HttpStatusException;
 import io.micronaut.scheduling.TaskExecutors;
 import io.micronaut.scheduling.annotation.ExecuteOn;
 import io.micronaut.serde.annotation.Serdeable;
+import io.spillway.admin.FunctionAnswer;
+import io.spillway.admin.FunctionAnswer.FunctionDryRun;
+import io.spillway.admin.FunctionAnswer.FunctionQuotaAnswer;
+import io.spillway.admin.FunctionAnswer.FunctionRun;
+import io.spillway.admin.FunctionAnswer.FunctionUsage;
+import io.spillway.admin.FunctionAnswer.FunctionVersionAnswer;
+import io.spillway.admin.FunctionAnswer.ModulePart;
 import io.spillway.appliance.admin.AccessFilter.Needs;
+import io.spillway.appliance.admin.Parameter;
+import io.spillway.appliance.admin.TenantFilter;
+import io.spillway.appliance.admin.TenantFilter.ForOwners;
 import io.spillway.appliance.credentials.AdminKeys.Role;
 import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.object.ObjectRef;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.text.PrintableWriter;
+import io.spillway.functions.api.Deployment;
+import io.spillway.functions.api.FunctionException;
+import io.spillway.functions.api.FunctionId;
+import io.spillway.functions.api.Outcome;
+import io.spillway.functions.registry.DryRuns;
+import io.spillway.functions.registry.FunctionCatalog;
+import io.spillway.functions.registry.FunctionQuota;
+import io.spillway.functions.registry.FunctionRegistry;
+import io.spillway.functions.registry.FunctionSettings;
+import io.spillway.functions.registry.FunctionVersion;
+import io.spillway.functions.registry.ModuleUploads;
+import io.spillway.functions.registry.RunHistory;
+import io.spillway.functions.trigger.FunctionTriggers;
 import org.jspecify.annotations.Nullable;
-import io.micronaut.http.HttpRequest;
-import io.spillway.appliance.admin.TenantFilter.ForOwners;
 
 /** Deploys, tests and inspects functions. */
 @Controller("/v1")
@@ -62,11 +63,12 @@ public class FunctionController {
     private final FunctionCatalog catalog;
     private final RunHistory history;
     private final DryRuns dryRuns;
-private final FunctionTriggers triggers;
+    private final FunctionTriggers triggers;
     private final ModuleUploads uploads = new ModuleUploads();
 
-    FunctionController(FunctionRegistry registry, FunctionCatalog catalog, RunHistory history, DryRuns dryRuns, FunctionTriggers triggers) {
-this.triggers = triggers;
+    FunctionController(FunctionRegistry registry, FunctionCatalog catalog, RunHistory history, DryRuns dryRuns,
+            FunctionTriggers triggers) {
+        this.triggers = triggers;
         this.registry = registry;
         this.catalog = catalog;
         this.history = history;
@@ -74,128 +76,155 @@ this.triggers = triggers;
     }
 
     /** The functions of one account; for an administrator who names none, those of all. */
-    @Get("/functions") 
-@Needs(Role.VIEWER)
-@ForOwners
+    @Get("/functions")
+    @Needs(Role.VIEWER)
+    @ForOwners
     List<FunctionAnswer> listFunctions(HttpRequest<?> request, @QueryValue @Nullable String account) {
         boolean all = account == null && TenantFilter.tenant(request).isEmpty();
         AccountName owner = TenantFilter.account(request, account);
         Map<String, RunHistory.Totals> totals = history.totals();
-        return catalog.current().stream().filter(function -> all || function.id().account().equals(owner)).map(function -> answer(function, totals)).toList();
+        return catalog.current().stream().filter(function -> all || function.id().account().equals(owner))
+                .map(function -> answer(function, totals)).toList();
     }
 
     /** Holds up to 512 KiB of a module for five minutes, for a deployment that exceeds one request. */
-    @Post("/function-parts") 
-@Needs(Role.OPERATOR)
-@ForOwners
+    @Post("/function-parts")
+    @Needs(Role.OPERATOR)
+    @ForOwners
     ModulePart uploadPart(HttpRequest<?> request, @Body NewPart part) {
         return new ModulePart(uploads.add(TenantFilter.account(request, part.account), decode(part.module)));
     }
 
     /** Checks a module, and makes it the function's current version. */
-    @Post("/functions") 
-@Needs(Role.OPERATOR)
-@ForOwners
-    FunctionVersionAnswer deploy(HttpRequest<?> request, @Body NewFunction function) throws FunctionException, ObjectStoreException {
-        var id = new FunctionId(TenantFilter.account(request, function.account()), Parameter.read(name -> name, function.name()));
-        byte[] wasm = uploads.take(id.account(), NewFunction.list(function.parts(), List.of()), decode(Objects.requireNonNullElse(function.module(), "")));
+    @Post("/functions")
+    @Needs(Role.OPERATOR)
+    @ForOwners
+    FunctionVersionAnswer deploy(HttpRequest<?> request, @Body NewFunction function)
+            throws FunctionException, ObjectStoreException {
+        var id = new FunctionId(TenantFilter.account(request, function.account()),
+                Parameter.read(name -> name, function.name()));
+        byte[] wasm = uploads.take(id.account(), NewFunction.list(function.parts(), List.of()),
+                decode(Objects.requireNonNullElse(function.module(), "")));
         FunctionVersion old = catalog.functions().get(id);
         if (FunctionVersion.DAMAGED.equals(old) && function.on() == null) {
-            throw new FunctionException("the settings of function " + id + " are damaged; give all of them again, including the triggers");
+            throw new FunctionException(
+                    "the settings of function " + id + " are damaged; give all of them again, including the triggers");
         }
-        return activate(id, registry.deploy(id, wasm, function.over(old == null ? FunctionSettings.DEFAULT : old.settings())));
+        return activate(id,
+                registry.deploy(id, wasm, function.over(old == null ? FunctionSettings.DEFAULT : old.settings())));
     }
 
     /** A function's settings and resource use. */
-    @Get("/functions/{name}") 
-@Needs(Role.VIEWER)
-@ForOwners
-    FunctionAnswer showFunction(HttpRequest<?> request, @PathVariable String name, @QueryValue @Nullable String account) {
+    @Get("/functions/{name}")
+    @Needs(Role.VIEWER)
+    @ForOwners
+    FunctionAnswer showFunction(HttpRequest<?> request, @PathVariable String name,
+            @QueryValue @Nullable String account) {
         return answer(find(request, account, name), history.totals());
     }
 
     /** The kept versions, newest first. */
-    @Get("/functions/{name}/versions") 
-@Needs(Role.VIEWER)
-@ForOwners
-    List<FunctionVersionAnswer> functionVersions(HttpRequest<?> request, @PathVariable String name, @QueryValue @Nullable String account) {
+    @Get("/functions/{name}/versions")
+    @Needs(Role.VIEWER)
+    @ForOwners
+    List<FunctionVersionAnswer> functionVersions(HttpRequest<?> request, @PathVariable String name,
+            @QueryValue @Nullable String account) {
         return catalog.versions(find(request, account, name).id()).stream().map(FunctionController::answer).toList();
     }
 
     /** Copies an earlier version, by default the previous one, into a new version. */
-    @Post("/functions/{name}/rollbacks") 
-@Needs(Role.OPERATOR)
-@ForOwners
-    FunctionVersionAnswer rollBack(HttpRequest<?> request, @PathVariable String name, @Body Rollback to) throws FunctionException, ObjectStoreException {
+    @Post("/functions/{name}/rollbacks")
+    @Needs(Role.OPERATOR)
+    @ForOwners
+    FunctionVersionAnswer rollBack(HttpRequest<?> request, @PathVariable String name, @Body Rollback to)
+            throws FunctionException, ObjectStoreException {
         FunctionId id = find(request, to.account, name).id();
-return activate(id, registry.rollBack(id, Optional.ofNullable(to.version)));
+        return activate(id, registry.rollBack(id, Optional.ofNullable(to.version)));
     }
 
     /** Runs the function without effects, on the object BUCKET/KEY or as if scheduled. */
-    @Post("/functions/{name}/tests") 
-@Needs(Role.OPERATOR)
-@ForOwners
-    FunctionDryRun testFunction(HttpRequest<?> request, @PathVariable String name, @Body NewDryRun test) throws ObjectStoreException {
+    @Post("/functions/{name}/tests")
+    @Needs(Role.OPERATOR)
+    @ForOwners
+    FunctionDryRun testFunction(HttpRequest<?> request, @PathVariable String name, @Body NewDryRun test)
+            throws ObjectStoreException {
         Map<String, String> parameters = new HashMap<>(test.parameters == null ? Map.of() : test.parameters);
         parameters.values().removeIf(Objects::isNull);
-        DryRuns.Result result = dryRuns.run(find(request, test.account, name), Optional.ofNullable(test.object).map(path -> Parameter.read(FunctionController::object, path)), parameters);
+        DryRuns.Result result = dryRuns.run(find(request, test.account, name),
+                Optional.ofNullable(test.object).map(path -> Parameter.read(FunctionController::object, path)),
+                parameters);
         Outcome outcome = result.outcome();
-        return new FunctionDryRun(result.event(), word(outcome.status()), outcome.reason(), millis(outcome.time().toNanos()), outcome.memoryBytes(), outcome.log(), outcome.effects(),
-            outcome.contentType().orElse(null), result.output(), result.outputBytes());
+        return new FunctionDryRun(result.event(), word(outcome.status()), outcome.reason(),
+                millis(outcome.time().toNanos()), outcome.memoryBytes(), outcome.log(), outcome.effects(),
+                outcome.contentType().orElse(null), result.output(), result.outputBytes());
     }
 
     /** Recent runs on all nodes, newest first. Their logs may quote objects, so viewers cannot read them. */
-    @Get("/functions/{name}/runs") 
-@Needs(Role.OPERATOR)
-@ForOwners
-    List<FunctionRun> functionRuns(HttpRequest<?> request, @PathVariable String name, @QueryValue @Nullable String account, @QueryValue(defaultValue = "false") boolean failed) {
-        return history.runs(find(request, account, name).id()).stream().filter(run -> !failed || run.status() == Outcome.Status.FAILED)
-            .map(run -> new FunctionRun(Instant.ofEpochMilli(run.time()), run.node(), run.version(), run.event(), PrintableWriter.line(run.object()), word(run.status()), run.reason(),
-                millis(run.nanos()), run.memoryBytes(), run.log())).toList();
+    @Get("/functions/{name}/runs")
+    @Needs(Role.OPERATOR)
+    @ForOwners
+    List<FunctionRun> functionRuns(HttpRequest<?> request, @PathVariable String name,
+            @QueryValue @Nullable String account, @QueryValue(defaultValue = "false") boolean failed) {
+        return history.runs(find(request, account, name).id()).stream()
+                .filter(run -> !failed || run.status() == Outcome.Status.FAILED)
+                .map(run -> new FunctionRun(Instant.ofEpochMilli(run.time()), run.node(), run.version(), run.event(),
+                        PrintableWriter.line(run.object()), word(run.status()), run.reason(),
+                        millis(run.nanos()), run.memoryBytes(), run.log()))
+                .toList();
     }
 
     /** Removes a function with all its versions. */
-    @Delete("/functions/{name}") 
-@Needs(Role.OPERATOR)
-@ForOwners
-    void removeFunction(HttpRequest<?> request, @PathVariable String name, @QueryValue @Nullable String account) throws FunctionException, ObjectStoreException {
+    @Delete("/functions/{name}")
+    @Needs(Role.OPERATOR)
+    @ForOwners
+    void removeFunction(HttpRequest<?> request, @PathVariable String name, @QueryValue @Nullable String account)
+            throws FunctionException, ObjectStoreException {
         FunctionId id = find(request, account, name).id();
-registry.remove(id);
-triggers.sync(id);
+        registry.remove(id);
+        triggers.sync(id);
     }
 
     /** What an account's functions use, and may use. */
-    @Get("/function-quota") 
-@Needs(Role.VIEWER)
-@ForOwners
-    FunctionQuotaAnswer functionQuota(HttpRequest<?> request, @QueryValue @Nullable String account) throws FunctionException {
+    @Get("/function-quota")
+    @Needs(Role.VIEWER)
+    @ForOwners
+    FunctionQuotaAnswer functionQuota(HttpRequest<?> request, @QueryValue @Nullable String account)
+            throws FunctionException {
         AccountName owner = TenantFilter.account(request, account);
         registry.requireAccount(owner);
         FunctionQuota quota = catalog.quota(owner);
-        return new FunctionQuotaAnswer(owner.value(), registry.functionsOf(owner).count(), quota.functions(), registry.moduleBytes(owner), quota.moduleBytes(),
-            quota.runMillis() == FunctionQuota.UNLIMITED ? null : quota.runMillis());
+        return new FunctionQuotaAnswer(owner.value(), registry.functionsOf(owner).count(), quota.functions(),
+                registry.moduleBytes(owner), quota.moduleBytes(),
+                quota.runMillis() == FunctionQuota.UNLIMITED ? null : quota.runMillis());
     }
 
     /** Changes the given quotas. The run time is a duration per minute on each node, or "none". */
     @Post("/function-quota")
     @Needs(Role.OPERATOR)
-    FunctionQuotaAnswer setFunctionQuota(HttpRequest<?> request, @Body NewFunctionQuota quota) throws FunctionException, ObjectStoreException {
+    FunctionQuotaAnswer setFunctionQuota(HttpRequest<?> request, @Body NewFunctionQuota quota)
+            throws FunctionException, ObjectStoreException {
         AccountName owner = TenantFilter.account(request, quota.account);
         FunctionQuota old = catalog.quota(owner);
-        registry.setQuota(owner, new FunctionQuota(Objects.requireNonNullElse(quota.functions, old.functions()), NewFunction.bytes(quota.modules, old.moduleBytes()),
-            "none".equals(quota.runTime) ? FunctionQuota.UNLIMITED : NewFunction.millis(quota.runTime, old.runMillis())));
+        registry.setQuota(owner,
+                new FunctionQuota(Objects.requireNonNullElse(quota.functions, old.functions()),
+                        NewFunction.bytes(quota.modules, old.moduleBytes()),
+                        "none".equals(quota.runTime)
+                                ? FunctionQuota.UNLIMITED
+                                : NewFunction.millis(quota.runTime, old.runMillis())));
         return functionQuota(request, quota.account);
     }
 
     private FunctionVersionAnswer activate(FunctionId id, FunctionVersion version) throws ObjectStoreException {
-triggers.sync(id);
-return answer(version);
-}
+        triggers.sync(id);
+        return answer(version);
+    }
 
-private Deployment find(HttpRequest<?> request, @Nullable String account, String name) {
+    private Deployment find(HttpRequest<?> request, @Nullable String account, String name) {
         var id = new FunctionId(TenantFilter.account(request, account), name);
-        return catalog.current().stream().filter(function -> function.id().equals(id)).findAny().orElseThrow(() -> new HttpStatusException(HttpStatus.NOT_FOUND,
-            "account " + id.account() + " has no function " + name + "; list them with: spillway function list"));
+        return catalog.current().stream().filter(function -> function.id().equals(id)).findAny()
+                .orElseThrow(() -> new HttpStatusException(HttpStatus.NOT_FOUND,
+                        "account " + id.account() + " has no function " + name
+                                + "; list them with: spillway function list"));
     }
 
     private FunctionAnswer answer(Deployment function, Map<String, RunHistory.Totals> totals) {
@@ -208,13 +237,17 @@ private Deployment find(HttpRequest<?> request, @Nullable String account, String
             problem = "the account no longer has the bucket of a trigger; create it, or deploy with other triggers";
         }
         return new FunctionAnswer(function.id().account().value(), function.id().name(), answer(version),
-            new FunctionUsage(used.succeeded(), used.rejected(), used.failed(), used.deferred(), millis(used.nanos()), used.peakMemoryBytes(), used.readBytes(), used.writtenBytes()), problem);
+                new FunctionUsage(used.succeeded(), used.rejected(), used.failed(), used.deferred(),
+                        millis(used.nanos()), used.peakMemoryBytes(), used.readBytes(), used.writtenBytes()),
+                problem);
     }
 
     private static FunctionVersionAnswer answer(FunctionVersion version) {
         FunctionSettings settings = version.settings();
-        return new FunctionVersionAnswer(version.number(), Instant.ofEpochMilli(version.created()), version.sha256(), version.bytes(), settings.on(), settings.filter(), settings.role(),
-            settings.environment().keySet().stream().sorted().toList(), settings.hosts(), settings.memoryBytes(), settings.timeoutMillis(), settings.outputBytes(), settings.retries());
+        return new FunctionVersionAnswer(version.number(), Instant.ofEpochMilli(version.created()), version.sha256(),
+                version.bytes(), settings.on(), settings.filter(), settings.role(),
+                settings.environment().keySet().stream().sorted().toList(), settings.hosts(), settings.memoryBytes(),
+                settings.timeoutMillis(), settings.outputBytes(), settings.retries());
     }
 
     private static ObjectRef object(String path) {
@@ -247,5 +280,6 @@ private Deployment find(HttpRequest<?> request, @Nullable String account, String
     record NewDryRun(@Nullable String account, @Nullable String object, @Nullable Map<String, String> parameters) {}
 
     @Serdeable
-    record NewFunctionQuota(@Nullable String account, @Nullable Integer functions, @Nullable String modules, @Nullable String runTime) {}
+    record NewFunctionQuota(@Nullable String account, @Nullable Integer functions, @Nullable String modules,
+            @Nullable String runTime) {}
 }

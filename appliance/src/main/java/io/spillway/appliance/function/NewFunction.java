@@ -1,16 +1,17 @@
 package io.spillway.appliance.function;
 
-import io.spillway.appliance.admin.Parameter;
-import io.micronaut.serde.annotation.Serdeable;
-import io.micronaut.http.exceptions.HttpStatusException;
-import io.spillway.functions.registry.FunctionSettings;
-import java.util.List;
-import io.spillway.policy.DurationText;
 import java.util.HashMap;
-import org.jspecify.annotations.Nullable;
-import io.spillway.cluster.api.text.DataSize;
+import java.util.List;
 import java.util.Map;
+
 import io.micronaut.http.HttpStatus;
+import io.micronaut.http.exceptions.HttpStatusException;
+import io.micronaut.serde.annotation.Serdeable;
+import io.spillway.appliance.admin.Parameter;
+import io.spillway.cluster.api.text.DataSize;
+import io.spillway.functions.registry.FunctionSettings;
+import io.spillway.policy.DurationText;
+import org.jspecify.annotations.Nullable;
 /**
  * A deployment. An absent setting keeps the current version's value, and an empty one clears it.
  *
@@ -22,15 +23,19 @@ import io.micronaut.http.HttpStatus;
  * @param timeout such as 500ms or 10s
  */
 @Serdeable
-record NewFunction(@Nullable String name, @Nullable String account, @Nullable List<String> parts, @Nullable String module, @Nullable List<String> on,
-        @Nullable String filter, @Nullable String role, @Nullable Map<String, String> environment, @Nullable List<String> hosts, @Nullable String memory,
+record NewFunction(@Nullable String name, @Nullable String account, @Nullable List<String> parts,
+        @Nullable String module, @Nullable List<String> on,
+        @Nullable String filter, @Nullable String role, @Nullable Map<String, String> environment,
+        @Nullable List<String> hosts, @Nullable String memory,
         @Nullable String timeout, @Nullable String maxOutput, @Nullable Integer retries) {
     FunctionSettings over(FunctionSettings old) {
         Map<String, String> variables = new HashMap<>(old.environment());
         variables.putAll(environment == null ? Map.of() : environment);
         variables.values().removeIf(value -> value == null || value.isEmpty());
-        return new FunctionSettings(list(on, old.on()), filter == null ? old.filter() : filter.strip(), role == null ? old.role() : role.strip(), variables,
-            list(hosts, old.hosts()), bytes(memory, old.memoryBytes()), millis(timeout, old.timeoutMillis()), bytes(maxOutput, old.outputBytes()), retries == null ? old.retries() : retries);
+        return new FunctionSettings(list(on, old.on()), filter == null ? old.filter() : filter.strip(),
+                role == null ? old.role() : role.strip(), variables,
+                list(hosts, old.hosts()), bytes(memory, old.memoryBytes()), millis(timeout, old.timeoutMillis()),
+                bytes(maxOutput, old.outputBytes()), retries == null ? old.retries() : retries);
     }
 
     static List<String> list(@Nullable List<String> given, List<String> old) {
@@ -45,8 +50,10 @@ record NewFunction(@Nullable String name, @Nullable String account, @Nullable Li
         if (given == null) {
             return old;
         }
-        return given.matches("\\d{1,9}ms") ? Long.parseLong(given.replace("ms", "")) : DurationText.parse(given).orElseThrow(() -> new HttpStatusException(HttpStatus.BAD_REQUEST,
-            "\"" + given + "\" is no duration; write it like 500ms, 10s or 5m")).toMillis();
+        return given.matches("\\d{1,9}ms")
+                ? Long.parseLong(given.replace("ms", ""))
+                : DurationText.parse(given).orElseThrow(() -> new HttpStatusException(HttpStatus.BAD_REQUEST,
+                        "\"" + given + "\" is no duration; write it like 500ms, 10s or 5m")).toMillis();
     }
 
     @Override

@@ -1,20 +1,17 @@
 package io.spillway.appliance.metrics;
 
-import java.util.Collection;
-import java.util.function.Supplier;
-import io.micrometer.core.instrument.Gauge;
-import io.spillway.functions.trigger.FunctionTriggers;
-import java.util.function.ToLongFunction;
-import io.spillway.functions.trigger.ActiveFunction;
-import io.spillway.functions.api.Outcome;
-import java.util.Locale;
-import java.util.stream.Stream;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 
 import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
@@ -26,6 +23,9 @@ import io.micrometer.core.instrument.binder.system.UptimeMetrics;
 import io.micrometer.core.instrument.config.MeterFilter;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.spillway.functions.api.Outcome;
+import io.spillway.functions.trigger.ActiveFunction;
+import io.spillway.functions.trigger.FunctionTriggers;
 import io.spillway.gateway.s3.http.RequestObserver;
 import io.spillway.gateway.s3.operation.S3Operation;
 
@@ -44,12 +44,12 @@ public final class Metrics implements RequestObserver, AutoCloseable {
     private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     private final JvmGcMetrics collections = new JvmGcMetrics();
     private volatile Supplier<Collection<ActiveFunction>> functions = List::of;
-private final StateMetrics state;
+    private final StateMetrics state;
     private final Counter droppedLogRecords;
     private final Counter failedInventories;
-private final Counter functionReads;
-private final Counter functionWrites;
-private final List<Timer> functionRuns;
+    private final Counter functionReads;
+    private final Counter functionWrites;
+    private final List<Timer> functionRuns;
     /** At most as many as there are operations, and these by status. */
     private final Map<String, Requests> requests = new ConcurrentHashMap<>();
 
@@ -68,24 +68,34 @@ private final List<Timer> functionRuns;
         new ProcessorMetrics().bindTo(registry);
         new FileDescriptorMetrics().bindTo(registry);
         new UptimeMetrics().bindTo(registry);
-functionGauge("backlog", "Changes that wait for functions, including unread ones that may match no trigger. On the leader.", all -> all.mapToLong(ActiveFunction::backlog).sum());
-functionGauge("lag.seconds", "Age of the oldest change that waits for a function. On the leader.", all -> all.mapToLong(function -> function.lag().toSeconds()).max().orElse(0));
-functionGauge("dead.letters", "Entries in the dead-letter lists of functions. On the leader.", all -> all.mapToLong(function -> function.deadLetters().count()).sum());
+        functionGauge("backlog",
+                "Changes that wait for functions, including unread ones that may match no trigger. On the leader.",
+                all -> all.mapToLong(ActiveFunction::backlog).sum());
+        functionGauge("lag.seconds", "Age of the oldest change that waits for a function. On the leader.",
+                all -> all.mapToLong(function -> function.lag().toSeconds()).max().orElse(0));
+        functionGauge("dead.letters", "Entries in the dead-letter lists of functions. On the leader.",
+                all -> all.mapToLong(function -> function.deadLetters().count()).sum());
         state = new StateMetrics(registry, sources);
         droppedLogRecords = Counter.builder(PREFIX + "s3.access.log.dropped.records")
                 .description("Server access log records that could not be delivered.").register(registry);
         failedInventories = Counter.builder(PREFIX + "s3.inventory.failures")
                 .description("Inventory reports that could not be written.").register(registry);
-functionReads = Counter.builder(PREFIX + "function.read.bytes").description("Bytes that functions read.").register(registry);
-functionWrites = Counter.builder(PREFIX + "function.written.bytes").description("Bytes of the responses and objects that functions wrote.").register(registry);
-functionRuns = Stream.of(Outcome.Status.values()).map(status -> Timer.builder(PREFIX + "function.run").tag("status", status.name().toLowerCase(Locale.ROOT))
-.description("Run time of functions: succeeded, rejected, failed or deferred.").register(registry)).toList();
-}
+        functionReads = Counter.builder(PREFIX + "function.read.bytes").description("Bytes that functions read.")
+                .register(registry);
+        functionWrites = Counter.builder(PREFIX + "function.written.bytes")
+                .description("Bytes of the responses and objects that functions wrote.").register(registry);
+        functionRuns = Stream.of(Outcome.Status.values())
+                .map(status -> Timer.builder(PREFIX + "function.run")
+                        .tag("status", status.name().toLowerCase(Locale.ROOT))
+                        .description("Run time of functions: succeeded, rejected, failed or deferred.")
+                        .register(registry))
+                .toList();
+    }
 
-public void functionEnded(Outcome outcome) {
-functionRuns.get(outcome.status().ordinal()).record(outcome.time());
-functionReads.increment((double) outcome.readBytes());
-functionWrites.increment((double) outcome.writtenBytes());
+    public void functionEnded(Outcome outcome) {
+        functionRuns.get(outcome.status().ordinal()).record(outcome.time());
+        functionReads.increment((double) outcome.readBytes());
+        functionWrites.increment((double) outcome.writtenBytes());
     }
 
     public void accessLogRecordDropped() {
@@ -93,14 +103,15 @@ functionWrites.increment((double) outcome.writtenBytes());
     }
 
     private void functionGauge(String name, String description, ToLongFunction<Stream<ActiveFunction>> value) {
-Gauge.builder(PREFIX + "function." + name, () -> value.applyAsLong(functions.get().stream())).description(description).register(registry);
-}
+        Gauge.builder(PREFIX + "function." + name, () -> value.applyAsLong(functions.get().stream()))
+                .description(description).register(registry);
+    }
 
-public void observe(FunctionTriggers triggers) {
-functions = triggers::all;
-}
+    public void observe(FunctionTriggers triggers) {
+        functions = triggers::all;
+    }
 
-public void inventoryFailed() {
+    public void inventoryFailed() {
         failedInventories.increment();
     }
 

@@ -1,8 +1,5 @@
 package io.spillway.appliance.wiring;
 
-import io.spillway.appliance.metrics.Metrics;
-import io.spillway.functions.trigger.FunctionTriggers;
-import io.spillway.functions.api.Invoker;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -21,6 +18,7 @@ import io.spillway.appliance.configuration.Configuration;
 import io.spillway.appliance.credentials.AdminKeys;
 import io.spillway.appliance.doctor.Doctor;
 import io.spillway.appliance.log.Logs;
+import io.spillway.appliance.metrics.Metrics;
 import io.spillway.appliance.node.Bootstrap;
 import io.spillway.appliance.node.StartException;
 import io.spillway.appliance.statistics.Statistics;
@@ -33,6 +31,8 @@ import io.spillway.cluster.datadirectory.DataDirectory;
 import io.spillway.cluster.datadirectory.DataDirectory.DataDirectoryException;
 import io.spillway.cluster.datadirectory.NodeIdentity;
 import io.spillway.cluster.datadirectory.RunFile;
+import io.spillway.functions.api.Invoker;
+import io.spillway.functions.trigger.FunctionTriggers;
 import io.spillway.gateway.s3.S3Gateway;
 import io.spillway.membership.ClusterMembership;
 import io.spillway.notifications.Webhooks;
@@ -72,7 +72,7 @@ public final class Appliance implements AutoCloseable {
     private Appliance(ApplicationContext context) throws StartException {
         START_ORDER.forEach(context::getBean);
         context.getBean(BackReferences.class).resolve();
-context.getBean(Metrics.class).observe(context.getBean(FunctionTriggers.class));
+        context.getBean(Metrics.class).observe(context.getBean(FunctionTriggers.class));
         context.getBean(Bootstrap.class).createBuckets(context.getBean(ClusterNode.class));
         PORTS.forEach(context::getBean);
         context.getBean(Bootstrap.class).finish(context.getBean(ClusterMembership.class));
@@ -81,7 +81,7 @@ context.getBean(Metrics.class).observe(context.getBean(FunctionTriggers.class));
         context.getBean(PolicyScheduler.class).start();
         context.getBean(BackupScheduler.class).start();
         context.getBean(TransferRequests.class).jobs().start();
-context.getBean(FunctionTriggers.class).start();
+        context.getBean(FunctionTriggers.class).start();
         this.shutdown = context.getBean(ShutdownStack.class);
         this.data = context.getBean(DataDirectory.class).path();
         this.login = Doctor.isRemote(context.getBean(AdminConfiguration.class).address())

@@ -1,23 +1,24 @@
 package io.spillway.appliance.wiring;
 
-import io.spillway.appliance.statistics.Statistics;
-import io.spillway.functions.api.Outcome;
-import io.spillway.cluster.ClusterNode;
-import io.spillway.appliance.configuration.Configuration;
-import io.spillway.identity.credential.Authenticator;
 import java.time.Clock;
-import jakarta.inject.Singleton;
-import io.spillway.appliance.metrics.Metrics;
-import io.spillway.cluster.api.registry.FunctionRows;
-import io.spillway.functions.runtime.WasmRuntime;
-import io.spillway.functions.api.Invoker;
+
 import io.micronaut.context.annotation.Factory;
-import io.spillway.functions.registry.ThrottledInvoker;
-import io.spillway.functions.registry.FunctionRegistry;
-import io.spillway.membership.ClusterMembership;
-import io.spillway.functions.registry.RunHistory;
+import io.spillway.appliance.configuration.Configuration;
+import io.spillway.appliance.metrics.Metrics;
+import io.spillway.appliance.statistics.Statistics;
+import io.spillway.cluster.ClusterNode;
+import io.spillway.cluster.api.registry.FunctionRows;
+import io.spillway.functions.api.Invoker;
+import io.spillway.functions.api.Outcome;
 import io.spillway.functions.registry.DryRuns;
 import io.spillway.functions.registry.FunctionCatalog;
+import io.spillway.functions.registry.FunctionRegistry;
+import io.spillway.functions.registry.RunHistory;
+import io.spillway.functions.registry.ThrottledInvoker;
+import io.spillway.functions.runtime.WasmRuntime;
+import io.spillway.identity.credential.Authenticator;
+import io.spillway.membership.ClusterMembership;
+import jakarta.inject.Singleton;
 /** Assembles the registry and the runtime of functions. */
 @Factory
 final class FunctionFactory {
@@ -33,8 +34,10 @@ final class FunctionFactory {
     }
 
     @Singleton
-    FunctionRegistry registry(FunctionRows rows, FunctionCatalog catalog, Authenticator identities, Configuration configuration) {
-        return new FunctionRegistry(rows, catalog, new FunctionPrincipals(identities), configuration.functionHosts(), clock);
+    FunctionRegistry registry(FunctionRows rows, FunctionCatalog catalog, Authenticator identities,
+            Configuration configuration) {
+        return new FunctionRegistry(rows, catalog, new FunctionPrincipals(identities), configuration.functionHosts(),
+                clock);
     }
 
     @Singleton
@@ -45,10 +48,12 @@ final class FunctionFactory {
     }
 
     @Singleton
-    Invoker invoker(ClusterNode cluster, FunctionCatalog catalog, Authenticator identities, Statistics usage, RunHistory history, Metrics metrics,
+    Invoker invoker(ClusterNode cluster, FunctionCatalog catalog, Authenticator identities, Statistics usage,
+            RunHistory history, Metrics metrics,
             Configuration configuration, ShutdownStack shutdown) {
-        var runtime = shutdown.add("function runtime", new WasmRuntime(cluster.store(), catalog, new FunctionPrincipals(identities), usage,
-            configuration.functionHosts(), WasmRuntime.Capacity.ofHeap(), clock));
+        var runtime = shutdown.add("function runtime",
+                new WasmRuntime(cluster.store(), catalog, new FunctionPrincipals(identities), usage,
+                        configuration.functionHosts(), WasmRuntime.Capacity.ofHeap(), clock));
         catalog.onReload(runtime::precompile);
         var throttled = new ThrottledInvoker(runtime, catalog, clock);
         return (function, invocation, input, output) -> {

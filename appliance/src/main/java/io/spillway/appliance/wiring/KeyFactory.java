@@ -1,6 +1,5 @@
 package io.spillway.appliance.wiring;
 
-import io.spillway.cluster.account.SealedFunctions;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.security.SecureRandom;
@@ -15,6 +14,7 @@ import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.account.MasterKey;
 import io.spillway.cluster.account.MasterKeySource;
 import io.spillway.cluster.account.SealedAccessKeys;
+import io.spillway.cluster.account.SealedFunctions;
 import io.spillway.cluster.account.SealedIdentities;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.TargetRecords;
@@ -87,10 +87,10 @@ final class KeyFactory {
         return new SealedIdentities(directory, master);
     }
 
-@Singleton
-SealedFunctions functionRows(MasterKey master) {
-return new SealedFunctions(directory, master);
-}
+    @Singleton
+    SealedFunctions functionRows(MasterKey master) {
+        return new SealedFunctions(directory, master);
+    }
 
     @Singleton
     ChannelStore alertChannels(MasterKey master) {
@@ -104,13 +104,14 @@ return new SealedFunctions(directory, master);
 
     @Singleton
     MasterKeyRotation masterKeyRotation(MasterKey master, SealedAccessKeys keys, SealedTargets targets,
-            SealedWebhooks webhooks, SealedSites sites, JobStore transfers, SealedIdentities identities, SealedFunctions functions,
+            SealedWebhooks webhooks, SealedSites sites, JobStore transfers, SealedIdentities identities,
+            SealedFunctions functions,
             AccountKeys accounts, ChannelStore channels,
             ClusterMembership membership) throws IOException {
         var rotation = new MasterKeyRotation(master, keys, targets, webhooks, sites, () -> {
             sealAgain(transfers);
             identities.sealAgain();
-functions.sealAgain();
+            functions.sealAgain();
             channels.sealAgain();
         },
                 accounts, renewedWith(membership));

@@ -1,6 +1,5 @@
 package io.spillway.appliance.wiring;
 
-import io.spillway.cluster.account.SealedFunctions;
 import java.security.SecureRandom;
 import java.time.Clock;
 
@@ -8,6 +7,7 @@ import io.micronaut.context.annotation.Factory;
 import io.spillway.appliance.configuration.Configuration;
 import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.account.SealedAccessKeys;
+import io.spillway.cluster.account.SealedFunctions;
 import io.spillway.cluster.account.SealedIdentities;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
@@ -56,12 +56,14 @@ final class ReplicationFactory {
     }
 
     @Singleton
-    SitePair sitePair(SealedSites sites, SealedAccessKeys keys, SealedIdentities identities, SealedFunctions functions, LocalTargets targets,
+    SitePair sitePair(SealedSites sites, SealedAccessKeys keys, SealedIdentities identities, SealedFunctions functions,
+            LocalTargets targets,
             PolicyRegistry policies,
             AlarmBook alarms, ClusterMembership membership, BackReferences above, Configuration configuration) {
         var pair = shutdown.add("site replication",
                 new SitePair(
-                        new SiteContext(cluster, cluster.reader(above.clientReads()), sites, keys, identities, functions, targets,
+                        new SiteContext(cluster, cluster.reader(above.clientReads()), sites, keys, identities,
+                                functions, targets,
                                 identity.cluster(), chosenBy(policies), alarms(alarms), membership::askForSite, clock,
                                 random, configuration.rpo())));
         membership.sitesAnsweredBy(pair::answerForOther);

@@ -91,9 +91,10 @@ class AccessTest {
         var key = new AccessKeys.AccessKey("SWEEPTENANT000000000", new Secret("the-secret-of-a-tenant"),
                 new AccountName("sweep"), KeyRights.ALL);
         tier.keys().add(key, Optional.empty());
-        var reader = new AccessKeys.AccessKey("SWEEPREADER000000000", key.secret(), key.account(), new KeyRights(KeyRights.Access.READ_ONLY, Optional.empty(), ""));
-tier.keys().add(reader, Optional.empty());
-Secret viewer = keys.create("sweep-viewer", Role.VIEWER);
+        var reader = new AccessKeys.AccessKey("SWEEPREADER000000000", key.secret(), key.account(),
+                new KeyRights(KeyRights.Access.READ_ONLY, Optional.empty(), ""));
+        tier.keys().add(reader, Optional.empty());
+        Secret viewer = keys.create("sweep-viewer", Role.VIEWER);
         Secret author = keys.create("sweep-author", Role.AUTHOR);
 
         assertThat(routes).hasSizeGreaterThan(15);
@@ -106,8 +107,9 @@ Secret viewer = keys.create("sweep-viewer", Role.VIEWER);
             assertThat(status(route, Optional.of("s3:" + key.id() + ":wrong"))).as(name + " with a wrong secret key")
                     .matches(status -> (status == 401) == (needed.get() != Role.ANYONE));
             if (route.getAnnotationMetadata().hasAnnotation(TenantFilter.ForOwners.class)) {
-assertThat(status(route, Optional.of("s3:" + reader.id() + ":" + reader.secret().reveal()))).as(name + " with a restricted key").isEqualTo(403);
-} else if (needed.get() != Role.ANYONE && !name.contains(" /v1/s3/")) {
+                assertThat(status(route, Optional.of("s3:" + reader.id() + ":" + reader.secret().reveal())))
+                        .as(name + " with a restricted key").isEqualTo(403);
+            } else if (needed.get() != Role.ANYONE && !name.contains(" /v1/s3/")) {
                 assertThat(status(route, Optional.of("s3:" + key.id() + ":" + key.secret().reveal())))
                         .as(name + " as a tenant").isEqualTo(401);
             }

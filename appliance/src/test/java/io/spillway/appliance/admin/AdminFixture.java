@@ -1,10 +1,5 @@
 package io.spillway.appliance.admin;
 
-import io.spillway.cluster.api.object.RequestContext.Principal.AccountPrincipal;
-import io.spillway.functions.registry.DryRuns;
-import io.spillway.functions.registry.RunHistory;
-import io.spillway.functions.registry.FunctionRegistry;
-import io.spillway.functions.registry.FunctionCatalog;
 import java.security.cert.CertificateException;
 import java.time.Clock;
 import java.time.Duration;
@@ -22,8 +17,13 @@ import io.spillway.appliance.wiring.PartialContext;
 import io.spillway.appliance.wiring.TierOnDisk;
 import io.spillway.cluster.account.Quotas;
 import io.spillway.cluster.api.account.AccessKeyRegister;
+import io.spillway.cluster.api.object.RequestContext.Principal.AccountPrincipal;
 import io.spillway.cluster.api.registry.KeptTexts;
 import io.spillway.cluster.api.view.ClusterView;
+import io.spillway.functions.registry.DryRuns;
+import io.spillway.functions.registry.FunctionCatalog;
+import io.spillway.functions.registry.FunctionRegistry;
+import io.spillway.functions.registry.RunHistory;
 
 /** Starts the admin API over services that a test chooses, without cluster membership or a second site. */
 public final class AdminFixture {
@@ -58,13 +58,14 @@ public final class AdminFixture {
                 tier.transfers())
                 .forEach(context::registerSingleton);
         var functions = new FunctionCatalog(tier.functions());
-context.registerSingleton(functions);
-context.registerSingleton(tier.triggers().get());
-context.registerSingleton(new FunctionRegistry(tier.functions(), functions, (_, _) -> AccountPrincipal.ANONYMOUS, List.of(), ports.clock()));
-context.registerSingleton(new RunHistory(functions, "node", _ -> List.of(), ports.clock()));
-context.registerSingleton(new DryRuns((_, _, _, _) -> {
-throw new AssertionError("these tests deploy no function");
-}, tier.store(), ports.clock()));
-return AdminServer.start(context.start(), configuration);
+        context.registerSingleton(functions);
+        context.registerSingleton(tier.triggers().get());
+        context.registerSingleton(new FunctionRegistry(tier.functions(), functions,
+                (_, _) -> AccountPrincipal.ANONYMOUS, List.of(), ports.clock()));
+        context.registerSingleton(new RunHistory(functions, "node", _ -> List.of(), ports.clock()));
+        context.registerSingleton(new DryRuns((_, _, _, _) -> {
+            throw new AssertionError("these tests deploy no function");
+        }, tier.store(), ports.clock()));
+        return AdminServer.start(context.start(), configuration);
     }
 }

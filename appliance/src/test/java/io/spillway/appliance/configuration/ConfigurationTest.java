@@ -137,7 +137,8 @@ class ConfigurationTest {
                 .set("tier.parallel-moves=8").set("tier.beside-clients=1GiB").set("tier.interval=10s")
                 .set("tier.backup-interval=12h")
                 .set("tier.audit-every=7d").set("tier.audit-requests=500").set("tier.audit-bytes=1GiB")
-                .set("prices.contract=/etc/prices.yaml").set("prices.disks=12.50").set("site.rpo=15m").set("functions.allowed-hosts=api.example.com")
+                .set("prices.contract=/etc/prices.yaml").set("prices.disks=12.50").set("site.rpo=15m")
+                .set("functions.allowed-hosts=api.example.com")
                 .set("cluster.address=10.0.0.1:9322").set("s3.address=0.0.0.0:80")
                 .set("s3.domain=s3.example.com").set("s3.region=eu-west-3").set("s3.object-ownership=ObjectWriter")
                 .set("s3.tls.certificate=/etc/s3.crt").set("s3.tls.key=/etc/s3.key").set("s3.presigned-v2=no")
@@ -167,7 +168,7 @@ class ConfigurationTest {
         assertThat(configuration.store().keptChanges()).isEqualTo(5000);
         assertThat(configuration.store().longestRetention()).isEqualTo(Duration.ofDays(365));
         assertThat(configuration.rpo()).hasMinutes(15);
-assertThat(configuration.functionHosts()).containsExactly("api.example.com");
+        assertThat(configuration.functionHosts()).containsExactly("api.example.com");
         assertThat(configuration.tier()).isEqualTo(new TierConfiguration(Duration.ofHours(2), Duration.ofDays(14),
                 Duration.ofDays(2), Duration.ofDays(60), 8, Optional.of(new DataSize(1 << 30)), Duration.ofSeconds(10),
                 Duration.ofHours(12), new AuditSettings(Duration.ofDays(7), 500, 1 << 30, Duration.ofDays(60)),

@@ -35,7 +35,8 @@ class ApplianceTest {
     void portsCloseFirstAndTheDataDirectoryIsUnlockedLast() throws Exception {
         try (Appliance appliance = start(0)) {
             assertThat(appliance.stopOrder()).containsExactly("run file", "admin port", "admin certificate",
-                    "calls of the peer site", "S3 port", "bucket reports", "function triggers", "function runtime", "metrics", "statistics", "lag history",
+                    "calls of the peer site", "S3 port", "bucket reports", "function triggers", "function runtime",
+                    "metrics", "statistics", "lag history",
                     "site replication",
                     "imports and exports", "alerts", "webhooks", "backup scheduler", "insights", "cost estimates",
                     "policy plans",

@@ -1,16 +1,10 @@
 package io.spillway.appliance.wiring;
 
-import java.util.function.Supplier;
-import io.spillway.functions.registry.FunctionCatalog;
-import io.spillway.functions.trigger.FunctionTriggers;
-import io.spillway.tier.alarm.AlarmBook;
-import java.security.KeyFactory;
-import io.spillway.cluster.api.object.ObjectStore;
-import io.spillway.cluster.account.SealedFunctions;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.KeyFactory;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
@@ -21,6 +15,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Supplier;
 
 import io.micronaut.context.ApplicationContext;
 import io.spillway.appliance.admin.AdminServer;
@@ -35,6 +30,7 @@ import io.spillway.cluster.account.MasterKey;
 import io.spillway.cluster.account.MasterKeySource;
 import io.spillway.cluster.account.Quotas;
 import io.spillway.cluster.account.SealedAccessKeys;
+import io.spillway.cluster.account.SealedFunctions;
 import io.spillway.cluster.account.SealedIdentities;
 import io.spillway.cluster.api.account.AccessKeyRegister;
 import io.spillway.cluster.api.account.Secret;
@@ -73,6 +69,8 @@ import io.spillway.cluster.registry.SealedSites;
 import io.spillway.cluster.registry.SealedSites.Site;
 import io.spillway.cluster.store.AccountAuthoriser;
 import io.spillway.cluster.view.NodeView;
+import io.spillway.functions.registry.FunctionCatalog;
+import io.spillway.functions.trigger.FunctionTriggers;
 import io.spillway.identity.IdentityAdministration;
 import io.spillway.identity.credential.Authenticator;
 import io.spillway.identity.sso.SingleSignOn;
@@ -83,6 +81,7 @@ import io.spillway.policy.lifecycle.Lifecycle.SmallObjects;
 import io.spillway.replication.SitePair;
 import io.spillway.replication.site.SiteContext;
 import io.spillway.replication.status.ReplicationLag;
+import io.spillway.tier.alarm.AlarmBook;
 import io.spillway.tier.engine.TieringEngine;
 import io.spillway.tiering.backup.BackupScheduler;
 import io.spillway.tiering.cost.CostEstimates;
@@ -217,7 +216,8 @@ public final class TierOnDisk implements AutoCloseable {
 
     /** What the administration's routes ask. */
     public Tier routes() {
-        return new Tier(this::idleTriggers, cluster.store(), beans.getBean(SealedFunctions.class), beans.getBean(Authenticator.class), beans.getBean(IdentityAdministration.class),
+        return new Tier(this::idleTriggers, cluster.store(), beans.getBean(SealedFunctions.class),
+                beans.getBean(Authenticator.class), beans.getBean(IdentityAdministration.class),
                 beans.getBean(SingleSignOn.class), beans.getBean(TargetAdministration.class),
                 beans.getBean(Evacuations.class),
                 beans.getBean(PolicyRegistry.class), beans.getBean(PolicyRecords.class),
@@ -232,7 +232,8 @@ public final class TierOnDisk implements AutoCloseable {
     }
 
     /** What the routes of the tier ask. */
-    public record Tier(Supplier<FunctionTriggers> triggers, ObjectStore store, SealedFunctions functions, Authenticator credentials, IdentityAdministration identities, SingleSignOn providers,
+    public record Tier(Supplier<FunctionTriggers> triggers, ObjectStore store, SealedFunctions functions,
+            Authenticator credentials, IdentityAdministration identities, SingleSignOn providers,
             TargetAdministration targets, Evacuations evacuations, PolicyRegistry policies,
             PolicyRecords records,
             PolicyPlans plans, PolicyScheduler runs, BackupScheduler backups,
@@ -267,7 +268,8 @@ public final class TierOnDisk implements AutoCloseable {
     /** Makes it one of two sites, which may be told of the other one. It is closed with the node. */
     public SitePair pair(ClusterId self) {
         return parts.add("the other site", new SitePair(new SiteContext(cluster, cluster.store(),
-                SealedSites.open(cluster.directory(), master), keys, beans.getBean(SealedIdentities.class), beans.getBean(SealedFunctions.class),
+                SealedSites.open(cluster.directory(), master), keys, beans.getBean(SealedIdentities.class),
+                beans.getBean(SealedFunctions.class),
                 new ReplicatedTargets(beans.getBean(TargetRecords.class), routes().keys(),
                         beans.getBean(BackReferences.class).backgroundReads(), routes().engine()),
                 self, (_, _, _) -> false,
@@ -292,12 +294,13 @@ public final class TierOnDisk implements AutoCloseable {
     }
 
     private FunctionTriggers idleTriggers() {
-return new FunctionTriggerFactory().triggers(new FunctionCatalog(beans.getBean(SealedFunctions.class)), (_, _, _, _) -> {
-throw new AssertionError("these tests deploy no function");
-}, cluster, beans.getBean(ClusterMembership.class), beans.getBean(AlarmBook.class), clock, parts);
-}
+        return new FunctionTriggerFactory().triggers(new FunctionCatalog(beans.getBean(SealedFunctions.class)),
+                (_, _, _, _) -> {
+                    throw new AssertionError("these tests deploy no function");
+                }, cluster, beans.getBean(ClusterMembership.class), beans.getBean(AlarmBook.class), clock, parts);
+    }
 
-ClusterNode cluster() {
+    ClusterNode cluster() {
         return cluster;
     }
 

@@ -1,6 +1,5 @@
 package io.spillway.membership;
 
-import java.util.function.UnaryOperator;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -20,6 +19,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.account.MasterKeySource;
@@ -54,7 +54,7 @@ public final class ClusterMembership implements AutoCloseable {
     private static final String ADMIN = "/administration";
     private static final String SITE = "/site";
     private static final String TRAFFIC = "/traffic";
-private static final String RUNS = "/function-runs";
+    private static final String RUNS = "/function-runs";
     private static final Logger LOG = LoggerFactory.getLogger(ClusterMembership.class);
     private static final Duration LOOK_EVERY = Duration.ofSeconds(2);
     /** It is asked for once an hour. */
@@ -88,7 +88,7 @@ private static final String RUNS = "/function-runs";
         throw new RefusedCall(RefusedCall.BUSY, "this node starts");
     };
     private volatile Supplier<String> traffic = () -> "";
-private volatile UnaryOperator<String> runs = _ -> "";
+    private volatile UnaryOperator<String> runs = _ -> "";
     private volatile OfSite site = _ -> {
         throw new RefusedCall(RefusedCall.BUSY, "this node starts");
     };
@@ -235,8 +235,9 @@ private volatile UnaryOperator<String> runs = _ -> "";
                 case Upgrade.SUPPORTED -> call.answer(200, Upgrade.supportedHere());
                 case CHANGED -> merge(body(call));
                 case TRAFFIC -> call.answer(200, traffic.get().getBytes(StandardCharsets.UTF_8));
-                case RUNS -> call.answer(200, runs.apply(new String(body(call), StandardCharsets.UTF_8)).getBytes(StandardCharsets.UTF_8));
-case SITE -> call.answer(200, answerSite(body(call)));
+                case RUNS -> call.answer(200,
+                        runs.apply(new String(body(call), StandardCharsets.UTF_8)).getBytes(StandardCharsets.UTF_8));
+                case SITE -> call.answer(200, answerSite(body(call)));
                 case ADMIN -> call.answer(200,
                         administration.answer(AdminRequestHandler.Request.decode(body(call))).encode());
                 default -> ofNode.serve(call);
@@ -426,20 +427,20 @@ case SITE -> call.answer(200, answerSite(body(call)));
     }
 
     /** Runs a brief check every two seconds, for a feature that has no task of its own while it is unused. */
-public void onHeartbeat(Runnable check) {
-heartbeat = check;
-}
+    public void onHeartbeat(Runnable check) {
+        heartbeat = check;
+    }
 
-public void functionsInvokedBy(UnaryOperator<byte[]> own) {
-invocations = call -> call.answer(200, own.apply(body(call)));
-}
+    public void functionsInvokedBy(UnaryOperator<byte[]> own) {
+        invocations = call -> call.answer(200, own.apply(body(call)));
+    }
 
-/** Runs a function on another node. A node of format 23 refuses the call. */
-public byte[] invokeFunction(NodeId node, byte[] request, Duration timeout) throws IOException {
-return client(GroupMember.addressOf(memberOf(node))).call("POST", INVOKE, request, timeout);
-}
+    /** Runs a function on another node. A node of format 23 refuses the call. */
+    public byte[] invokeFunction(NodeId node, byte[] request, Duration timeout) throws IOException {
+        return client(GroupMember.addressOf(memberOf(node))).call("POST", INVOKE, request, timeout);
+    }
 
-public void sitesAnsweredBy(OfSite own) {
+    public void sitesAnsweredBy(OfSite own) {
         site = own;
     }
 
@@ -465,28 +466,29 @@ public void sitesAnsweredBy(OfSite own) {
     /** Collects the request counts of this node and of all others that answer. */
     public List<String> collectTraffic() {
         return collect(TRAFFIC, "", traffic.get());
-}
+    }
 
-public void functionRunsReportedBy(UnaryOperator<String> own) {
-runs = own;
-}
+    public void functionRunsReportedBy(UnaryOperator<String> own) {
+        runs = own;
+    }
 
-/** Collects the recent runs of functions from this node and all others that answer. */
-public List<String> collectFunctionRuns(String query) {
-return collect(RUNS, query, runs.apply(query));
-}
+    /** Collects the recent runs of functions from this node and all others that answer. */
+    public List<String> collectFunctionRuns(String query) {
+        return collect(RUNS, query, runs.apply(query));
+    }
 
-private List<String> collect(String route, String query, String own) {
-List<String> answers = new ArrayList<>(List.of(own));
-for (NodeClient other : isTogether() ? others() : List.<NodeClient>of()) {
-try {
-answers.add(new String(other.call("POST", route, query.getBytes(StandardCharsets.UTF_8), LOOK_EVERY), StandardCharsets.UTF_8));
-} catch (IOException e) {
-LOG.debug("{} of {} is not available now", route, other.address(), e);
-}
-}
-answers.removeIf(String::isEmpty);
-return answers;
+    private List<String> collect(String route, String query, String own) {
+        List<String> answers = new ArrayList<>(List.of(own));
+        for (NodeClient other : isTogether() ? others() : List.<NodeClient>of()) {
+            try {
+                answers.add(new String(other.call("POST", route, query.getBytes(StandardCharsets.UTF_8), LOOK_EVERY),
+                        StandardCharsets.UTF_8));
+            } catch (IOException e) {
+                LOG.debug("{} of {} is not available now", route, other.address(), e);
+            }
+        }
+        answers.removeIf(String::isEmpty);
+        return answers;
     }
 
     private List<NodeClient> others() {

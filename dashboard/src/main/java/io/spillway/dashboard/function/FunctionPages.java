@@ -1,19 +1,15 @@
 package io.spillway.dashboard.function;
 
-import java.util.Set;
-import io.spillway.admin.FunctionAnswer;
-import io.spillway.dashboard.Visit;
-import io.spillway.admin.call.FunctionCalls;
-import java.util.stream.Stream;
-import java.util.Locale;
-import io.spillway.dashboard.PageAccess;
-import io.spillway.admin.FunctionAnswer.FunctionVersionAnswer;
-import io.spillway.admin.FunctionAnswer.FunctionRun;
-import io.spillway.admin.FunctionAnswer.FunctionDryRun;
-import io.spillway.admin.FunctionAnswer.FunctionQuotaAnswer;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+
+import gg.jte.generated.precompiled.function.JtedryRunGenerated;
+import gg.jte.generated.precompiled.function.JtefunctionGenerated;
+import gg.jte.generated.precompiled.function.JtefunctionsGenerated;
 import io.micronaut.http.HttpRequest;
 import io.micronaut.http.HttpResponse;
 import io.micronaut.http.MediaType;
@@ -28,9 +24,14 @@ import io.micronaut.scheduling.TaskExecutors;
 import io.micronaut.scheduling.annotation.ExecuteOn;
 import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.admin.AdminClient.UnreachableException;
-import gg.jte.generated.precompiled.function.JtefunctionsGenerated;
-import gg.jte.generated.precompiled.function.JtefunctionGenerated;
-import gg.jte.generated.precompiled.function.JtedryRunGenerated;
+import io.spillway.admin.FunctionAnswer;
+import io.spillway.admin.FunctionAnswer.FunctionDryRun;
+import io.spillway.admin.FunctionAnswer.FunctionQuotaAnswer;
+import io.spillway.admin.FunctionAnswer.FunctionRun;
+import io.spillway.admin.FunctionAnswer.FunctionVersionAnswer;
+import io.spillway.admin.call.FunctionCalls;
+import io.spillway.dashboard.PageAccess;
+import io.spillway.dashboard.Visit;
 
 /** Lists, deploys, tests and rolls back functions, and shows their runs. */
 @Controller("/functions")
@@ -38,93 +39,113 @@ import gg.jte.generated.precompiled.function.JtedryRunGenerated;
 @Produces(Visit.HTML)
 @Consumes(MediaType.APPLICATION_FORM_URLENCODED)
 public class FunctionPages {
-private static final int SHOWN_RUNS = 25;
+    private static final int SHOWN_RUNS = 25;
 
-/** @param failed whether only failed runs are shown */
-public record Details(FunctionAnswer function, List<FunctionVersionAnswer> versions, List<FunctionRun> runs, boolean failed, FunctionQuotaAnswer quota, FunctionWorkPages.Work work) {}
+    /** @param failed whether only failed runs are shown */
+    public record Details(FunctionAnswer function, List<FunctionVersionAnswer> versions, List<FunctionRun> runs,
+            boolean failed, FunctionQuotaAnswer quota, FunctionWorkPages.Work work) {}
 
-@Get
-HttpResponse<String> list(HttpRequest<?> request) throws UnreachableException, RefusedException {
-Visit visit = PageAccess.visit(request);
-List<FunctionAnswer> functions = List.of(visit.call(FunctionCalls.list(Map.of())));
-return Visit.show(out -> JtefunctionsGenerated.render(out, null, visit, functions));
-}
+    @Get
+    HttpResponse<String> list(HttpRequest<?> request) throws UnreachableException, RefusedException {
+        Visit visit = PageAccess.visit(request);
+        List<FunctionAnswer> functions = List.of(visit.call(FunctionCalls.list(Map.of())));
+        return Visit.show(out -> JtefunctionsGenerated.render(out, null, visit, functions));
+    }
 
-/** Returns the part's ID to functions.js. */
-@Post("/parts")
-@Consumes(MediaType.APPLICATION_JSON)
-HttpResponse<String> upload(HttpRequest<?> request, @Body Map<String, String> form) throws UnreachableException, RefusedException {
-return HttpResponse.ok(PageAccess.visit(request).call(FunctionCalls.upload(Visit.given(form, "account", "module"))).part());
-}
+    /** Returns the part's ID to functions.js. */
+    @Post("/parts")
+    @Consumes(MediaType.APPLICATION_JSON)
+    HttpResponse<String> upload(HttpRequest<?> request, @Body Map<String, String> form)
+            throws UnreachableException, RefusedException {
+        return HttpResponse.ok(
+                PageAccess.visit(request).call(FunctionCalls.upload(Visit.given(form, "account", "module"))).part());
+    }
 
-@Post
-HttpResponse<String> deploy(HttpRequest<?> request, @Body Map<String, String> form) throws UnreachableException, RefusedException {
-Map<String, Object> fields = new HashMap<>(Visit.given(form, "name", "account", "memory", "timeout", "retries"));
-// Only the form of an existing function shows its values, so only there does an empty field clear one.
-Map<String, String> given = form.containsKey("existing") ? form : Visit.given(form, "parts", "on", "hosts", "filter", "role");
-given.forEach((field, value) -> {
-if (Set.of("parts", "on", "hosts").contains(field)) {
-fields.put(field, value.lines().map(String::strip).toList());
-} else if (Set.of("filter", "role").contains(field)) {
-fields.put(field, value);
-}
-});
-fields.put("environment", pairs(form.getOrDefault("environment", "")));
-PageAccess.visit(request).execute(FunctionCalls.deploy(fields));
-return Visit.go("/functions/" + fields.getOrDefault("account", "default") + "/" + fields.get("name"));
-}
+    @Post
+    HttpResponse<String> deploy(HttpRequest<?> request, @Body Map<String, String> form)
+            throws UnreachableException, RefusedException {
+        Map<String, Object> fields = new HashMap<>(
+                Visit.given(form, "name", "account", "memory", "timeout", "retries"));
+        // Only the form of an existing function shows its values, so only there does an empty field clear one.
+        Map<String, String> given = form.containsKey("existing")
+                ? form
+                : Visit.given(form, "parts", "on", "hosts", "filter", "role");
+        given.forEach((field, value) -> {
+            if (Set.of("parts", "on", "hosts").contains(field)) {
+                fields.put(field, value.lines().map(String::strip).toList());
+            } else if (Set.of("filter", "role").contains(field)) {
+                fields.put(field, value);
+            }
+        });
+        fields.put("environment", pairs(form.getOrDefault("environment", "")));
+        PageAccess.visit(request).execute(FunctionCalls.deploy(fields));
+        return Visit.go("/functions/" + fields.getOrDefault("account", "default") + "/" + fields.get("name"));
+    }
 
-@Get("/{account}/{name}")
-HttpResponse<String> show(HttpRequest<?> request, @PathVariable String account, @PathVariable String name) throws UnreachableException, RefusedException {
-Visit visit = PageAccess.visit(request);
-Map<String, String> owner = Map.of("account", account);
-boolean failed = request.getParameters().contains("failed");
-List<FunctionRun> runs = visit.may("operator") ? Stream.of(visit.call(FunctionCalls.runs(name, Map.of("account", account, "failed", failed)))).limit(SHOWN_RUNS).toList() : List.of();
-var details = new Details(visit.call(FunctionCalls.show(name, owner)), List.of(visit.call(FunctionCalls.versions(name, owner))), runs, failed, visit.call(FunctionCalls.quota(owner)), FunctionWorkPages.work(visit, account, name));
-return Visit.show(out -> JtefunctionGenerated.render(out, null, visit, details));
-}
+    @Get("/{account}/{name}")
+    HttpResponse<String> show(HttpRequest<?> request, @PathVariable String account, @PathVariable String name)
+            throws UnreachableException, RefusedException {
+        Visit visit = PageAccess.visit(request);
+        Map<String, String> owner = Map.of("account", account);
+        boolean failed = request.getParameters().contains("failed");
+        List<FunctionRun> runs = visit.may("operator")
+                ? Stream.of(visit.call(FunctionCalls.runs(name, Map.of("account", account, "failed", failed))))
+                        .limit(SHOWN_RUNS).toList()
+                : List.of();
+        var details = new Details(visit.call(FunctionCalls.show(name, owner)),
+                List.of(visit.call(FunctionCalls.versions(name, owner))), runs, failed,
+                visit.call(FunctionCalls.quota(owner)), FunctionWorkPages.work(visit, account, name));
+        return Visit.show(out -> JtefunctionGenerated.render(out, null, visit, details));
+    }
 
-@Post("/{account}/{name}/test")
-HttpResponse<String> test(HttpRequest<?> request, @PathVariable String account, @PathVariable String name, @Body Map<String, String> form) throws UnreachableException, RefusedException {
-Map<String, Object> fields = new HashMap<>(Visit.given(form, "object"));
-fields.putAll(Map.of("account", account, "parameters", pairs(form.getOrDefault("parameters", ""))));
-FunctionDryRun run = PageAccess.visit(request).call(FunctionCalls.test(name, fields));
-return Visit.show(out -> JtedryRunGenerated.render(out, null, run));
-}
+    @Post("/{account}/{name}/test")
+    HttpResponse<String> test(HttpRequest<?> request, @PathVariable String account, @PathVariable String name,
+            @Body Map<String, String> form) throws UnreachableException, RefusedException {
+        Map<String, Object> fields = new HashMap<>(Visit.given(form, "object"));
+        fields.putAll(Map.of("account", account, "parameters", pairs(form.getOrDefault("parameters", ""))));
+        FunctionDryRun run = PageAccess.visit(request).call(FunctionCalls.test(name, fields));
+        return Visit.show(out -> JtedryRunGenerated.render(out, null, run));
+    }
 
-@Post("/{account}/{name}/rollback")
-HttpResponse<String> rollBack(HttpRequest<?> request, @PathVariable String account, @PathVariable String name, @Body Map<String, String> form) throws UnreachableException, RefusedException {
-Map<String, String> fields = Visit.given(form, "version");
-fields.put("account", account);
-PageAccess.visit(request).execute(FunctionCalls.rollBack(name, fields));
-return Visit.again();
-}
+    @Post("/{account}/{name}/rollback")
+    HttpResponse<String> rollBack(HttpRequest<?> request, @PathVariable String account, @PathVariable String name,
+            @Body Map<String, String> form) throws UnreachableException, RefusedException {
+        Map<String, String> fields = Visit.given(form, "version");
+        fields.put("account", account);
+        PageAccess.visit(request).execute(FunctionCalls.rollBack(name, fields));
+        return Visit.again();
+    }
 
-@Post("/{account}/{name}/remove")
-HttpResponse<String> remove(HttpRequest<?> request, @PathVariable String account, @PathVariable String name) throws UnreachableException, RefusedException {
-PageAccess.visit(request).execute(FunctionCalls.remove(name, Map.of("account", account)));
-return Visit.go("/functions");
-}
+    @Post("/{account}/{name}/remove")
+    HttpResponse<String> remove(HttpRequest<?> request, @PathVariable String account, @PathVariable String name)
+            throws UnreachableException, RefusedException {
+        PageAccess.visit(request).execute(FunctionCalls.remove(name, Map.of("account", account)));
+        return Visit.go("/functions");
+    }
 
-@Post("/quota")
-HttpResponse<String> setQuota(HttpRequest<?> request, @Body Map<String, String> form) throws UnreachableException, RefusedException {
-PageAccess.visit(request).execute(FunctionCalls.setQuota(Visit.given(form, "account", "functions", "modules", "runTime")));
-return Visit.again();
-}
+    @Post("/quota")
+    HttpResponse<String> setQuota(HttpRequest<?> request, @Body Map<String, String> form)
+            throws UnreachableException, RefusedException {
+        PageAccess.visit(request)
+                .execute(FunctionCalls.setQuota(Visit.given(form, "account", "functions", "modules", "runTime")));
+        return Visit.again();
+    }
 
-public static String time(double millis) {
-return millis < 1000 ? String.format(Locale.ROOT, "%.1f ms", millis) : String.format(Locale.ROOT, "%,.1f s", millis / 1000);
-}
+    public static String time(double millis) {
+        return millis < 1000
+                ? String.format(Locale.ROOT, "%.1f ms", millis)
+                : String.format(Locale.ROOT, "%,.1f s", millis / 1000);
+    }
 
-private static Map<String, String> pairs(String text) throws RefusedException {
-Map<String, String> pairs = new HashMap<>();
-for (String line : text.lines().filter(one -> !one.isBlank()).toList()) {
-String[] pair = line.split("=", 2);
-if (pair.length < 2) {
-throw new RefusedException("a line has no value; write KEY=VALUE on each", 400);
-}
-pairs.put(pair[0].strip(), pair[1]);
-}
-return pairs;
-}
+    private static Map<String, String> pairs(String text) throws RefusedException {
+        Map<String, String> pairs = new HashMap<>();
+        for (String line : text.lines().filter(one -> !one.isBlank()).toList()) {
+            String[] pair = line.split("=", 2);
+            if (pair.length < 2) {
+                throw new RefusedException("a line has no value; write KEY=VALUE on each", 400);
+            }
+            pairs.put(pair[0].strip(), pair[1]);
+        }
+        return pairs;
+    }
 }

@@ -19,9 +19,9 @@ public record Deployment(FunctionId id, int version, Instant created, String sha
     /** Bounds of one invocation. Output counts the response and all objects that it writes. */
     public record Limits(long memoryBytes, Duration timeout, long outputBytes) {}
 
-/** Leaves out the environment, which may hold secrets. */
-@Override
-public String toString() {
-return id + " version " + version;
-}
+    /** Leaves out the environment, which may hold secrets. */
+    @Override
+    public String toString() {
+        return id + " version " + version;
+    }
 }

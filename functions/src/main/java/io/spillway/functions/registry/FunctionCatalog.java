@@ -1,25 +1,26 @@
 package io.spillway.functions.registry;
 
-import io.spillway.functions.api.Deployment;
-import io.spillway.cluster.api.name.ContainerName;
+import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashMap;
-import io.spillway.cluster.api.object.ObjectStoreException;
-import java.util.Map;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
-import io.spillway.functions.api.Trigger;
-import java.util.Arrays;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import io.spillway.functions.api.FunctionException;
-import java.util.HashSet;
-import io.spillway.cluster.api.registry.FunctionRows;
-import io.spillway.functions.api.FunctionId;
-import io.spillway.functions.api.Deployments;
-import java.util.Collections;
-import java.util.Set;
+
 import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.registry.FunctionRows;
+import io.spillway.functions.api.Deployment;
+import io.spillway.functions.api.Deployments;
+import io.spillway.functions.api.FunctionException;
+import io.spillway.functions.api.FunctionId;
+import io.spillway.functions.api.Trigger;
 /** The deployed functions and quotas, in memory. The first reader after a change loads them again, so nothing polls. */
 public final class FunctionCatalog implements Deployments {
     static final String CURRENT = "current/";
@@ -29,9 +30,11 @@ public final class FunctionCatalog implements Deployments {
 
     private final FunctionRows rows;
     private Consumer<List<Deployment>> listener = _ -> {};
-    private volatile Snapshot snapshot = new Snapshot(new Records(new Object(), Map.of(), Map.of(), Map.of()), new Object(), List.of());
+    private volatile Snapshot snapshot = new Snapshot(new Records(new Object(), Map.of(), Map.of(), Map.of()),
+            new Object(), List.of());
 
-    private record Records(Object stamp, Map<FunctionId, FunctionVersion> functions, Map<FunctionId, List<Trigger>> triggers, Map<AccountName, FunctionQuota> quotas) {}
+    private record Records(Object stamp, Map<FunctionId, FunctionVersion> functions,
+            Map<FunctionId, List<Trigger>> triggers, Map<AccountName, FunctionQuota> quotas) {}
 
     private record Snapshot(Records records, Object bucketStamp, List<Deployment> deployments) {}
 
@@ -58,11 +61,11 @@ public final class FunctionCatalog implements Deployments {
     }
 
     @Override
-public List<Trigger> declaredTriggers(Deployment function) {
-return snapshot().records.triggers.getOrDefault(function.id(), List.of());
-}
+    public List<Trigger> declaredTriggers(Deployment function) {
+        return snapshot().records.triggers.getOrDefault(function.id(), List.of());
+    }
 
-/** The current version of each function, by account and name. */
+    /** The current version of each function, by account and name. */
     public Map<FunctionId, FunctionVersion> functions() {
         return snapshot().records.functions;
     }
@@ -70,7 +73,7 @@ return snapshot().records.triggers.getOrDefault(function.id(), List.of());
     /** Newest first; empty if the function does not exist or cannot be read. */
     public List<FunctionVersion> versions(FunctionId id) {
         return Json.read(rows, id.account() + "/" + VERSIONS + id.name(), FunctionVersion[].class).map(Arrays::asList)
-            .orElseGet(() -> readCurrent(id).stream().toList());
+                .orElseGet(() -> readCurrent(id).stream().toList());
     }
 
     public FunctionQuota quota(AccountName account) {
@@ -83,7 +86,8 @@ return snapshot().records.triggers.getOrDefault(function.id(), List.of());
     }
 
     private boolean isFresh(Snapshot known) {
-        return known.records.stamp.equals(rows.stamp()) && (known.deployments.isEmpty() || known.bucketStamp.equals(rows.bucketStamp()));
+        return known.records.stamp.equals(rows.stamp())
+                && (known.deployments.isEmpty() || known.bucketStamp.equals(rows.bucketStamp()));
     }
 
     private synchronized Snapshot reload() {
@@ -92,9 +96,13 @@ return snapshot().records.triggers.getOrDefault(function.id(), List.of());
             Object bucketStamp = rows.bucketStamp();
             Records records = old.records.stamp.equals(rows.stamp()) ? old.records : load();
             Map<AccountName, List<ContainerName>> buckets = new HashMap<>();
-            List<Deployment> deployments = records.functions.entrySet().stream().map(function -> function.getValue().deployment(function.getKey(),
-                triggers(function.getValue(), records.triggers.getOrDefault(function.getKey(), List.of()), buckets.computeIfAbsent(function.getKey().account(), rows::buckets)))).toList();
-            snapshot = new Snapshot(records, bucketStamp, deployments.equals(old.deployments) ? old.deployments : deployments);
+            List<Deployment> deployments = records.functions.entrySet().stream()
+                    .map(function -> function.getValue().deployment(function.getKey(),
+                            triggers(function.getValue(), records.triggers.getOrDefault(function.getKey(), List.of()),
+                                    buckets.computeIfAbsent(function.getKey().account(), rows::buckets))))
+                    .toList();
+            snapshot = new Snapshot(records, bucketStamp,
+                    deployments.equals(old.deployments) ? old.deployments : deployments);
             listener.accept(deployments);
         }
         return snapshot;
@@ -114,24 +122,25 @@ return snapshot().records.triggers.getOrDefault(function.id(), List.of());
                 var id = new FunctionId(account, parts[1].split("/", 2)[1]);
                 // A single unreadable row is no function: its name is what was damaged.
                 if (seen.add(id)) {
-                    readCurrent(id).or(() -> versions(id).stream().findFirst()).ifPresent(version -> functions.put(id, version));
+                    readCurrent(id).or(() -> versions(id).stream().findFirst())
+                            .ifPresent(version -> functions.put(id, version));
                 } else if (!functions.containsKey(id) && rows.names(name).contains(name)) {
-// It is unreadable, and was not removed meanwhile.
-functions.put(id, FunctionVersion.DAMAGED);
+                    // It is unreadable, and was not removed meanwhile.
+                    functions.put(id, FunctionVersion.DAMAGED);
                 }
             }
         }
         Map<FunctionId, List<Trigger>> triggers = new HashMap<>();
-functions.replaceAll((id, version) -> {
-try {
-triggers.put(id, version.settings().triggers());
-return version;
-} catch (FunctionException _) {
-// A later release wrote it. Other accounts must go on.
-return FunctionVersion.DAMAGED;
-}
-});
-return new Records(stamp, Collections.unmodifiableMap(functions), triggers, quotas);
+        functions.replaceAll((id, version) -> {
+            try {
+                triggers.put(id, version.settings().triggers());
+                return version;
+            } catch (FunctionException _) {
+                // A later release wrote it. Other accounts must go on.
+                return FunctionVersion.DAMAGED;
+            }
+        });
+        return new Records(stamp, Collections.unmodifiableMap(functions), triggers, quotas);
     }
 
     private Optional<FunctionVersion> readCurrent(FunctionId id) {
@@ -141,10 +150,12 @@ return new Records(stamp, Collections.unmodifiableMap(functions), triggers, quot
     private static List<Trigger> triggers(FunctionVersion version, List<Trigger> declared, List<ContainerName> owned) {
         if (version.equals(FunctionVersion.DAMAGED)) {
             // It may have redacted or validated any of them, so all fail closed.
-            return owned.stream().flatMap(bucket -> Stream.<Trigger>of(new Trigger.Get(bucket, "", ""), new Trigger.Put(bucket, "", ""))).toList();
+            return owned.stream().flatMap(
+                    bucket -> Stream.<Trigger>of(new Trigger.Get(bucket, "", ""), new Trigger.Put(bucket, "", "")))
+                    .toList();
         }
-        return declared.stream().filter(trigger -> FunctionSettings.bucket(trigger).map(owned::contains).orElse(true)).toList();
-}
-
+        return declared.stream().filter(trigger -> FunctionSettings.bucket(trigger).map(owned::contains).orElse(true))
+                .toList();
+    }
 
 }

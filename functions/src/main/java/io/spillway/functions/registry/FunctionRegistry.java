@@ -1,23 +1,24 @@
 package io.spillway.functions.registry;
 
-import io.spillway.functions.api.FunctionException;
-import io.spillway.cluster.api.name.ContainerName;
+import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.HashSet;
-import io.spillway.functions.runtime.ModuleCheck;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.FunctionRows;
-import io.spillway.functions.api.FunctionId;
-import java.util.Map;
-import java.util.List;
-import java.util.Set;
-import io.spillway.cluster.api.name.AccountName;
-import io.spillway.functions.api.Trigger;
 import io.spillway.cluster.api.text.DataSize;
-import java.util.ArrayList;
-import java.time.InstantSource;
-import java.util.Optional;
+import io.spillway.functions.api.FunctionException;
+import io.spillway.functions.api.FunctionId;
 import io.spillway.functions.api.Invocation;
-import java.util.stream.Stream;
+import io.spillway.functions.api.Trigger;
+import io.spillway.functions.runtime.ModuleCheck;
 import io.spillway.functions.runtime.WasmRuntime;
 /** Deploys, rolls back and removes functions. Only the leader calls it, so a lock serialises the changes. */
 public final class FunctionRegistry {
@@ -33,7 +34,8 @@ public final class FunctionRegistry {
     private final List<String> allowedHosts;
     private final InstantSource clock;
 
-    public FunctionRegistry(FunctionRows rows, FunctionCatalog catalog, WasmRuntime.Principals principals, List<String> allowedHosts, InstantSource clock) {
+    public FunctionRegistry(FunctionRows rows, FunctionCatalog catalog, WasmRuntime.Principals principals,
+            List<String> allowedHosts, InstantSource clock) {
         this.rows = rows;
         this.catalog = catalog;
         this.modules = new ModuleStore(rows);
@@ -43,7 +45,8 @@ public final class FunctionRegistry {
     }
 
     /** Adds a version and makes it current. The oldest versions are dropped past the tenth, or to fit the quota. */
-    public FunctionVersion deploy(FunctionId id, byte[] wasm, FunctionSettings settings) throws FunctionException, ObjectStoreException {
+    public FunctionVersion deploy(FunctionId id, byte[] wasm, FunctionSettings settings)
+            throws FunctionException, ObjectStoreException {
         check(id, settings);
         String sha256 = ModuleStore.sha256(wasm);
         // Compiling takes seconds, so it comes after the quotas and outside the lock.
@@ -54,11 +57,14 @@ public final class FunctionRegistry {
     }
 
     /** Copies an earlier version, by default the previous one, into a new version. */
-    public synchronized FunctionVersion rollBack(FunctionId id, Optional<Integer> number) throws FunctionException, ObjectStoreException {
+    public synchronized FunctionVersion rollBack(FunctionId id, Optional<Integer> number)
+            throws FunctionException, ObjectStoreException {
         awaitWritable(id.account());
-        FunctionVersion old = catalog.versions(id).stream().skip(1).filter(version -> number.orElse(version.number()) == version.number()).findFirst()
-            .orElseThrow(() -> new FunctionException("function " + id + " has no earlier version" + number.map(wanted -> " " + wanted).orElse("")
-                + "; list them with: spillway function versions " + id.name()));
+        FunctionVersion old = catalog.versions(id).stream().skip(1)
+                .filter(version -> number.orElse(version.number()) == version.number()).findFirst()
+                .orElseThrow(() -> new FunctionException(
+                        "function " + id + " has no earlier version" + number.map(wanted -> " " + wanted).orElse("")
+                                + "; list them with: spillway function versions " + id.name()));
         check(id, old.settings());
         return store(id, old.sha256(), modules.read(id, old.sha256()), old.settings());
     }
@@ -68,10 +74,12 @@ public final class FunctionRegistry {
         write(id, "", "");
     }
 
-    public synchronized void setQuota(AccountName account, FunctionQuota quota) throws FunctionException, ObjectStoreException {
+    public synchronized void setQuota(AccountName account, FunctionQuota quota)
+            throws FunctionException, ObjectStoreException {
         awaitWritable(account);
         if (quota.functions() < 0 || quota.functions() > MAX_FUNCTIONS || quota.moduleBytes() > 1 << 30) {
-            throw new FunctionException("the quota is out of range; choose 0 to " + MAX_FUNCTIONS + " functions and up to 1GiB of modules");
+            throw new FunctionException(
+                    "the quota is out of range; choose 0 to " + MAX_FUNCTIONS + " functions and up to 1GiB of modules");
         }
         rows.write(account, Map.of(FunctionCatalog.QUOTA, Json.encode(quota)));
     }
@@ -86,7 +94,8 @@ public final class FunctionRegistry {
 
     public void requireAccount(AccountName account) throws FunctionException {
         if (!rows.exists(account)) {
-            throw new FunctionException("there is no account " + account + "; create it with: spillway key create --account " + account);
+            throw new FunctionException(
+                    "there is no account " + account + "; create it with: spillway key create --account " + account);
         }
     }
 
@@ -97,7 +106,8 @@ public final class FunctionRegistry {
 
     private void check(FunctionId id, FunctionSettings settings) throws FunctionException, ObjectStoreException {
         if (!id.name().matches("[A-Za-z0-9][\\w-]{0,62}")) {
-            throw new FunctionException("the function's name is not legal; use 1 to 63 letters, digits, - and _, and begin with a letter or digit");
+            throw new FunctionException(
+                    "the function's name is not legal; use 1 to 63 letters, digits, - and _, and begin with a letter or digit");
         }
         awaitWritable(id.account());
         settings.check(allowedHosts);
@@ -105,16 +115,18 @@ public final class FunctionRegistry {
         for (Trigger trigger : settings.triggers()) {
             Optional<ContainerName> bucket = FunctionSettings.bucket(trigger);
             if (bucket.isPresent() && !owned.contains(bucket.get())) {
-                throw new FunctionException("account " + id.account() + " has no bucket " + bucket.get() + "; create it, or deploy the function in the account that owns it");
+                throw new FunctionException("account " + id.account() + " has no bucket " + bucket.get()
+                        + "; create it, or deploy the function in the account that owns it");
             }
         }
         // Fails if the role does not exist.
         var _ = principals.of(new FunctionVersion(0, 0, 0, "", 0, settings).deployment(id, List.of()),
-            new Invocation("", clock.instant(), Optional.empty(), 0, Map.of(), 0, /* dryRun= */ true));
+                new Invocation("", clock.instant(), Optional.empty(), 0, Map.of(), 0, /* dryRun= */ true));
     }
 
     /** Writes the module first, so that a crash leaves at most unused pages. */
-    private synchronized FunctionVersion store(FunctionId id, String sha256, byte[] wasm, FunctionSettings settings) throws FunctionException, ObjectStoreException {
+    private synchronized FunctionVersion store(FunctionId id, String sha256, byte[] wasm, FunctionSettings settings)
+            throws FunctionException, ObjectStoreException {
         awaitWritable(id.account());
         List<FunctionVersion> versions = withNewVersion(id, sha256, wasm.length, settings);
         modules.write(id.account(), sha256, wasm);
@@ -123,7 +135,8 @@ public final class FunctionRegistry {
     }
 
     private void write(FunctionId id, String current, String versions) throws ObjectStoreException {
-        rows.write(id.account(), Map.of(FunctionCatalog.CURRENT + id.name(), current, FunctionCatalog.VERSIONS + id.name(), versions));
+        rows.write(id.account(),
+                Map.of(FunctionCatalog.CURRENT + id.name(), current, FunctionCatalog.VERSIONS + id.name(), versions));
         rows.awaitWritable();
         Set<String> used = new HashSet<>();
         for (FunctionId function : functionsOf(id.account()).toList()) {
@@ -137,11 +150,13 @@ public final class FunctionRegistry {
         modules.retain(id.account(), used);
     }
 
-    private List<FunctionVersion> withNewVersion(FunctionId id, String sha256, int bytes, FunctionSettings settings) throws FunctionException {
+    private List<FunctionVersion> withNewVersion(FunctionId id, String sha256, int bytes, FunctionSettings settings)
+            throws FunctionException {
         FunctionQuota quota = catalog.quota(id.account());
         if (!catalog.functions().containsKey(id)) {
             if (functionsOf(id.account()).count() >= quota.functions()) {
-                throw new FunctionException("account " + id.account() + " has reached its quota of functions (" + quota.functions() + "); remove one" + RAISE);
+                throw new FunctionException("account " + id.account() + " has reached its quota of functions ("
+                        + quota.functions() + "); remove one" + RAISE);
             }
             if (catalog.functions().size() >= MAX_FUNCTIONS) {
                 throw new FunctionException("a cluster has at most " + MAX_FUNCTIONS + " functions; remove one");
@@ -149,14 +164,18 @@ public final class FunctionRegistry {
         }
         List<FunctionVersion> versions = new ArrayList<>(catalog.versions(id));
         long now = clock.millis();
-        versions.addFirst(versions.isEmpty() ? new FunctionVersion(1, now, now, sha256, bytes, settings)
-            : new FunctionVersion(versions.getFirst().number() + 1, now, versions.getFirst().since(), sha256, bytes, settings));
-        List<FunctionVersion> others = versionsOf(functionsOf(id.account()).filter(other -> !other.equals(id))).toList();
+        versions.addFirst(versions.isEmpty()
+                ? new FunctionVersion(1, now, now, sha256, bytes, settings)
+                : new FunctionVersion(versions.getFirst().number() + 1, now, versions.getFirst().since(), sha256, bytes,
+                        settings));
+        List<FunctionVersion> others = versionsOf(functionsOf(id.account()).filter(other -> !other.equals(id)))
+                .toList();
         // A rollback adds no bytes, and must work above a lowered quota.
         long limit = Math.max(quota.moduleBytes(), moduleBytes(id.account()));
         while (versions.size() > KEPT_VERSIONS || bytes(Stream.concat(others.stream(), versions.stream())) > limit) {
             if (versions.size() <= 2) {
-                throw new FunctionException("the modules of account " + id.account() + " would exceed its quota of " + new DataSize(quota.moduleBytes()) + "; remove a function" + RAISE);
+                throw new FunctionException("the modules of account " + id.account() + " would exceed its quota of "
+                        + new DataSize(quota.moduleBytes()) + "; remove a function" + RAISE);
             }
             versions.removeLast();
         }
@@ -168,6 +187,7 @@ public final class FunctionRegistry {
     }
 
     private static long bytes(Stream<FunctionVersion> versions) {
-        return versions.map(version -> Map.entry(version.sha256(), version.bytes())).distinct().mapToLong(Map.Entry::getValue).sum();
+        return versions.map(version -> Map.entry(version.sha256(), version.bytes())).distinct()
+                .mapToLong(Map.Entry::getValue).sum();
     }
 }

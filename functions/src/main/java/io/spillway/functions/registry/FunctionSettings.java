@@ -1,18 +1,19 @@
 package io.spillway.functions.registry;
 
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.text.DataSize;
+import io.spillway.functions.api.Deployment;
+import io.spillway.functions.api.FunctionException;
+import io.spillway.functions.api.Trigger;
 import io.spillway.functions.trigger.TriggerFilter;
 import io.spillway.functions.trigger.Triggers;
-import java.nio.charset.StandardCharsets;
-import io.spillway.functions.api.FunctionException;
-import io.spillway.functions.api.Deployment;
-import java.util.List;
-import io.spillway.cluster.api.name.ContainerName;
-import io.spillway.functions.api.Trigger;
-import io.spillway.cluster.api.text.DataSize;
-import java.util.ArrayList;
-import java.util.Optional;
-import java.util.Map;
-import java.time.Duration;
 /**
  * The options of a deployment, as they are stored.
  *
@@ -20,9 +21,11 @@ import java.time.Duration;
  * @param filter of all triggers that concern objects; empty for none
  * @param role empty for none
  */
-public record FunctionSettings(List<String> on, String filter, String role, Map<String, String> environment, List<String> hosts,
+public record FunctionSettings(List<String> on, String filter, String role, Map<String, String> environment,
+        List<String> hosts,
         long memoryBytes, long timeoutMillis, long outputBytes, int retries) {
-    public static final FunctionSettings DEFAULT = new FunctionSettings(List.of(), "", "", Map.of(), List.of(), 64 << 20, 10_000, 64 << 20, 3);
+    public static final FunctionSettings DEFAULT = new FunctionSettings(List.of(), "", "", Map.of(), List.of(),
+            64 << 20, 10_000, 64 << 20, 3);
     /** All versions of a function fit one log entry. */
     private static final int MAX_BYTES = 8 << 10;
     private static final int MAX_TRIGGERS = 16;
@@ -42,7 +45,8 @@ public record FunctionSettings(List<String> on, String filter, String role, Map<
         List<Trigger> triggers = new ArrayList<>();
         for (String text : on) {
             triggers.add(switch (Triggers.parse(text, "")) {
-                case Trigger.Event(var event, var bucket, var prefix, _) -> new Trigger.Event(event, bucket, prefix, filter);
+                case Trigger.Event(var event, var bucket, var prefix, _) ->
+                    new Trigger.Event(event, bucket, prefix, filter);
                 case Trigger.Get(var bucket, var prefix, _) -> new Trigger.Get(bucket, prefix, filter);
                 case Trigger.Put(var bucket, var prefix, _) -> new Trigger.Put(bucket, prefix, filter);
                 case Trigger.Schedule schedule -> schedule;
@@ -62,18 +66,24 @@ public record FunctionSettings(List<String> on, String filter, String role, Map<
     }
 
     void check(List<String> allowedHosts) throws FunctionException {
-        require(Json.encode(this).getBytes(StandardCharsets.UTF_8).length <= MAX_BYTES, "the settings exceed " + new DataSize(MAX_BYTES) + "; keep large values in an object");
-        require(on.size() <= MAX_TRIGGERS, "a function has at most " + MAX_TRIGGERS + " triggers; use shorter prefixes and a filter");
-        require(memoryBytes >= 64 << 10 && memoryBytes <= 1 << 30, "the memory limit is out of range; choose from 64KiB to 1GiB");
+        require(Json.encode(this).getBytes(StandardCharsets.UTF_8).length <= MAX_BYTES,
+                "the settings exceed " + new DataSize(MAX_BYTES) + "; keep large values in an object");
+        require(on.size() <= MAX_TRIGGERS,
+                "a function has at most " + MAX_TRIGGERS + " triggers; use shorter prefixes and a filter");
+        require(memoryBytes >= 64 << 10 && memoryBytes <= 1 << 30,
+                "the memory limit is out of range; choose from 64KiB to 1GiB");
         require(timeoutMillis > 0 && timeoutMillis <= 900_000, "the timeout is out of range; choose from 1ms to 15m");
         require(outputBytes <= 5L << 30, "the output limit is out of range; choose up to 5GiB");
         require(retries >= 0 && retries <= 10, "the number of retries is out of range; choose from 0 to 10");
-        require(environment.keySet().stream().allMatch(name -> name.matches("[A-Za-z_]\\w*")), "an environment variable has an illegal name; use letters, digits and _");
+        require(environment.keySet().stream().allMatch(name -> name.matches("[A-Za-z_]\\w*")),
+                "an environment variable has an illegal name; use letters, digits and _");
         for (String host : hosts) {
-            require(allowedHosts.stream().anyMatch(host::equalsIgnoreCase), "functions may not call " + host + "; an operator can add it to the setting functions.allowed-hosts");
+            require(allowedHosts.stream().anyMatch(host::equalsIgnoreCase), "functions may not call " + host
+                    + "; an operator can add it to the setting functions.allowed-hosts");
         }
         if (!filter.isEmpty()) {
-            require(triggers().stream().anyMatch(trigger -> bucket(trigger).isPresent()), "a filter needs a trigger on a bucket; add one, or give an empty filter");
+            require(triggers().stream().anyMatch(trigger -> bucket(trigger).isPresent()),
+                    "a filter needs a trigger on a bucket; add one, or give an empty filter");
             var _ = TriggerFilter.compile(filter);
         }
     }

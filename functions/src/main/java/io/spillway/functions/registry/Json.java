@@ -1,10 +1,11 @@
 package io.spillway.functions.registry;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import io.spillway.cluster.api.object.ObjectStoreException;
 import java.util.Optional;
-import io.spillway.cluster.api.registry.FunctionRows;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.registry.FunctionRows;
 
 /** Encodes records and run reports. The mapper is built on first use, so a node without functions never pays for it. */
 final class Json {

@@ -1,20 +1,21 @@
 package io.spillway.functions.registry;
 
-import java.security.MessageDigest;
-import java.util.Base64;
-import java.util.Set;
-import java.util.HashMap;
 import java.io.ByteArrayOutputStream;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.object.ObjectStoreException;
-import java.util.Arrays;
-import java.util.Optional;
 import io.spillway.cluster.api.registry.FunctionRows;
 import io.spillway.functions.api.FunctionId;
-import java.util.Map;
-import java.util.stream.Collectors;
-import java.security.NoSuchAlgorithmException;
-import java.util.HexFormat;
 /** Stores modules by their SHA-256, in pages that each fit a log entry. */
 record ModuleStore(FunctionRows rows) {
     private static final int PAGE_BYTES = 72 << 10;
@@ -24,7 +25,8 @@ record ModuleStore(FunctionRows rows) {
         for (int offset = 0; offset < wasm.length; offset += PAGE_BYTES) {
             String id = page(sha256, offset / PAGE_BYTES);
             if (find(account, id).isEmpty()) {
-                rows.write(account, Map.of(id, Base64.getEncoder().encodeToString(Arrays.copyOfRange(wasm, offset, Math.min(wasm.length, offset + PAGE_BYTES)))));
+                rows.write(account, Map.of(id, Base64.getEncoder()
+                        .encodeToString(Arrays.copyOfRange(wasm, offset, Math.min(wasm.length, offset + PAGE_BYTES)))));
             }
         }
     }
@@ -33,11 +35,13 @@ record ModuleStore(FunctionRows rows) {
         int pages = rows.names(function.account() + "/" + FunctionRows.MODULE + sha256 + "/").size();
         var joined = new ByteArrayOutputStream(pages * PAGE_BYTES);
         for (int index = 0; index < pages; index++) {
-            find(function.account(), page(sha256, index)).map(Base64.getDecoder()::decode).ifPresent(joined::writeBytes);
+            find(function.account(), page(sha256, index)).map(Base64.getDecoder()::decode)
+                    .ifPresent(joined::writeBytes);
         }
         byte[] wasm = joined.toByteArray();
         if (!sha256(wasm).equals(sha256)) {
-            throw new ObjectStoreException.Damaged("function " + function + " is damaged on this node; deploy it again");
+            throw new ObjectStoreException.Damaged(
+                    "function " + function + " is damaged on this node; deploy it again");
         }
         return wasm;
     }
@@ -45,8 +49,10 @@ record ModuleStore(FunctionRows rows) {
     /** Removes all other modules of the account, including those of interrupted deployments. */
     void retain(AccountName account, Set<String> digests) throws ObjectStoreException {
         String prefix = account + "/";
-        Map<String, Map<String, String>> unused = rows.names(prefix + FunctionRows.MODULE).stream().map(name -> name.substring(prefix.length()))
-            .collect(Collectors.groupingBy(id -> id.split("/", -1)[1], HashMap::new, Collectors.toMap(id -> id, _ -> "")));
+        Map<String, Map<String, String>> unused = rows.names(prefix + FunctionRows.MODULE).stream()
+                .map(name -> name.substring(prefix.length()))
+                .collect(Collectors.groupingBy(id -> id.split("/", -1)[1], HashMap::new,
+                        Collectors.toMap(id -> id, _ -> "")));
         unused.keySet().removeAll(digests);
         for (Map<String, String> pages : unused.values()) {
             rows.write(account, pages);

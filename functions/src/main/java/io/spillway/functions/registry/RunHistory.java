@@ -1,22 +1,23 @@
 package io.spillway.functions.registry;
 
-import io.spillway.functions.api.Deployment;
+import java.time.InstantSource;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
 import java.util.HashMap;
-import java.util.Map;
-import io.spillway.functions.api.Outcome;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Stream;
-import io.spillway.functions.api.FunctionId;
 import java.util.function.Function;
-import java.util.Comparator;
-import java.util.ArrayList;
-import java.time.InstantSource;
-import io.spillway.functions.api.Invocation;
 import java.util.stream.Collectors;
-import java.util.ArrayDeque;
-import java.util.Deque;
+import java.util.stream.Stream;
+
+import io.spillway.functions.api.Deployment;
+import io.spillway.functions.api.FunctionId;
+import io.spillway.functions.api.Invocation;
+import io.spillway.functions.api.Outcome;
 /** Keeps the totals and recent runs of each function in this node's memory, and merges those of all nodes on request. */
 public final class RunHistory {
     private static final int KEPT_RUNS = 100;
@@ -31,25 +32,31 @@ public final class RunHistory {
     private final Map<Key, Recent> functions = new ConcurrentHashMap<>();
 
     /** One invocation, which ended at {@code time} in milliseconds since 1970. */
-    public record Run(long time, String node, int version, String event, String object, Outcome.Status status, String reason, long nanos, long memoryBytes, List<String> log) {
+    public record Run(long time, String node, int version, String event, String object, Outcome.Status status,
+            String reason, long nanos, long memoryBytes, List<String> log) {
         private int weight() {
             return 200 + object.length() + reason.length() + log.stream().mapToInt(line -> 40 + line.length()).sum();
         }
     }
 
     /** Counted since each node started. */
-    public record Totals(long succeeded, long rejected, long failed, long deferred, long nanos, long peakMemoryBytes, long readBytes, long writtenBytes) {
+    public record Totals(long succeeded, long rejected, long failed, long deferred, long nanos, long peakMemoryBytes,
+            long readBytes, long writtenBytes) {
         public static final Totals NONE = new Totals(0, 0, 0, 0, 0, 0, 0, 0);
 
         private static Totals of(Outcome outcome) {
             Outcome.Status status = outcome.status();
-            return new Totals(status == Outcome.Status.SUCCEEDED ? 1 : 0, status == Outcome.Status.REJECTED ? 1 : 0, status == Outcome.Status.FAILED ? 1 : 0,
-                status == Outcome.Status.DEFERRED ? 1 : 0, outcome.time().toNanos(), outcome.memoryBytes(), outcome.readBytes(), outcome.writtenBytes());
+            return new Totals(status == Outcome.Status.SUCCEEDED ? 1 : 0, status == Outcome.Status.REJECTED ? 1 : 0,
+                    status == Outcome.Status.FAILED ? 1 : 0,
+                    status == Outcome.Status.DEFERRED ? 1 : 0, outcome.time().toNanos(), outcome.memoryBytes(),
+                    outcome.readBytes(), outcome.writtenBytes());
         }
 
         private Totals plus(Totals other) {
-            return new Totals(succeeded + other.succeeded, rejected + other.rejected, failed + other.failed, deferred + other.deferred, nanos + other.nanos,
-                Math.max(peakMemoryBytes, other.peakMemoryBytes), readBytes + other.readBytes, writtenBytes + other.writtenBytes);
+            return new Totals(succeeded + other.succeeded, rejected + other.rejected, failed + other.failed,
+                    deferred + other.deferred, nanos + other.nanos,
+                    Math.max(peakMemoryBytes, other.peakMemoryBytes), readBytes + other.readBytes,
+                    writtenBytes + other.writtenBytes);
         }
     }
 
@@ -101,8 +108,9 @@ public final class RunHistory {
             prune();
         }
         var run = new Run(clock.millis(), node, function.version(), invocation.event(),
-            invocation.object().map(object -> object.container() + "/" + object.key().value()).orElse(""), outcome.status(), outcome.reason(),
-            outcome.time().toNanos(), outcome.memoryBytes(), outcome.log());
+                invocation.object().map(object -> object.container() + "/" + object.key().value()).orElse(""),
+                outcome.status(), outcome.reason(),
+                outcome.time().toNanos(), outcome.memoryBytes(), outcome.log());
         synchronized (recent) {
             (run.status == Outcome.Status.FAILED ? recent.failures : recent.others).add(run, share());
             recent.totals = recent.totals.plus(Totals.of(outcome));
@@ -127,12 +135,14 @@ public final class RunHistory {
 
     /** Of all nodes that answer, by {@code ACCOUNT/NAME}. */
     public Map<String, Totals> totals() {
-        return reports("").flatMap(report -> report.totals.entrySet().stream()).collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue, Totals::plus));
+        return reports("").flatMap(report -> report.totals.entrySet().stream())
+                .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue, Totals::plus));
     }
 
     /** Of all nodes that answer, newest first. */
     public List<Run> runs(FunctionId id) {
-        return reports(id.toString()).flatMap(report -> report.runs.stream()).sorted(Comparator.comparingLong(Run::time)).toList().reversed();
+        return reports(id.toString()).flatMap(report -> report.runs.stream())
+                .sorted(Comparator.comparingLong(Run::time)).toList().reversed();
     }
 
     private Stream<Report> reports(String function) {
@@ -144,7 +154,8 @@ public final class RunHistory {
     }
 
     private void prune() {
-        functions.keySet().removeIf(key -> Optional.ofNullable(catalog.functions().get(key.id)).filter(version -> version.since() == key.since).isEmpty());
+        functions.keySet().removeIf(key -> Optional.ofNullable(catalog.functions().get(key.id))
+                .filter(version -> version.since() == key.since).isEmpty());
         for (Recent recent : functions.values()) {
             synchronized (recent) {
                 recent.failures.trim(share());

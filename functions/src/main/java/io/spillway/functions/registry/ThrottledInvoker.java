@@ -1,19 +1,20 @@
 package io.spillway.functions.registry;
 
-import io.spillway.functions.api.Outcome;
-import io.spillway.functions.api.Deployment;
-import java.io.OutputStream;
-import java.util.List;
-import io.spillway.cluster.api.name.AccountName;
 import java.io.InputStream;
-import java.util.Optional;
+import java.io.OutputStream;
+import java.time.Duration;
 import java.time.InstantSource;
-import io.spillway.functions.api.Invocation;
-import java.util.concurrent.ConcurrentHashMap;
-import io.spillway.functions.api.Invoker;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+
+import io.spillway.cluster.api.name.AccountName;
+import io.spillway.functions.api.Deployment;
+import io.spillway.functions.api.Invocation;
+import io.spillway.functions.api.Invoker;
+import io.spillway.functions.api.Outcome;
 /** Defers the invocations of an account that has used up its run time. Runs are charged when they end, and a debt is carried over. */
 public final class ThrottledInvoker implements Invoker {
     private static final double MINUTE_MILLIS = 60_000;
@@ -41,7 +42,8 @@ public final class ThrottledInvoker implements Invoker {
         }
         if (charge(account, quota, Duration.ZERO) >= quota) {
             return new Outcome(Outcome.Status.DEFERRED, "account " + account + " has used its run time of " + quota
-                + " ms per minute; try again later, or ask an operator to raise the quota", Optional.empty(), List.of(), List.of(), Duration.ZERO, 0, 0, 0);
+                    + " ms per minute; try again later, or ask an operator to raise the quota", Optional.empty(),
+                    List.of(), List.of(), Duration.ZERO, 0, 0, 0);
         }
         Outcome outcome = next.invoke(function, invocation, input, output);
         double _ = charge(account, quota, outcome.time());

@@ -19,15 +19,15 @@ public final class ModuleCheck {
     private ModuleCheck() {}
 
     public static void checkSize(long bytes) throws FunctionException {
-if (bytes > MAX_BYTES) {
+        if (bytes > MAX_BYTES) {
             throw new FunctionException("the module is larger than " + new DataSize(MAX_BYTES)
                     + "; build it in release mode, without debug information");
         }
-        }
+    }
 
-public static void check(byte[] wasm, Limits limits) throws FunctionException {
-checkSize(wasm.length);
-ByteBuffer header = ByteBuffer.wrap(wasm);
+    public static void check(byte[] wasm, Limits limits) throws FunctionException {
+        checkSize(wasm.length);
+        ByteBuffer header = ByteBuffer.wrap(wasm);
         if (wasm.length < Long.BYTES || header.getInt() != MAGIC) {
             throw new FunctionException(
                     "the file is not a WebAssembly module; give the .wasm file of a build for wasm32-wasip1");

@@ -95,31 +95,35 @@ public final class Authenticator implements AccessKeys {
                 boolean role = entity.kind() == EntityKind.ROLE;
                 if ((role || entity.kind() == EntityKind.USER) && account.arn(entity).equals(arn)) {
                     return Optional.of(principal(account, entity));
-}
-}
-}
-return Optional.empty();
-}
+                }
+            }
+        }
+        return Optional.empty();
+    }
 
-private static AccountPrincipal principal(AccountEntities account, Entity entity) throws IamException {
-boolean role = entity.kind() == EntityKind.ROLE;
-String arn = account.arn(entity);
-Map<String, List<String>> keys = conditionKeys(account, entity, role ? "AssumedRole" : "User", entity.id());
-KeyRights.Access access = role ? entity.role().access() : entity.keys().stream().map(Entity.Key::access).min(Comparator.naturalOrder()).orElse(KeyRights.ALL.access());
-return new AccountPrincipal(account.name(), arn, new KeyRights(access, Optional.empty(), ""), new Identity.Iam(List.of(arn), ParsedPolicies.of(account, entity), Optional.empty(), keys));
-}
+    private static AccountPrincipal principal(AccountEntities account, Entity entity) throws IamException {
+        boolean role = entity.kind() == EntityKind.ROLE;
+        String arn = account.arn(entity);
+        Map<String, List<String>> keys = conditionKeys(account, entity, role ? "AssumedRole" : "User", entity.id());
+        KeyRights.Access access = role
+                ? entity.role().access()
+                : entity.keys().stream().map(Entity.Key::access).min(Comparator.naturalOrder())
+                        .orElse(KeyRights.ALL.access());
+        return new AccountPrincipal(account.name(), arn, new KeyRights(access, Optional.empty(), ""),
+                new Identity.Iam(List.of(arn), ParsedPolicies.of(account, entity), Optional.empty(), keys));
+    }
 
-/** Whether an account's own key has an expiry. */
-public boolean expires(AccessKey key) {
-return accountKeys.end(key.id()).isPresent();
-}
+    /** Whether an account's own key has an expiry. */
+    public boolean expires(AccessKey key) {
+        return accountKeys.end(key.id()).isPresent();
+    }
 
-/** A role of this account, by name or ARN, as this node knows it. */
-public Optional<AccountPrincipal> rolePrincipal(AccountName owner, String name) throws IamException {
-AccountEntities account = store.account(owner);
-Optional<Entity> role = account.byName(EntityKind.ROLE, name).or(() -> account.byArn(EntityKind.ROLE, name));
-return role.isEmpty() ? Optional.empty() : Optional.of(principal(account, role.get()));
-}
+    /** A role of this account, by name or ARN, as this node knows it. */
+    public Optional<AccountPrincipal> rolePrincipal(AccountName owner, String name) throws IamException {
+        AccountEntities account = store.account(owner);
+        Optional<Entity> role = account.byName(EntityKind.ROLE, name).or(() -> account.byArn(EntityKind.ROLE, name));
+        return role.isEmpty() ? Optional.empty() : Optional.of(principal(account, role.get()));
+    }
 
     /** Issues a session with exactly the permissions of a long-term key. */
     public Issued issue(AccessKey key, SessionClaims claims) throws IamException {

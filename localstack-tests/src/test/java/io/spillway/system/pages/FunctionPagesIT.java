@@ -1,106 +1,111 @@
 package io.spillway.system.pages;
 
-import io.spillway.system.command.CommandProcess;
-import org.junit.jupiter.api.io.TempDir;
-import io.spillway.system.appliance.ApplianceProcess;
-import org.junit.jupiter.api.Test;
-import java.util.Map;
-import static org.assertj.core.api.Assertions.assertThat;
-import io.spillway.system.appliance.ApplianceCredentials;
-import java.time.Duration;
-import io.spillway.system.appliance.Poll;
 import java.nio.file.Path;
-import io.spillway.system.appliance.Bucket;
-import io.spillway.system.appliance.ApplianceProcess.Launch;
-import org.junit.jupiter.api.Tag;
+import java.time.Duration;
+import java.util.Map;
+
 import com.microsoft.playwright.Page;
+import io.spillway.system.appliance.ApplianceCredentials;
+import io.spillway.system.appliance.ApplianceProcess;
+import io.spillway.system.appliance.ApplianceProcess.Launch;
+import io.spillway.system.appliance.Bucket;
+import io.spillway.system.appliance.Poll;
+import io.spillway.system.command.CommandProcess;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 
 /** A function's life cycle in the dashboard. */
 @Tag("faults")
 class FunctionPagesIT {
-@Test
-void anOperatorDeploysTestsAndRollsBack(@TempDir Path data) throws Exception {
-try (var console = Console.open(); var appliance = ApplianceProcess.start(Launch.on(data));
-var bucket = new Bucket(appliance.s3(), ApplianceCredentials.of(data), "notes")) {
-bucket.create();
-Page page = console.page();
-page.setDefaultTimeout(Console.SLOW_MILLIS);
-console.logIn(appliance);
-console.readable(Map.of("no-functions", "/functions"));
-page.click("[data-dialog=deploy]");
-page.fill("#deploy [name=name]", "greeter");
-page.fill("[name=on]", "created:notes");
-deploy(page, "pom.xml");
-page.getByText("not a WebAssembly module").waitFor();
-console.screenshot("function-deploy");
-console.errors().clear();
-deploy(page, "examples/wasm/hello.wasm");
-page.waitForURL("**/functions/default/greeter");
+    @Test
+    void anOperatorDeploysTestsAndRollsBack(@TempDir Path data) throws Exception {
+        try (var console = Console.open();
+                var appliance = ApplianceProcess.start(Launch.on(data));
+                var bucket = new Bucket(appliance.s3(), ApplianceCredentials.of(data), "notes")) {
+            bucket.create();
+            Page page = console.page();
+            page.setDefaultTimeout(Console.SLOW_MILLIS);
+            console.logIn(appliance);
+            console.readable(Map.of("no-functions", "/functions"));
+            page.click("[data-dialog=deploy]");
+            page.fill("#deploy [name=name]", "greeter");
+            page.fill("[name=on]", "created:notes");
+            deploy(page, "pom.xml");
+            page.getByText("not a WebAssembly module").waitFor();
+            console.screenshot("function-deploy");
+            console.errors().clear();
+            deploy(page, "examples/wasm/hello.wasm");
+            page.waitForURL("**/functions/default/greeter");
 
-bucket.put("<b>a", "text".getBytes(UTF_8));
-Poll.awaitThat("a run", Duration.ofMinutes(1), () -> {
-page.reload();
-return page.textContent("#runs").contains("hello, <b>a");
-});
-page.click("[data-dialog=deploy]");
-deploy(page, "examples/wasm/tagger.wasm");
-page.getByText("Roll back").waitFor();
-page.waitForLoadState();
-page.click("[data-dialog=test]");
-page.fill("[name=object]", "notes/<b>a");
-page.click("#test button.main");
-page.getByText("Effects, not carried out").waitFor();
-console.screenshot("function-test");
-page.reload();
-console.press("Roll back");
-assertThat(page.getByText("Roll back").count()).isEqualTo(2);
-page.click("[data-dialog=quota]");
-page.fill("[name=functions]", "7");
-page.click("#quota button.main");
-page.getByText("1 of 7 functions").waitFor();
-console.readable(Map.of("functions", "/functions"));
-console.readable(Map.of("function", "/functions/default/greeter"));
-page.click(".title .danger");
-page.getByText("No functions yet").waitFor();
-}
-}
+            bucket.put("<b>a", "text".getBytes(UTF_8));
+            Poll.awaitThat("a run", Duration.ofMinutes(1), () -> {
+                page.reload();
+                return page.textContent("#runs").contains("hello, <b>a");
+            });
+            page.click("[data-dialog=deploy]");
+            deploy(page, "examples/wasm/tagger.wasm");
+            page.getByText("Roll back").waitFor();
+            page.waitForLoadState();
+            page.click("[data-dialog=test]");
+            page.fill("[name=object]", "notes/<b>a");
+            page.click("#test button.main");
+            page.getByText("Effects, not carried out").waitFor();
+            console.screenshot("function-test");
+            page.reload();
+            console.press("Roll back");
+            assertThat(page.getByText("Roll back").count()).isEqualTo(2);
+            page.click("[data-dialog=quota]");
+            page.fill("[name=functions]", "7");
+            page.click("#quota button.main");
+            page.getByText("1 of 7 functions").waitFor();
+            console.readable(Map.of("functions", "/functions"));
+            console.readable(Map.of("function", "/functions/default/greeter"));
+            page.click(".title .danger");
+            page.getByText("No functions yet").waitFor();
+        }
+    }
 
-@Test
-void anOperatorRunsABatchAndRetriesItsDeadLetter(@TempDir Path data) throws Exception {
-try (var console = Console.open(); var appliance = ApplianceProcess.start(Launch.on(data));
-var bucket = new Bucket(appliance.s3(), ApplianceCredentials.of(data), "notes")) {
-bucket.create();
-bucket.put("<b>a", new byte[1]);
-// Without its settings, this example fails.
-deploy(data, "chargeback");
-Page page = console.page();
-page.setDefaultTimeout(Console.SLOW_MILLIS);
-console.logIn(appliance);
-console.go("/functions/default/job");
-page.click("[data-dialog=batch]");
-page.fill("#batch [name=path]", "notes");
-page.click("#batch button.main");
-page.click("#batch-list button.main");
-page.getByText("0 succeeded, 1 failed").waitFor();
-console.readable(Map.of("function-work", "/functions/default/job"));
-assertThat(page.textContent("#dead-letters")).contains("Batch notes/<b>a");
+    @Test
+    void anOperatorRunsABatchAndRetriesItsDeadLetter(@TempDir Path data) throws Exception {
+        try (var console = Console.open();
+                var appliance = ApplianceProcess.start(Launch.on(data));
+                var bucket = new Bucket(appliance.s3(), ApplianceCredentials.of(data), "notes")) {
+            bucket.create();
+            bucket.put("<b>a", new byte[1]);
+            // Without its settings, this example fails.
+            deploy(data, "chargeback");
+            Page page = console.page();
+            page.setDefaultTimeout(Console.SLOW_MILLIS);
+            console.logIn(appliance);
+            console.go("/functions/default/job");
+            page.click("[data-dialog=batch]");
+            page.fill("#batch [name=path]", "notes");
+            page.click("#batch button.main");
+            page.click("#batch-list button.main");
+            page.getByText("0 succeeded, 1 failed").waitFor();
+            console.readable(Map.of("function-work", "/functions/default/job"));
+            assertThat(page.textContent("#dead-letters")).contains("Batch notes/<b>a");
 
-deploy(data, "hello");
-console.press("Retry all");
-Poll.awaitThat("the retry", Duration.ofMinutes(1), () -> {
-page.reload();
-return page.textContent("#dead-letters").contains("No dead letters");
-});
-}
-}
+            deploy(data, "hello");
+            console.press("Retry all");
+            Poll.awaitThat("the retry", Duration.ofMinutes(1), () -> {
+                page.reload();
+                return page.textContent("#dead-letters").contains("No dead letters");
+            });
+        }
+    }
 
-private static void deploy(Path data, String example) {
-assertThat(CommandProcess.within("function", "deploy", "../functions/examples/wasm/" + example + ".wasm", "--name", "job", "--retries", 0, "--data", data).code()).isZero();
-}
+    private static void deploy(Path data, String example) {
+        assertThat(CommandProcess.within("function", "deploy", "../functions/examples/wasm/" + example + ".wasm",
+                "--name", "job", "--retries", 0, "--data", data).code()).isZero();
+    }
 
-private static void deploy(Page page, String file) {
-page.setInputFiles("[data-module]", Path.of("../functions", file));
-page.click("#deploy button.main");
-}
+    private static void deploy(Page page, String file) {
+        page.setInputFiles("[data-module]", Path.of("../functions", file));
+        page.click("#deploy button.main");
+    }
 }

@@ -36,8 +36,8 @@ import io.spillway.replication.status.VerificationReport;
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "@")
 @JsonSubTypes({@JsonSubTypes.Type(value = Message.Beat.class, name = "beat"),
         @JsonSubTypes.Type(value = Message.Accounts.class, name = "accounts"),
-@JsonSubTypes.Type(value = Message.Functions.class, name = "functions"),
-@JsonSubTypes.Type(value = Message.MissingRows.class, name = "missing-rows"),
+        @JsonSubTypes.Type(value = Message.Functions.class, name = "functions"),
+        @JsonSubTypes.Type(value = Message.MissingRows.class, name = "missing-rows"),
         @JsonSubTypes.Type(value = Message.Where.class, name = "where"),
         @JsonSubTypes.Type(value = Message.Take.class, name = "take"),
         @JsonSubTypes.Type(value = Message.GoBack.class, name = "go-back"),
@@ -156,22 +156,22 @@ public sealed interface Message {
     record Adopted(Map<String, String> problems, List<String> kept, List<ContainerRef> copies) implements Answered {}
 
     /**
- * The rows of functions, from format level 24.
- *
- * @param digests of all rows, by name; empty where any content will do
- * @param rows some of those that the standby reported missing
- */
-record Functions(Age as, Map<String, String> digests, Map<String, String> rows) implements Said {
-@Override
-public String toString() {
-return "the functions as of " + as;
-}
-}
+    * The rows of functions, from format level 24.
+    *
+    * @param digests of all rows, by name; empty where any content will do
+    * @param rows some of those that the standby reported missing
+    */
+    record Functions(Age as, Map<String, String> digests, Map<String, String> rows) implements Said {
+        @Override
+        public String toString() {
+            return "the functions as of " + as;
+        }
+    }
 
-/** The rows that the standby needs, in the order in which to send them. */
-record MissingRows(List<String> names) implements Answered {}
+    /** The rows that the standby needs, in the order in which to send them. */
+    record MissingRows(List<String> names) implements Answered {}
 
-/** Asks where a container stands. */
+    /** Asks where a container stands. */
     record Where(ContainerRef container) implements Said {}
 
     /** @param targets fingerprints of those in which the site that says this may remove something */

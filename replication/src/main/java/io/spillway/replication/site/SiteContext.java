@@ -1,6 +1,5 @@
 package io.spillway.replication.site;
 
-import io.spillway.cluster.account.SealedFunctions;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
@@ -8,6 +7,7 @@ import java.util.List;
 
 import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.account.SealedAccessKeys;
+import io.spillway.cluster.account.SealedFunctions;
 import io.spillway.cluster.account.SealedIdentities;
 import io.spillway.cluster.api.encryption.Envelope;
 import io.spillway.cluster.api.name.ClusterId;

@@ -1,21 +1,22 @@
 package io.spillway.replication.stream;
 
-import java.util.UUID;
-import java.util.Set;
-import java.util.Map;
 import java.io.IOException;
-import java.util.stream.Collectors;
-import java.util.List;
-import java.util.Comparator;
-import io.spillway.cluster.api.name.AccountName;
 import java.nio.charset.StandardCharsets;
-import java.util.Optional;
-import io.spillway.cluster.account.SealedFunctions;
-import java.util.function.Predicate;
-import io.spillway.cluster.api.object.ObjectStoreException;
+import java.util.Comparator;
 import java.util.HashMap;
-import io.spillway.replication.protocol.Message;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+import io.spillway.cluster.account.SealedFunctions;
+import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.replication.protocol.Link;
+import io.spillway.replication.protocol.Message;
 
 /** Copies functions to the standby in small steps, so that a large module delays neither heartbeats nor objects. */
 public final class FunctionSync {
@@ -49,13 +50,17 @@ public final class FunctionSync {
             int size = 0;
             for (String name : names) {
                 // A row that has changed since waits for the next comparison.
-                Optional<String> row = size < STEP_CHARACTERS ? functions.intact(name).filter(value -> digest(name, value).equals(sent.digests().get(name))) : Optional.empty();
+                Optional<String> row = size < STEP_CHARACTERS
+                        ? functions.intact(name).filter(value -> digest(name, value).equals(sent.digests().get(name)))
+                        : Optional.empty();
                 row.ifPresent(value -> rows.put(name, value));
                 size += row.orElse("").length();
             }
-            problem = names.stream().findFirst().filter(_ -> rows.isEmpty()).map(name -> name + " is damaged here; deploy its function again");
+            problem = names.stream().findFirst().filter(_ -> rows.isEmpty())
+                    .map(name -> name + " is damaged here; deploy its function again");
         } else {
-            problem = Optional.of(answer instanceof Message.Failed(String reason) ? reason : "the other site answered " + answer);
+            problem = Optional
+                    .of(answer instanceof Message.Failed(String reason) ? reason : "the other site answered " + answer);
         }
         next = rows.isEmpty() ? Optional.empty() : Optional.of(new Message.Functions(sent.as(), sent.digests(), rows));
     }
@@ -69,19 +74,26 @@ public final class FunctionSync {
     }
 
     /** At the standby: stores the rows, and removes those that the primary does not have; modules only once none is missing. */
-    public static Message.MissingRows receive(SealedFunctions functions, Message.Functions message, Predicate<AccountName> accounts) throws ObjectStoreException {
+    public static Message.MissingRows receive(SealedFunctions functions, Message.Functions message,
+            Predicate<AccountName> accounts) throws ObjectStoreException {
         Predicate<String> shared = rowsOf(accounts);
-        for (String name : message.rows().keySet().stream().filter(shared).sorted(Comparator.comparing(SealedFunctions::isModule).reversed()).toList()) {
+        for (String name : message.rows().keySet().stream().filter(shared)
+                .sorted(Comparator.comparing(SealedFunctions::isModule).reversed()).toList()) {
             functions.adopt(name, message.rows().getOrDefault(name, ""));
         }
         Map<String, String> here = digests(functions, accounts);
         // A new function precedes its module, and so fails closed. A new version follows its module, and so causes no outage.
         List<String> missing = message.digests().entrySet().stream()
-            .filter(row -> row.getValue().isEmpty() ? !here.containsKey(row.getKey()) : !row.getValue().equals(here.get(row.getKey())))
-            .map(Map.Entry::getKey).filter(shared).sorted(Comparator.<String, Boolean>comparing(here::containsKey).thenComparing(SealedFunctions::isModule)).toList();
+                .filter(row -> row.getValue().isEmpty()
+                        ? !here.containsKey(row.getKey())
+                        : !row.getValue().equals(here.get(row.getKey())))
+                .map(Map.Entry::getKey).filter(shared).sorted(Comparator.<String, Boolean>comparing(here::containsKey)
+                        .thenComparing(SealedFunctions::isModule))
+                .toList();
         Set<AccountName> incomplete = missing.stream().map(SealedFunctions::account).collect(Collectors.toSet());
         for (String name : here.keySet().stream().sorted(Comparator.comparing(SealedFunctions::isModule)).toList()) {
-            if (!message.digests().containsKey(name) && !(SealedFunctions.isModule(name) && incomplete.contains(SealedFunctions.account(name)))) {
+            if (!message.digests().containsKey(name)
+                    && !(SealedFunctions.isModule(name) && incomplete.contains(SealedFunctions.account(name)))) {
                 functions.adopt(name, "");
             }
         }
@@ -91,7 +103,9 @@ public final class FunctionSync {
     /** Modules are known by their names. A damaged record has no digest either, so the standby keeps its copy. */
     private static Map<String, String> digests(SealedFunctions functions, Predicate<AccountName> accounts) {
         return functions.names("").stream().filter(rowsOf(accounts)).collect(Collectors.toMap(name -> name,
-            name -> SealedFunctions.isModule(name) ? "" : functions.intact(name).map(value -> digest(name, value)).orElse("")));
+                name -> SealedFunctions.isModule(name)
+                        ? ""
+                        : functions.intact(name).map(value -> digest(name, value)).orElse("")));
     }
 
     private static Predicate<String> rowsOf(Predicate<AccountName> accounts) {
@@ -100,6 +114,8 @@ public final class FunctionSync {
     }
 
     private static String digest(String name, String value) {
-        return SealedFunctions.isModule(name) ? "" : UUID.nameUUIDFromBytes(value.getBytes(StandardCharsets.UTF_8)).toString();
+        return SealedFunctions.isModule(name)
+                ? ""
+                : UUID.nameUUIDFromBytes(value.getBytes(StandardCharsets.UTF_8)).toString();
     }
 }

@@ -65,7 +65,7 @@ public final class Replicator implements AutoCloseable {
     private final ChangeSender sender;
     private final Backfill retrieval;
     private final SharedTargetSync targets;
-private final FunctionSync functions;
+    private final FunctionSync functions;
     private final ReplicatedBuckets chosen;
     private boolean looked;
     private final Duration silence;
@@ -102,7 +102,7 @@ private final FunctionSync functions;
         this.chosen = new ReplicatedBuckets(members, this::end);
         this.targets = new SharedTargetSync(members.targets(), link);
         this.functions = new FunctionSync(members.functions(), link);
-this.transfers = new ObjectUploader(directory, members.reader(), link, timeouts.large());
+        this.transfers = new ObjectUploader(directory, members.reader(), link, timeouts.large());
         this.sender = new ChangeSender(directory, transfers, link, timeouts, members.clock(), this::isStrict, targets);
         this.retrieval = new Backfill(members, receiver, link, timeouts.late());
         this.silence = timeouts.silence();
@@ -145,7 +145,7 @@ this.transfers = new ObjectUploader(directory, members.reader(), link, timeouts.
             toldAt = now;
         }
         functions.step();
-if (!looked) {
+        if (!looked) {
             chosen.containers().forEach(container -> retrieval.look(container.ref()));
             looked = true;
         }
@@ -166,17 +166,18 @@ if (!looked) {
     /** Whether the last round found nothing to send, so that there is nothing to do until something changes. */
     public boolean isQuiet() {
         return behind.isEmpty() && !isTroubled() && !functions.isSending();
-}
+    }
 
-private boolean isTroubled() {
-return troubled || functions.problem().isPresent();
-}
+    private boolean isTroubled() {
+        return troubled || functions.problem().isPresent();
+    }
 
-/** Why the standby lacks functions of this site. */
-public Optional<String> functionProblem() {
-return told != null && levelThere < FormatLevel.V24.number() && !members.functions().names("").isEmpty()
-? Optional.of("upgrade the standby and run there: spillway upgrade finish") : functions.problem();
-}
+    /** Why the standby lacks functions of this site. */
+    public Optional<String> functionProblem() {
+        return told != null && levelThere < FormatLevel.V24.number() && !members.functions().names("").isEmpty()
+                ? Optional.of("upgrade the standby and run there: spillway upgrade finish")
+                : functions.problem();
+    }
 
     /** Buckets in which something waits for the other site, or that it has not seen whole. */
     private Set<ContainerRef> due() throws ObjectStoreException {
@@ -249,9 +250,10 @@ return told != null && levelThere < FormatLevel.V24.number() && !members.functio
 
     /** Clients wait while the writes go over, so nothing but the latest changes may be left to send. */
     public boolean isReady(Instant complete) throws ObjectStoreException {
-        return !functions.isSending() && complete.plus(silence).isAfter(members.clock().instant()) && unsettled().stream()
-                .allMatch(container -> Optional.ofNullable(sender.progress().get(container))
-                        .filter(progress -> progress.there().whole()).isPresent());
+        return !functions.isSending() && complete.plus(silence).isAfter(members.clock().instant())
+                && unsettled().stream()
+                        .allMatch(container -> Optional.ofNullable(sender.progress().get(container))
+                                .filter(progress -> progress.there().whole()).isPresent());
     }
 
     /** Buckets of which the other site lacks something that may still come. What cannot be read here never will. */
@@ -283,7 +285,7 @@ return told != null && levelThere < FormatLevel.V24.number() && !members.functio
                 throw new IOException("the other site did not get everything in time");
             }
             left.forEach(this::send);
-functions.step();
+            functions.step();
             if (!Intervals.sleep(Intervals.PAUSE)) {
                 throw new IOException("the appliance stops");
             }
@@ -351,9 +353,9 @@ functions.step();
                     : "the other site answered " + answer);
         }
         if (levelThere >= FormatLevel.V24.number() && directory.levels().current().isAtLeast(FormatLevel.V24)) {
-functions.begin(as, shared);
-}
-for (ContainerEntry container : sent) {
+            functions.begin(as, shared);
+        }
+        for (ContainerEntry container : sent) {
             // Only now: a bucket that the other site has not heard of would be left behind there unseen.
             // A deleted one was left already, and would hold up a hand-over.
             if (!troubles.containsKey(container.name().value()) && !isDeleted(container.ref())

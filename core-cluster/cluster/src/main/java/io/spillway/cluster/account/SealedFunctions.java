@@ -1,19 +1,20 @@
 package io.spillway.cluster.account;
 
-import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
-import io.spillway.cluster.api.name.ContainerName;
-import io.spillway.cluster.api.registry.FunctionRows;
-import io.spillway.cluster.directory.NamespaceCommand.ChangeFunctions;
 import java.io.IOException;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+
 import io.spillway.cluster.api.account.Secret;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.registry.FunctionRows;
+import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
+import io.spillway.cluster.directory.NamespaceCommand.ChangeFunctions;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.SealedSecret;
 import io.spillway.cluster.directory.SealedSite;
@@ -48,15 +49,20 @@ public final class SealedFunctions implements FunctionRows {
     @Override
     public List<String> names(String prefix) {
         // Damage can leave a name without a legal account.
-        return directory.settingNames(ChangeFunctions.PREFIX + prefix).stream().map(name -> name.substring(ChangeFunctions.PREFIX.length()))
-            .filter(name -> name.contains("/") && AccountName.isLegal(name.substring(0, name.indexOf('/')))).toList();
+        return directory.settingNames(ChangeFunctions.PREFIX + prefix).stream()
+                .map(name -> name.substring(ChangeFunctions.PREFIX.length()))
+                .filter(name -> name.contains("/") && AccountName.isLegal(name.substring(0, name.indexOf('/'))))
+                .toList();
     }
 
     @Override
     public Optional<String> find(String name) throws ObjectStoreException.Damaged {
         String row = ChangeFunctions.PREFIX + name;
         try {
-            return directory.texts().find(row).map(value -> isModule(name) ? value : master.open(new SealedSecret(Base64.getDecoder().decode(value)), row).reveal());
+            return directory.texts().find(row)
+                    .map(value -> isModule(name)
+                            ? value
+                            : master.open(new SealedSecret(Base64.getDecoder().decode(value)), row).reveal());
         } catch (DamagedRowException | IllegalStateException e) {
             throw new ObjectStoreException.Damaged("the row " + row + " cannot be read: " + e.getMessage());
         }
@@ -90,13 +96,16 @@ public final class SealedFunctions implements FunctionRows {
 
     @Override
     public synchronized void write(AccountName account, Map<String, String> rows) throws ObjectStoreException {
-        Outcome.Applied _ = directory.propose(new ChangeFunctions(account, seal(account, rows), /* createsAccount= */ false)).applied();
+        Outcome.Applied _ = directory
+                .propose(new ChangeFunctions(account, seal(account, rows), /* createsAccount= */ false)).applied();
     }
 
     /** Stores a row of the primary site; an empty one is removed. */
     public synchronized void adopt(String name, String value) throws ObjectStoreException {
         AccountName account = account(name);
-        Outcome.Applied _ = directory.propose(new ChangeFunctions(account, seal(account, Map.of(id(name), value)), !value.isEmpty())).applied();
+        Outcome.Applied _ = directory
+                .propose(new ChangeFunctions(account, seal(account, Map.of(id(name), value)), !value.isEmpty()))
+                .applied();
     }
 
     /** Re-encrypts every record after a rotation of the master key. */
@@ -115,8 +124,10 @@ public final class SealedFunctions implements FunctionRows {
 
     private Map<String, String> seal(AccountName account, Map<String, String> rows) {
         Map<String, String> sealed = new HashMap<>(rows);
-        sealed.replaceAll((id, value) -> value.isEmpty() || id.startsWith(MODULE) ? value
-            : Base64.getEncoder().encodeToString(master.seal(new Secret(value), ChangeFunctions.PREFIX + account + "/" + id).bytes()));
+        sealed.replaceAll((id, value) -> value.isEmpty() || id.startsWith(MODULE)
+                ? value
+                : Base64.getEncoder().encodeToString(
+                        master.seal(new Secret(value), ChangeFunctions.PREFIX + account + "/" + id).bytes()));
         return sealed;
     }
 

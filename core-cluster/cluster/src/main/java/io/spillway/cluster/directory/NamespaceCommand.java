@@ -1,6 +1,5 @@
 package io.spillway.cluster.directory;
 
-import io.spillway.cluster.api.registry.FunctionRows;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -15,6 +14,7 @@ import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.StoragePolicyName;
 import io.spillway.cluster.api.object.KeyRights;
+import io.spillway.cluster.api.registry.FunctionRows;
 import io.spillway.cluster.api.registry.PolicyRecords;
 import io.spillway.cluster.api.registry.PolicyRunRecord;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
@@ -81,31 +81,32 @@ public sealed interface NamespaceCommand extends Command {
     }
 
     /**
- * Changes rows of an account's functions.
- *
- * @param rows by ID; an empty one is removed
- * @param createsAccount at a standby, which may not know the account yet
- */
-record ChangeFunctions(AccountName account, Map<String, String> rows, boolean createsAccount) implements NamespaceCommand {
-    /** What the names of the rows begin with, in the table {@code setting}. */
-    public static final String PREFIX = "deployment/";
+    * Changes rows of an account's functions.
+    *
+    * @param rows by ID; an empty one is removed
+    * @param createsAccount at a standby, which may not know the account yet
+    */
+    record ChangeFunctions(AccountName account, Map<String, String> rows,
+            boolean createsAccount) implements NamespaceCommand {
+        /** What the names of the rows begin with, in the table {@code setting}. */
+        public static final String PREFIX = "deployment/";
 
-    public ChangeFunctions {
-        rows = Map.copyOf(rows);
+        public ChangeFunctions {
+            rows = Map.copyOf(rows);
+        }
+
+        /** A module has no effect until a record names it. */
+        public boolean changesRecords() {
+            return rows.keySet().stream().anyMatch(id -> !id.startsWith(FunctionRows.MODULE));
+        }
+
+        @Override
+        public FormatLevel minimumLevel() {
+            return FormatLevel.V24;
+        }
     }
 
-    /** A module has no effect until a record names it. */
-    public boolean changesRecords() {
-        return rows.keySet().stream().anyMatch(id -> !id.startsWith(FunctionRows.MODULE));
-    }
-
-    @Override
-    public FormatLevel minimumLevel() {
-        return FormatLevel.V24;
-    }
-}
-
-/** Removes an account that has no buckets, with its keys and limits. */
+    /** Removes an account that has no buckets, with its keys and limits. */
     record RemoveAccount(AccountName account) implements NamespaceCommand {}
 
     /** Gives an account a limit of its own, or with an empty {@code most} the one of the configuration. */

@@ -16,10 +16,10 @@ public record AccountName(String value) implements Comparable<AccountName> {
     }
 
     public static boolean isLegal(String value) {
-return LEGAL.matcher(value).matches();
-}
+        return LEGAL.matcher(value).matches();
+    }
 
-@Override
+    @Override
     public int compareTo(AccountName other) {
         return value.compareTo(other.value);
     }

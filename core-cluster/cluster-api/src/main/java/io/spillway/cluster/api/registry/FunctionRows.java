@@ -1,11 +1,12 @@
 package io.spillway.cluster.api.registry;
 
 import java.util.List;
-import io.spillway.cluster.api.name.ContainerName;
-import io.spillway.cluster.api.name.AccountName;
-import io.spillway.cluster.api.object.ObjectStoreException;
-import java.util.Optional;
 import java.util.Map;
+import java.util.Optional;
+
+import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.object.ObjectStoreException;
 /**
  * The records and modules of functions, as rows named {@code ACCOUNT/ID}. The store does not interpret them: it replicates them to all
  * nodes and the standby, backs them up, and removes them with their account. See docs/formats/functions.md.

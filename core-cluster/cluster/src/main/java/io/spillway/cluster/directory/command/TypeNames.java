@@ -103,7 +103,7 @@ final class TypeNames {
             Map.entry(NamespaceCommand.EndAccessKey.class, "end-access-key"),
             Map.entry(NamespaceCommand.SealAccessKeys.class, "seal-access-keys"),
             Map.entry(NamespaceCommand.ChangeIdentities.class, "identities"),
-Map.entry(NamespaceCommand.ChangeFunctions.class, "functions"),
+            Map.entry(NamespaceCommand.ChangeFunctions.class, "functions"),
             Map.entry(NamespaceCommand.RemoveAccessKey.class, "remove-access-key"),
             Map.entry(NamespaceCommand.RemoveAccount.class, "remove-account"),
             Map.entry(NamespaceCommand.LimitAccount.class, "limit-account"),

@@ -422,17 +422,17 @@ public final class DirectoryEngine implements Directory, AutoCloseable {
         return group.files().namespace().identityStamp();
     }
 
-public Object functionStamp() {
-return group.files().namespace().functionStamp();
-}
+    public Object functionStamp() {
+        return group.files().namespace().functionStamp();
+    }
 
-public Object bucketStamp() {
-return group.files().namespace().bucketStamp();
-}
+    public Object bucketStamp() {
+        return group.files().namespace().bucketStamp();
+    }
 
-public List<String> settingNames(String prefix) {
-return group.files().namespace().settingNames(prefix);
-}
+    public List<String> settingNames(String prefix) {
+        return group.files().namespace().settingNames(prefix);
+    }
 
     @Override
     public FormatLevels levels() {

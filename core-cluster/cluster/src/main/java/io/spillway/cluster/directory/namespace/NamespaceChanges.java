@@ -38,8 +38,9 @@ final class NamespaceChanges {
             case NamespaceCommand.RemoveAccount(var account) -> Optional.of(new Thing(Kind.ACCOUNT, account.value()));
             case NamespaceCommand.ChangeIdentities change ->
                 Optional.of(new Thing(Kind.ACCOUNT, change.account().value()));
-            case NamespaceCommand.ChangeFunctions change -> Optional.of(new Thing(Kind.ACCOUNT, change.account().value())).filter(_ -> change.changesRecords());
-case NamespaceCommand.LimitAccount limit -> Optional.of(new Thing(Kind.ACCOUNT, limit.account().value()));
+            case NamespaceCommand.ChangeFunctions change ->
+                Optional.of(new Thing(Kind.ACCOUNT, change.account().value())).filter(_ -> change.changesRecords());
+            case NamespaceCommand.LimitAccount limit -> Optional.of(new Thing(Kind.ACCOUNT, limit.account().value()));
             case NamespaceCommand.PutTarget(var target) -> Optional.of(new Thing(Kind.TARGET, target.name()));
             case NamespaceCommand.RemoveTarget(String name) -> Optional.of(new Thing(Kind.TARGET, name));
             case NamespaceCommand.RegisterPolicy policy -> Optional.of(new Thing(Kind.POLICY, policy.policy()));

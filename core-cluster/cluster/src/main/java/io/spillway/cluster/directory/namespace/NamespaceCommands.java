@@ -1,6 +1,5 @@
 package io.spillway.cluster.directory.namespace;
 
-import java.util.TreeMap;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -9,6 +8,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 import io.spillway.cluster.api.account.AccessKeyRegister.KeyEntry;
 import io.spillway.cluster.api.account.Limit;
@@ -49,7 +49,7 @@ final class NamespaceCommands {
                         ? new Outcome.Done()
                         : new Outcome.Refused(new Refusal.NoSuchAccessKey());
             case NamespaceCommand.ChangeFunctions change -> changeFunctions(file, change);
-case NamespaceCommand.ChangeIdentities change -> IdentityRows.change(file, change);
+            case NamespaceCommand.ChangeIdentities change -> IdentityRows.change(file, change);
             case NamespaceCommand.LimitAccount limit -> limit(file, limit);
             case NamespaceCommand.RemoveAccount(AccountName account) -> removeAccount(file, account.value());
             case NamespaceCommand.CountUsage(var counts) -> count(file, counts);
@@ -219,7 +219,7 @@ case NamespaceCommand.ChangeIdentities change -> IdentityRows.change(file, chang
         }
         file.update("DELETE FROM access_key WHERE account=?", account);
         IdentityRows.remove(file, new AccountName(account));
-file.update("DELETE FROM setting WHERE name GLOB ?", NamespaceCommand.ChangeFunctions.PREFIX + account + "/*");
+        file.update("DELETE FROM setting WHERE name GLOB ?", NamespaceCommand.ChangeFunctions.PREFIX + account + "/*");
         file.update("DELETE FROM account_limit WHERE account=?", account);
         file.update("DELETE FROM lifecycle_pause WHERE account=?", account);
         file.update("DELETE FROM account WHERE name=?", account);
@@ -246,13 +246,15 @@ file.update("DELETE FROM setting WHERE name GLOB ?", NamespaceCommand.ChangeFunc
         return new Outcome.Drawn(file.one("SELECT term FROM namespace", row -> row.number(1)).orElseThrow());
     }
 
-private static Outcome changeFunctions(Database file, NamespaceCommand.ChangeFunctions change) {
-if (change.createsAccount()) {
-addAccount(file, change.account());
-} else if (file.one("SELECT 1 FROM account WHERE name=?", _ -> true, change.account().value()).isEmpty()) {
-return new Outcome.Refused(new Refusal.NoSuchAccount());
-}
-new TreeMap<>(change.rows()).forEach((id, value) -> RegistryCommands.keep(file, NamespaceCommand.ChangeFunctions.PREFIX + change.account() + "/" + id, Optional.of(value).filter(text -> !text.isEmpty())));
-return new Outcome.Done();
-}
+    private static Outcome changeFunctions(Database file, NamespaceCommand.ChangeFunctions change) {
+        if (change.createsAccount()) {
+            addAccount(file, change.account());
+        } else if (file.one("SELECT 1 FROM account WHERE name=?", _ -> true, change.account().value()).isEmpty()) {
+            return new Outcome.Refused(new Refusal.NoSuchAccount());
+        }
+        new TreeMap<>(change.rows()).forEach((id, value) -> RegistryCommands.keep(file,
+                NamespaceCommand.ChangeFunctions.PREFIX + change.account() + "/" + id,
+                Optional.of(value).filter(text -> !text.isEmpty())));
+        return new Outcome.Done();
+    }
 }

@@ -61,8 +61,8 @@ public final class NamespaceFile implements AutoCloseable {
 
     private volatile FormatLevel level;
     private volatile Object identityStamp = new Object();
-private volatile Object functionStamp = new Object();
-private volatile Object bucketStamp = new Object();
+    private volatile Object functionStamp = new Object();
+    private volatile Object bucketStamp = new Object();
 
     private NamespaceFile(LoggedFile file, InstantSource clock) {
         this.file = file;
@@ -89,14 +89,14 @@ private volatile Object bucketStamp = new Object();
     }
 
     public Object functionStamp() {
-return functionStamp;
-}
+        return functionStamp;
+    }
 
-public Object bucketStamp() {
-return bucketStamp;
-}
+    public Object bucketStamp() {
+        return bucketStamp;
+    }
 
-/** The format level of the appliance. */
+    /** The format level of the appliance. */
     public FormatLevel level() {
         return level;
     }
@@ -131,11 +131,12 @@ return bucketStamp;
             List<byte[]> outcomes = database.transaction(() -> applyAll(database, position, operations));
             if (operations.stream().anyMatch(NamespaceFile::changesNames)) {
                 names = new ConcurrentHashMap<>();
-bucketStamp = new Object();
-}
-if (operations.stream().map(Operation::command).anyMatch(command -> command instanceof NamespaceCommand.RemoveAccount
-|| command instanceof NamespaceCommand.ChangeFunctions change && change.changesRecords())) {
-functionStamp = new Object();
+                bucketStamp = new Object();
+            }
+            if (operations.stream().map(Operation::command)
+                    .anyMatch(command -> command instanceof NamespaceCommand.RemoveAccount
+                            || command instanceof NamespaceCommand.ChangeFunctions change && change.changesRecords())) {
+                functionStamp = new Object();
             }
             if (operations.stream().map(Operation::command)
                     .anyMatch(command -> command instanceof NamespaceCommand.ChangeIdentities
@@ -295,11 +296,11 @@ functionStamp = new Object();
     }
 
     /** Verifies no checksum, so it also lists damaged rows. */
-public List<String> settingNames(String prefix) {
-return read(database -> RegistryRows.settingNames(database, prefix));
-}
+    public List<String> settingNames(String prefix) {
+        return read(database -> RegistryRows.settingNames(database, prefix));
+    }
 
-/** What is kept for all nodes under this name. */
+    /** What is kept for all nodes under this name. */
     public Optional<String> setting(String name) {
         return read(database -> RegistryRows.findSetting(database, name));
     }

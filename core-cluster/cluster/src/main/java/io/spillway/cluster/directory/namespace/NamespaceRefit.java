@@ -1,6 +1,5 @@
 package io.spillway.cluster.directory.namespace;
 
-import io.spillway.cluster.directory.NamespaceCommand;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -15,6 +14,7 @@ import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.restore.DirectoryRebuild.UnusableCopyException;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
+import io.spillway.cluster.directory.NamespaceCommand;
 import io.spillway.cluster.directory.NamespaceCommand.Count;
 import io.spillway.cluster.directory.SealedSite;
 import io.spillway.cluster.directory.SealedTarget;
@@ -130,7 +130,7 @@ public final class NamespaceRefit implements AutoCloseable {
         List<String> ids = keys().stream().map(NamespaceFile.SealedKey::id).toList();
         file.update("DELETE FROM access_key");
         IdentityRows.removeAll(file);
-file.update("DELETE FROM setting WHERE name GLOB ?", NamespaceCommand.ChangeFunctions.PREFIX + "*");
+        file.update("DELETE FROM setting WHERE name GLOB ?", NamespaceCommand.ChangeFunctions.PREFIX + "*");
         return ids;
     }
 

@@ -157,7 +157,8 @@ final class RegistryRows {
                 policy.number(), policy.registered().toEpochMilli(), policy.text());
     }
 
-static List<String> settingNames(Database file, String prefix) {
-return file.all("SELECT name FROM setting WHERE name>=? AND name<? ORDER BY name", row -> row.text(1), prefix, prefix + LAST_CHARACTER);
-}
+    static List<String> settingNames(Database file, String prefix) {
+        return file.all("SELECT name FROM setting WHERE name>=? AND name<? ORDER BY name", row -> row.text(1), prefix,
+                prefix + LAST_CHARACTER);
+    }
 }
