@@ -91,15 +91,16 @@ class DemoIT {
     }
 
     @Test
-@Tag("faults")
-void picturesGetThumbnailsAndTagsAndAreTieredByTag() throws Exception {
-try (Demo demo = Demo.start(folder, "--functions", "--exit")) {
-assertThat(demo.end(TOUR)).as(demo.output()).isZero();
-assertThat(demo.output()).contains("thumbnails/inbox/file-6  128 x 96 pixels", "month,account,place,policy");
-}
-}
+    @Tag("faults")
+    void picturesGetThumbnailsAndTagsAndAreTieredByTag() throws Exception {
+        try (Demo demo = Demo.start(folder, "--functions", "--exit")) {
+            assertThat(demo.end(TOUR)).as(demo.output()).isZero();
+            assertThat(demo.output()).contains("thumbnails/inbox/file-6  128 x 96 pixels",
+                    "month,account,place,policy");
+        }
+    }
 
-/** An empty file has nothing to move. */
+    /** An empty file has nothing to move. */
     private void tourOfAnArchive(String... options) throws Exception {
         for (String name : List.of("README.md", "empty", "small/one.txt", "large/three hundred.jpg")) {
             Files.setLastModifiedTime(folder.resolve("files").resolve(name), FileTime.fromMillis(1_400_000_000_000L));
@@ -198,9 +199,9 @@ assertThat(demo.output()).contains("thumbnails/inbox/file-6  128 x 96 pixels", "
             Path data = folder.resolve("demo");
             Path log = folder.resolve("output");
             List<String> command = new ArrayList<>(List.of(LAUNCHER.toString(), "demo", "--data", data.toString()));
-if (!List.of(options).contains("--functions")) {
-command.addAll(List.of("--from", folder.resolve("files").toString()));
-}
+            if (!List.of(options).contains("--functions")) {
+                command.addAll(List.of("--from", folder.resolve("files").toString()));
+            }
             command.addAll(List.of(options));
             ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true)
                     .redirectOutput(log.toFile());

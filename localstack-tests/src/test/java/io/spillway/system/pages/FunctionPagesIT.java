@@ -1,8 +1,10 @@
 package io.spillway.system.pages;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.stream.Stream;
 
 import com.microsoft.playwright.Page;
 import io.spillway.system.appliance.ApplianceCredentials;
@@ -70,14 +72,25 @@ class FunctionPagesIT {
     }
 
     @Test
-    void anOperatorRunsABatchAndRetriesItsDeadLetter(@TempDir Path data) throws Exception {
+    void anOperatorRunsABatchAndRetriesItsDeadLetter(@TempDir Path folder) throws Exception {
+        Path data = folder.resolve("data");
         try (var console = Console.open();
-                var appliance = ApplianceProcess.start(Launch.on(data));
+                var appliance = ApplianceProcess.start(Launch.on(data).with("tier.release-grace=0s"));
                 var bucket = new Bucket(appliance.s3(), ApplianceCredentials.of(data), "notes")) {
             bucket.create();
-            bucket.put("<b>a", new byte[1]);
-            // Without its settings, this example fails.
+            bucket.put("<b>a", new byte[100_000]);
+            run(data, "target", "add", "cold", "--type", "directory", "--path", folder.resolve("cold"));
+            run(data, "policy", "apply", "--yes", Files.writeString(folder.resolve("all.yaml"), """
+                    apiVersion: spillway/v1
+                    policy: all
+                    applies: { account: default, containers: [notes] }
+                    rules: [{ name: all, when: object.size > 0, then: { tier: cold } }]
+                    """));
+            run(data, "policy", "run", "all", "--wait");
+            // Its report exceeds the output limit.
             deploy(data, "chargeback");
+            assertThat(CommandProcess.within("function", "batch", "job", "notes", "--data", data).out())
+                    .contains("Reading 1 object", "from target cold");
             Page page = console.page();
             page.setDefaultTimeout(Console.SLOW_MILLIS);
             console.logIn(appliance);
@@ -85,6 +98,8 @@ class FunctionPagesIT {
             page.click("[data-dialog=batch]");
             page.fill("#batch [name=path]", "notes");
             page.click("#batch button.main");
+            page.waitForSelector("#batch-list button.main");
+            page.reload();
             page.click("#batch-list button.main");
             page.getByText("0 succeeded, 1 failed").waitFor();
             console.readable(Map.of("function-work", "/functions/default/job"));
@@ -100,8 +115,14 @@ class FunctionPagesIT {
     }
 
     private static void deploy(Path data, String example) {
-        assertThat(CommandProcess.within("function", "deploy", "../functions/examples/wasm/" + example + ".wasm",
-                "--name", "job", "--retries", 0, "--data", data).code()).isZero();
+        run(data, "function", "deploy", "../functions/examples/wasm/" + example + ".wasm", "--name", "job", "--retries",
+                0, "--max-output", "1B");
+    }
+
+    private static void run(Path data, Object... words) {
+        CommandProcess command = CommandProcess
+                .within(Stream.concat(Stream.of(words), Stream.of("--data", data)).toArray());
+        assertThat(command.code()).as(command.err()).isZero();
     }
 
     private static void deploy(Page page, String file) {
