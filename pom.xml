@@ -61,6 +61,7 @@
     <httpcore5.version>5.4.3</httpcore5.version>
     <httpclient4.version>4.5.14</httpclient4.version>
     <httpcore4.version>4.4.16</httpcore4.version>
+    <jfuse.version>0.7.3</jfuse.version>
     <jakarta-inject.version>2.0.1</jakarta-inject.version>
     <htmx.version>2.0.10</htmx.version>
     <uplot.version>1.6.30</uplot.version>
@@ -126,6 +127,7 @@
       <dependency><groupId>io.spillway</groupId><artifactId>cloud-ec2</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.spillway</groupId><artifactId>s3-gateway</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.spillway</groupId><artifactId>transfer</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.spillway</groupId><artifactId>mount</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.spillway</groupId><artifactId>tiering-engine</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.spillway</groupId><artifactId>tiering-engine</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
       <dependency><groupId>io.spillway</groupId><artifactId>replication</artifactId><version>${project.version}</version></dependency>
@@ -193,6 +195,9 @@
       <dependency><groupId>org.ow2.asm</groupId><artifactId>asm-commons</artifactId><version>${asm.version}</version></dependency>
       <dependency><groupId>org.apache.httpcomponents.client5</groupId><artifactId>httpclient5</artifactId><version>${httpclient5.version}</version></dependency>
       <dependency><groupId>org.apache.httpcomponents.core5</groupId><artifactId>httpcore5</artifactId><version>${httpcore5.version}</version></dependency>
+      <dependency><groupId>org.cryptomator</groupId><artifactId>jfuse-api</artifactId><version>${jfuse.version}</version></dependency>
+      <dependency><groupId>org.cryptomator</groupId><artifactId>jfuse-linux-amd64</artifactId><version>${jfuse.version}</version></dependency>
+      <dependency><groupId>org.cryptomator</groupId><artifactId>jfuse-linux-aarch64</artifactId><version>${jfuse.version}</version></dependency>
       <dependency>
         <groupId>org.bouncycastle</groupId>
         <artifactId>bc-jdk18on-bom</artifactId>

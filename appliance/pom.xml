@@ -31,6 +31,7 @@
     <dependency><groupId>io.spillway</groupId><artifactId>format1-migration</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>s3-gateway</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>transfer</artifactId></dependency>
+    <dependency><groupId>io.spillway</groupId><artifactId>mount</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>policies</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>tiering-engine</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>cloud-api</artifactId></dependency>

@@ -18,5 +18,6 @@
     <module>cloud-ec2</module>
     <module>s3-gateway</module>
     <module>transfer</module>
+    <module>mount</module>
   </modules>
 </project>

@@ -47,7 +47,7 @@ public final class SpillwayCommand {
             new Part("target", SpillwayCommand::target), new Part("policy", SpillwayCommand::policy),
             new Part("prices", PricesCommand::new), new Part("explain", ExplainCommand::new),
             new Part("import", ImportCommand::new), new Part("export", ExportCommand::new),
-            new Part("transfers", TransfersCommand::new),
+            new Part("transfers", TransfersCommand::new), new Part("mount", MountCommand::new),
             new Part("recall", RecallCommand::new), new Part("recalls", RecallsCommand::new),
             new Part("expired", ExpiredCommand::new), new Part("lost", LostCommand::new),
             new Part("access", AccessCommand::new),

@@ -1,5 +1,6 @@
 package io.spillway.transfer.folder;
 
+import java.net.URLConnection;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.time.DateTimeException;
@@ -16,14 +17,14 @@ import java.util.regex.Pattern;
  * Owner, group, mode and times of a file as an object's user metadata. It is written under the names of rclone and of AWS DataSync,
  * and read from those and from the names of s3fs and s3cmd. A value that cannot be parsed counts as absent.
  */
-record FileMetadata(Optional<Integer> mode, Optional<Integer> uid, Optional<Integer> gid, Optional<Instant> modified,
+public record FileMetadata(Optional<Integer> mode, Optional<Integer> uid, Optional<Integer> gid, Optional<Instant> modified,
         Optional<Instant> accessed) {
     private static final Pattern NUMBER = Pattern.compile("-?\\d{1,21}(\\.\\d{1,12})?");
     private static final Set<Integer> TYPES = Set.of(FileStatus.FILE, FileStatus.FOLDER, FileStatus.LINK);
     private static final int NANO_DIGITS = 9;
     private static final int MILLI_DIGITS = 3;
 
-    static Map<String, String> write(FileStatus file) {
+    public static Map<String, String> write(FileStatus file) {
         String mode = Integer.toOctalString(file.mode());
         String uid = Integer.toUnsignedString(file.uid());
         String gid = Integer.toUnsignedString(file.gid());
@@ -34,12 +35,21 @@ record FileMetadata(Optional<Integer> mode, Optional<Integer> uid, Optional<Inte
                 "file-permissions", mode, "file-owner", uid, "file-group", gid);
     }
 
-    private static BigDecimal seconds(Instant time) {
+    public static String contentType(String name, FileStatus file) {
+String type = switch (file.type()) {
+case FileStatus.FOLDER -> "application/x-directory";
+case FileStatus.FILE -> URLConnection.guessContentTypeFromName(name.substring(Math.max(0, name.lastIndexOf('.'))));
+default -> null;
+};
+return type == null ? "application/octet-stream" : type;
+}
+
+public static BigDecimal seconds(Instant time) {
         return BigDecimal.valueOf(time.getEpochSecond()).add(BigDecimal.valueOf(time.getNano(), NANO_DIGITS));
     }
 
     /** @param folder whether the key ends in a slash */
-    static FileMetadata read(Map<String, String> metadata, boolean folder) {
+    public static FileMetadata read(Map<String, String> metadata, boolean folder) {
         Map<String, String> all = new HashMap<>();
         for (String pair : metadata.getOrDefault("s3cmd-attrs", "").split("/", -1)) {
             int colon = pair.indexOf(':');
@@ -67,7 +77,7 @@ record FileMetadata(Optional<Integer> mode, Optional<Integer> uid, Optional<Inte
     }
 
     /** rclone's name comes first: {@code rclone touch} updates only that one. */
-    private static Optional<Instant> time(Map<String, String> all, String name) {
+    public static Optional<Instant> time(Map<String, String> all, String name) {
         return parse(all, name,
                 text -> NUMBER.matcher(text).matches() ? instant(text, 0) : OffsetDateTime.parse(text).toInstant())
                 .or(() -> parse(all, "file-" + name, text -> text.endsWith("ns")

@@ -83,7 +83,7 @@ public final class FileNames {
         return bytes.toByteArray();
     }
 
-    static String escape(byte[] bytes) {
+    public static String escape(byte[] bytes) {
         CharsetDecoder decoder = UTF_8.newDecoder();
         ByteBuffer input = ByteBuffer.wrap(bytes);
         CharBuffer valid = CharBuffer.allocate(bytes.length);
@@ -100,7 +100,7 @@ public final class FileNames {
     }
 
     /** Text that {@link #escape} cannot have made stands for itself, so that no two keys share a file. */
-    static byte[] unescape(String text) {
+    public static byte[] unescape(String text) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         Matcher escape = ESCAPE.matcher(text);
         int at = 0;
@@ -113,7 +113,7 @@ public final class FileNames {
         return escape(bytes.toByteArray()).equals(text) ? bytes.toByteArray() : text.getBytes(UTF_8);
     }
 
-    private static boolean isAscii(String text) {
+    public static boolean isAscii(String text) {
         for (int i = 0; i < text.length(); i++) {
             if (text.charAt(i) >= 0x80) {
                 return false;

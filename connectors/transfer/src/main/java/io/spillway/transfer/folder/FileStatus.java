@@ -14,11 +14,11 @@ import java.util.Objects;
  *
  * @param mode type and permissions, as in {@code st_mode}
  */
-record FileStatus(int mode, int uid, int gid, long size, Instant modified, Instant accessed, Instant changed) {
-    static final int TYPE = 0170000;
-    static final int FILE = 0100000;
-    static final int FOLDER = 0040000;
-    static final int LINK = 0120000;
+public record FileStatus(int mode, int uid, int gid, long size, Instant modified, Instant accessed, Instant changed) {
+    public static final int TYPE = 0170000;
+    public static final int FILE = 0100000;
+    public static final int FOLDER = 0040000;
+    public static final int LINK = 0120000;
 
     /** Of the entry itself, also if it is a symbolic link. */
     static FileStatus of(Path path) throws IOException {
@@ -41,7 +41,7 @@ record FileStatus(int mode, int uid, int gid, long size, Instant modified, Insta
         return ((FileTime) get(all, name)).toInstant();
     }
 
-    int type() {
+    public int type() {
         return mode & TYPE;
     }
 

@@ -1,7 +1,6 @@
 package io.spillway.transfer.folder;
 
 import java.io.IOException;
-import java.net.URLConnection;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -312,13 +311,7 @@ public final class FolderImport implements Transfer {
         }
 
         private ObjectAttributes attributes(FileStatus file) {
-            String type = switch (file.type()) {
-                case FileStatus.FOLDER -> "application/x-directory";
-                case FileStatus.FILE -> URLConnection.guessContentTypeFromName(
-                        name().substring(Math.max(0, name().lastIndexOf('.'))));
-                default -> null;
-            };
-            return new ObjectAttributes(Map.of("content-type", type == null ? "application/octet-stream" : type),
+            return new ObjectAttributes(Map.of("content-type", FileMetadata.contentType(name(), file)),
                     FileMetadata.write(file));
         }
 

@@ -1,0 +1,147 @@
+package io.spillway.mount.file;
+
+import java.util.Map;
+import java.io.IOException;
+import java.util.NavigableMap;
+import io.spillway.mount.s3.Body;
+import io.spillway.mount.s3.Bucket;
+import java.nio.ByteBuffer;
+import io.spillway.mount.s3.RangeReader;
+import java.util.concurrent.ConcurrentSkipListMap;
+import static io.spillway.mount.file.BlockCache.BLOCK;
+import io.spillway.mount.file.BlockCache.Block;
+import io.spillway.mount.s3.RangeReader.Source;
+
+/**
+ * The bytes of an open file: cached blocks, over the stored object (the base), over zeros. The file's lock guards all changes. Uploads
+ * read without it, from ranges that do not change meanwhile.
+ */
+final class Contents {
+    private static final ThreadLocal<byte[]> BUFFER = ThreadLocal.withInitial(() -> new byte[128 << 10]);
+
+    private final Bucket bucket;
+    private final BlockCache cache;
+    /** By offset. */
+    private final NavigableMap<Long, Block> blocks = new ConcurrentSkipListMap<>();
+    private volatile Source base;
+
+    Contents(Bucket bucket, BlockCache cache, Source base) {
+        this.bucket = bucket;
+        this.cache = cache;
+        this.base = base;
+    }
+
+    Source base() {
+        return base;
+    }
+
+    void rebase(String key, String etag, long length) {
+        base = new Source(key, etag, length);
+    }
+
+    void read(RangeReader reader, long offset, ByteBuffer into) throws IOException {
+        Source source = base;
+        for (int done = 0; done < into.remaining();) {
+            long at = offset + done;
+            int within = (int) (at % BLOCK);
+            ByteBuffer piece = into.slice(done, Math.min(BLOCK - within, into.remaining() - done));
+            Block block = blocks.get(at - within);
+            if (block == null) {
+                int stored = Math.clamp(source.length() - at, 0, piece.limit());
+                reader.read(source, at, piece.slice(0, stored));
+                BlockCache.fillWithZeros(piece.position(stored));
+            } else {
+                block.read(within, piece);
+            }
+            done += piece.limit();
+        }
+    }
+
+    /** Writes within one block. */
+    void write(long offset, ByteBuffer bytes) throws IOException {
+        long start = offset - offset % BLOCK;
+        Block block = blocks.get(start);
+        if (block == null) {
+            block = add(start, bytes.remaining() == BLOCK ? bytes.duplicate() : fetch(start));
+            if (bytes.remaining() == BLOCK) {
+                block.dirty = true;
+                return;
+            }
+        }
+        block.dirty = true;
+        block.write((int) (offset - start), bytes);
+    }
+
+    /** Caches all of the base, as far as there is space. */
+    void load() throws IOException {
+        for (long start = 0; start < base.length() && !cache.isFull(); start += BLOCK) {
+            if (!blocks.containsKey(start)) {
+                add(start, fetch(start));
+            }
+        }
+    }
+
+    private ByteBuffer fetch(long start) throws IOException {
+        ByteBuffer bytes = ByteBuffer.allocate(Math.clamp(base.length() - start, 0, BLOCK));
+        try (RangeReader reader = new RangeReader(bucket)) {
+            reader.read(base, start, bytes);
+        }
+        return bytes.flip();
+    }
+
+    private Block add(long start, ByteBuffer bytes) throws IOException {
+        Block block = cache.allocate();
+        try {
+            block.write(0, bytes);
+        } catch (IOException e) {
+            block.free();
+            throw e;
+        }
+        blocks.put(start, block);
+        return block;
+    }
+
+    void truncate(long size) {
+        evict(size, Long.MAX_VALUE);
+        Block last = blocks.get(size - size % BLOCK);
+        if (last != null) {
+            last.truncate((int) (size % BLOCK));
+        }
+        rebase(base.key(), base.etag(), Math.min(base.length(), size));
+    }
+
+    Body body(long start, long end) {
+        return new Body(end - start, out -> {
+            byte[] buffer = BUFFER.get();
+            try (RangeReader reader = new RangeReader(bucket)) {
+                for (long at = start; at < end; at += buffer.length) {
+                    int count = (int) Math.min(buffer.length, end - at);
+                    read(reader, at, ByteBuffer.wrap(buffer, 0, count));
+                    out.write(buffer, 0, count);
+                }
+            }
+        });
+    }
+
+    boolean equalsBase(long start, long end) {
+        return end <= base.length() && blocks.subMap(start, end).values().stream().noneMatch(block -> block.dirty);
+    }
+
+    boolean needsBase() {
+        return blocks.headMap(base.length()).size() < Math.ceilDiv(base.length(), BLOCK);
+    }
+
+    int cachedBlocks() {
+        return blocks.size();
+    }
+
+    void markClean() {
+        blocks.values().forEach(block -> block.dirty = false);
+    }
+
+    void evict(long start, long end) {
+        Map<Long, Block> range = blocks.subMap(start, end);
+        range.values().forEach(Block::free);
+        range.clear();
+    }
+}

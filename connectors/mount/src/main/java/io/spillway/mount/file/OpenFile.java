@@ -1,0 +1,198 @@
+package io.spillway.mount.file;
+
+import io.spillway.mount.tree.Tree;
+import java.time.Instant;
+import java.io.IOException;
+import io.spillway.mount.s3.Errno;
+import io.spillway.mount.s3.Bucket;
+import java.nio.ByteBuffer;
+import io.spillway.mount.s3.RangeReader;
+import java.util.regex.Pattern;
+import io.spillway.mount.tree.Inode;
+import io.spillway.mount.tree.AttributeChange;
+import io.spillway.mount.s3.ErrnoException;
+/** The state that all descriptors of one file share. Changes stay local until a commit stores the file as a whole. */
+public final class OpenFile {
+    /** libfuse renames a file to this when it is unlinked while open, and unlinks that name after the last close. */
+    private static final Pattern HIDDEN = Pattern.compile("\\.fuse_hidden[0-9a-f]{16}");
+
+    /** Guarded by {@link OpenFiles}. */
+    int references;
+    private final Tree tree;
+    private final Contents contents;
+    private final Publisher publisher;
+    private volatile String key;
+    private volatile Inode inode;
+    private volatile boolean dirty;
+    /** The file lost a conflict, and now writes to its conflict copy. */
+    private volatile boolean conflicted;
+    private volatile boolean unlinked;
+    /** The current run of sequential writes. */
+    private long runStart;
+    private long runEnd;
+
+    OpenFile(Bucket bucket, Tree tree, BlockCache cache, String key, Tree.Head head) {
+        this.tree = tree;
+        this.key = key;
+        inode = head.inode();
+        dirty = !inode.isStored();
+        contents = new Contents(bucket, cache, new RangeReader.Source(key, inode.etag(), inode.size()));
+        publisher = new Publisher(bucket, tree, contents, head.headers());
+    }
+
+    public Inode inode() {
+        return inode;
+    }
+
+    String key() {
+        return key;
+    }
+
+    boolean isConflicted() {
+        return conflicted;
+    }
+
+    public boolean isUnlinked() {
+        return unlinked;
+    }
+
+    int cachedBlocks() {
+        return contents.cachedBlocks();
+    }
+
+    /** Adopts what other clients have stored, unless there are local changes. Returns whether the contents changed. */
+    synchronized boolean revalidate() throws IOException {
+        if (dirty || conflicted) {
+            return false;
+        }
+        inode = tree.revalidate(key).inode();
+        if (inode.etag().equals(contents.base().etag())) {
+            return false;
+        }
+        contents.evict(0, Long.MAX_VALUE);
+        contents.rebase(key, inode.etag(), inode.size());
+        return true;
+    }
+
+    synchronized int read(RangeReader reader, long offset, ByteBuffer into) throws IOException {
+        int count = Math.clamp(inode.size() - offset, 0, into.remaining());
+        reclaim(offset, offset + count);
+        contents.read(reader, offset, into.slice(0, count));
+        return count;
+    }
+
+    /** Writes up to the end of a block, and returns the count. */
+    synchronized int write(long offset, ByteBuffer bytes) throws IOException {
+        int count = (int) Math.min(bytes.remaining(), BlockCache.BLOCK - offset % BlockCache.BLOCK);
+        long end = offset + count;
+        requireSize(end);
+        reclaim(offset, end);
+        if (!dirty && inode.size() <= PartUploads.MIN_PART) {
+            // The commit sends a small file whole, and a conflict copy needs bytes that the store no longer has.
+            contents.load();
+        }
+        contents.write(offset, bytes.slice(bytes.position(), count));
+        dirty = true;
+        inode = inode.written(Math.max(inode.size(), end), Instant.now());
+        runStart = offset == runEnd ? runStart : offset;
+        runEnd = end;
+        int part = PartUploads.partAt(offset);
+        if (end == PartUploads.start(part + 1) && runStart <= PartUploads.start(part) && !unlinked) {
+            publisher.sendAhead(part, inode);
+        }
+        return count;
+    }
+
+    public synchronized void truncate(long size) throws IOException {
+        requireSize(size);
+        reclaim(size, Long.MAX_VALUE);
+        contents.truncate(size);
+        dirty = true;
+        inode = inode.written(size, Instant.now());
+    }
+
+    private static void requireSize(long size) throws ErrnoException {
+        if (size > PartUploads.MAX_FILE) {
+            throw new ErrnoException(Errno.EFBIG);
+        }
+    }
+
+    /** Makes a range that was sent ahead accessible again. */
+    private void reclaim(long start, long end) throws IOException {
+        if (publisher.holds(start, end)) {
+            commit();
+        }
+    }
+
+    public synchronized void change(AttributeChange change) throws IOException {
+        reclaim(0, 0);
+        if (dirty) {
+            inode = change.applyTo(inode);
+        } else {
+            inode = tree.change(contents.base().key(), inode, change);
+            contents.rebase(contents.base().key(), inode.etag(), inode.size());
+        }
+    }
+
+    /** Returns once all changes are durable under the file's name. */
+    public synchronized void sync() throws IOException {
+        if (!unlinked) {
+            commit();
+        }
+        if (conflicted) {
+            throw new ErrnoException(Errno.ESTALE);
+        }
+    }
+
+    synchronized void commit() throws IOException {
+        if (!dirty) {
+            return;
+        }
+        try {
+            publisher.publish(inode);
+        } finally {
+            conflicted = !contents.base().key().equals(key);
+            tree.forget(key);
+        }
+        inode = inode.withEtag(contents.base().etag());
+        tree.remember(contents.base().key(), inode);
+        dirty = false;
+    }
+
+    /** Frees the blocks that need no commit. */
+    synchronized void trim() {
+        publisher.drain();
+        if (!dirty) {
+            contents.evict(0, Long.MAX_VALUE);
+        }
+    }
+
+    synchronized void rename(String to, String expected) throws IOException {
+        boolean unlinking = HIDDEN.matcher(Tree.name(to)).matches();
+        if (!unlinking || publisher.isUploading()) {
+            commit();
+        }
+        if (conflicted) {
+            // ESTALE would make the kernel retry, and rename the other client's file.
+            throw new ErrnoException(Errno.EIO);
+        }
+        if (inode.isStored()) {
+            inode = inode.withEtag(tree.renameFile(key, to, expected).apply(contents.base().etag()));
+        }
+        unlinked = unlinking;
+        moved(to);
+    }
+
+    synchronized void moved(String to) {
+        key = to;
+        if (!conflicted) {
+            contents.rebase(to, inode.etag(), contents.base().length());
+        }
+    }
+
+    synchronized void discard() {
+        publisher.abort();
+        contents.evict(0, Long.MAX_VALUE);
+        dirty = false;
+    }
+}

@@ -1,0 +1,215 @@
+package io.spillway.mount.s3;
+
+import java.util.UUID;
+import java.util.Map;
+import java.util.List;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import java.util.HashMap;
+/** The objects of one bucket. A failed condition is an {@link ErrnoException#isConflict() conflict}. */
+public final class Bucket {
+    /** In place of an expected ETag: the object must not exist. */
+    public static final String ABSENT = "";
+    /** In place of an expected ETag: no condition. */
+    public static final String ANY = "any";
+    public static final int PAGE = 1000;
+    /** The limit of CopyObject. */
+    private static final long MAX_COPY_BYTES = 5L << 30;
+    private static final long COPY_PART_BYTES = 1L << 30;
+
+    final Endpoints endpoints;
+    private final String name;
+
+    public Bucket(Endpoints endpoints, String name) {
+        this.endpoints = endpoints;
+        this.name = name;
+    }
+
+    /** @param next the continuation token; empty on the last page */
+    public record Page<T>(List<T> items, String next) {}
+
+    public record Capacity(long used, long available) {}
+
+    Request request(String method, String key) {
+        return new Request(method, name + "/" + key);
+    }
+
+    String path(String key) {
+        return Request.path(name + "/" + key);
+    }
+
+    public Optional<StoredObject> head(String key) throws IOException {
+        try {
+            return Optional.of(endpoints.call(request("HEAD", key), response -> StoredObject.of(key, response)));
+        } catch (ErrnoException e) {
+            if (e.errno() == Errno.ENOENT) {
+                return Optional.empty();
+            }
+            throw e;
+        }
+    }
+
+    /** Reads up to so many bytes of a small object. */
+    public byte[] get(String key, int limit) throws IOException {
+        return endpoints.call(request("GET", key).header("range", "bytes=0-" + (limit - 1)), response -> response.body.readNBytes(limit));
+    }
+
+    /** Returns the new ETag. */
+    public String put(String key, String expected, Map<String, String> headers, Body body) throws IOException {
+        return endpoints.send(request("PUT", key).expecting(expected).headers(headers).body(body));
+    }
+
+    public void delete(String key) throws IOException {
+        endpoints.send(request("DELETE", key));
+    }
+
+    public Capacity capacity() throws IOException {
+        Xml capacity = endpoints.document(request("GET", "").parameter("capacity", ""));
+        return new Capacity(Long.parseLong(capacity.text("Used")), Long.parseLong(capacity.text("Available")));
+    }
+
+    /** Lists one level with metadata: first the page's objects, then its common prefixes. */
+    public Page<StoredObject> list(String prefix, String token, int limit) throws IOException {
+        Xml page = endpoints.document(listing(prefix, token, limit).parameter("delimiter", "/").parameter("spillway-metadata", true));
+        List<StoredObject> objects = new ArrayList<>();
+        List<StoredObject> prefixes = new ArrayList<>();
+        for (Xml item : page.children()) {
+            if (item.name().equals("Contents")) {
+                objects.add(describe(item.decoded("Key"), item));
+            } else if (item.name().equals("CommonPrefixes")) {
+                prefixes.add(describe(item.decoded("Prefix"), item.child("Marker")));
+            }
+        }
+        objects.addAll(prefixes);
+        return new Page<>(objects, page.text("NextContinuationToken"));
+    }
+
+    private StoredObject describe(String key, Xml item) throws IOException {
+        StoredObject listed = StoredObject.of(key, item);
+        try {
+            return item.name().isEmpty() || item.has("Metadata") ? listed : head(key).orElse(listed);
+        } catch (ErrnoException _) {
+            // An object that the key may not read still has a name and a size.
+            return listed;
+        }
+    }
+
+    /** Lists the keys and common prefixes of one level. */
+    public Page<String> keys(String prefix, String token, int limit) throws IOException {
+        return keys(listing(prefix, token, limit).parameter("delimiter", "/"));
+    }
+
+    private Page<String> keys(Request listing) throws IOException {
+        Xml page = endpoints.document(listing);
+        return new Page<>(page.children().stream().map(item -> item.decoded(item.has("Key") ? "Key" : "Prefix"))
+                .filter(key -> !key.isEmpty()).toList(), page.text("NextContinuationToken"));
+    }
+
+    private Request listing(String prefix, String token, int limit) {
+        Request request = request("GET", "").parameter("list-type", 2).parameter("encoding-type", "url")
+                .parameter("prefix", prefix).parameter("max-keys", limit);
+        return token.isEmpty() ? request : request.parameter("continuation-token", token);
+    }
+
+    /** Sets and removes entries of user metadata. Returns the ETag, which only a copy can change. */
+    public String updateMetadata(String key, String expected, Map<String, String> set, Set<String> removed) throws IOException {
+        Request request = request("PUT", key).parameter("updateMetadata", "").expecting(expected)
+                .headers(StoredObject.requestHeaders(Map.of(), set));
+        try {
+            return endpoints.send(removed.isEmpty() ? request : request.header("x-spillway-remove-meta", String.join(",", removed)));
+        } catch (ErrnoException e) {
+            StoredObject object = sourceOfCopy(key, e);
+            Map<String, String> metadata = new HashMap<>(object.metadata());
+            metadata.putAll(set);
+            metadata.keySet().removeAll(removed);
+            return copy(object, key, expected.equals(ANY) ? object.etag() : expected, metadata);
+        }
+    }
+
+    /**
+     * Renames an object, by copy and delete where the bucket requires it.
+     *
+     * @param expected the condition on the destination
+     * @return the translation from an ETag before the rename to the ETag after it
+     */
+    public UnaryOperator<String> rename(String from, String to, String expected) throws IOException {
+        try {
+            endpoints.send(request("PUT", to).parameter("renameObject", "").expecting(expected)
+                    .header("x-amz-rename-source", path(from)).header("x-amz-client-token", UUID.randomUUID().toString()));
+            return UnaryOperator.identity();
+        } catch (ErrnoException e) {
+            StoredObject source = sourceOfCopy(from, e);
+            String copied = move(source, to, expected);
+            return etag -> etag.equals(source.etag()) ? copied : etag;
+        }
+    }
+
+    /** Renames all objects under a prefix, and replaces only folder markers. A repeat continues an interrupted call. */
+    public void renamePrefix(String from, String to) throws IOException {
+        Request request = request("PUT", to).parameter("renamePrefix", "").expecting(ABSENT).header("x-amz-rename-source", path(from));
+        for (boolean more = true; more;) {
+            try {
+                more = endpoints.document(request).text("IsTruncated").equals("true");
+            } catch (ErrnoException e) {
+                if (!e.requiresCopy()) {
+                    throw e;
+                }
+                Page<String> page = keys(listing(from, "", PAGE));
+                for (String key : page.items().reversed()) {
+                    var _ = rename(key, to + key.substring(from.length()), key.endsWith("/") ? ANY : ABSENT);
+                }
+                more = !page.next().isEmpty();
+            }
+        }
+    }
+
+    private StoredObject sourceOfCopy(String key, ErrnoException refusal) throws IOException {
+        if (!refusal.requiresCopy()) {
+            throw refusal;
+        }
+        return head(key).orElseThrow(() -> new ErrnoException(Errno.ENOENT));
+    }
+
+    private String move(StoredObject source, String to, String expected) throws IOException {
+        String etag;
+        try {
+            etag = copy(source, to, expected, source.metadata());
+        } catch (ErrnoException e) {
+            // An earlier attempt may have made the copy.
+            etag = head(to).filter(found -> e.isConflict() && found.etag().equals(source.etag())
+                    && found.metadata().equals(source.metadata())).orElseThrow(() -> e).etag();
+        }
+        try {
+            endpoints.send(request("DELETE", source.key()).expecting(source.etag()));
+        } catch (ErrnoException e) {
+            // What another client has since written under the old name stays.
+            if (!e.isConflict()) {
+                throw e;
+            }
+        }
+        return etag;
+    }
+
+    private String copy(StoredObject source, String to, String expected, Map<String, String> metadata) throws IOException {
+        Map<String, String> headers = StoredObject.requestHeaders(source.headers(), metadata);
+        if (source.size() <= MAX_COPY_BYTES) {
+            return endpoints.document(request("PUT", to).expecting(expected).headers(headers)
+                    .header("x-amz-metadata-directive", "REPLACE").header("x-amz-copy-source", path(source.key()))
+                    .header("x-amz-copy-source-if-match", source.etag())).text("ETag");
+        }
+        MultipartUpload upload = new MultipartUpload(this, to, headers);
+        try {
+            List<String> parts = new ArrayList<>();
+            for (long at = 0; at < source.size(); at += COPY_PART_BYTES) {
+                parts.add(upload.copy(parts.size(), source.key(), source.etag(), at, Math.min(source.size(), at + COPY_PART_BYTES)));
+            }
+            return upload.complete(parts, expected);
+        } catch (ErrnoException e) {
+            upload.abort();
+            throw e;
+        }
+    }
+}

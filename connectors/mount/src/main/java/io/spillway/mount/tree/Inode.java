@@ -1,0 +1,86 @@
+package io.spillway.mount.tree;
+
+import java.util.Set;
+import io.spillway.transfer.folder.FileStatus;
+import io.spillway.mount.s3.Bucket;
+import java.util.Map;
+import io.spillway.mount.s3.StoredObject;
+import java.time.Instant;
+import io.spillway.transfer.folder.FileMetadata;
+import java.util.HashMap;
+/**
+ * The attributes of a file, folder or link.
+ *
+ * @param etag {@link Bucket#ABSENT} if it has no object
+ * @param extra the user metadata that {@code status} does not cover, such as extended attributes
+ */
+public record Inode(FileStatus status, String etag, Map<String, String> extra) {
+    /** A random value in each write, by which a client recognises its own write after a lost response. */
+    public static final String WRITE_ID = "write-id";
+    public static final String DEVICE = "rdev";
+    static final String CTIME = "ctime";
+    private static final Set<String> COVERED = Set.of("mode", "uid", "gid", "mtime", "atime", CTIME, "file-permissions",
+            "file-owner", "file-group", "file-mtime", "file-atime", "s3cmd-attrs", WRITE_ID);
+    /** Links, pipes, character devices, block devices and sockets. */
+    private static final Set<Integer> SPECIAL = Set.of(FileStatus.LINK, 0010000, 0020000, 0060000, 0140000);
+
+    public record Owner(int uid, int gid) {}
+
+    static Inode fresh(int mode, Owner owner, Instant time) {
+        return new Inode(new FileStatus(mode, owner.uid, owner.gid, 0, time, time, time), Bucket.ABSENT, Map.of());
+    }
+
+    /** @param owner applies if the object names none */
+    static Inode of(StoredObject object, Owner owner) {
+        boolean folder = object.key().endsWith("/");
+        FileMetadata stored = FileMetadata.read(object.metadata(), folder);
+        int mode = stored.mode().orElse(folder ? 0755 : 0644);
+        int type = folder ? FileStatus.FOLDER : SPECIAL.contains(mode & FileStatus.TYPE) ? mode & FileStatus.TYPE : FileStatus.FILE;
+        Instant modified = stored.modified().orElse(object.modified());
+        Map<String, String> extra = new HashMap<>(object.metadata());
+        extra.keySet().removeAll(COVERED);
+        return new Inode(new FileStatus(type | mode & 07777, stored.uid().orElse(owner.uid), stored.gid().orElse(owner.gid),
+                object.size(), modified, stored.accessed().orElse(modified),
+                FileMetadata.time(object.metadata(), CTIME).orElse(object.modified())), object.etag(), Map.copyOf(extra));
+    }
+
+    public Map<String, String> metadata() {
+        Map<String, String> metadata = new HashMap<>(extra);
+        metadata.putAll(FileMetadata.write(status));
+        metadata.put(CTIME, FileMetadata.seconds(status.changed()).toPlainString());
+        return metadata;
+    }
+
+    public boolean isFolder() {
+        return status.type() == FileStatus.FOLDER;
+    }
+
+    public boolean isStored() {
+        return !etag.equals(Bucket.ABSENT);
+    }
+
+    public long size() {
+        return status.size();
+    }
+
+    public Inode withEtag(String stored) {
+        return new Inode(status, stored, extra);
+    }
+
+    /** After a change of contents. */
+    public Inode written(long size, Instant time) {
+        return new Inode(new FileStatus(status.mode(), status.uid(), status.gid(), size, time, status.accessed(), time), etag, extra);
+    }
+
+    Inode withAccess(int mode, int uid, int gid) {
+        return new Inode(new FileStatus(mode, uid, gid, size(), status.modified(), status.accessed(), status.changed()), etag, extra);
+    }
+
+    Inode withTimes(Instant modified, Instant accessed, Instant changed) {
+        return new Inode(new FileStatus(status.mode(), status.uid(), status.gid(), size(), modified, accessed, changed), etag, extra);
+    }
+
+    Inode changedAt(Instant time) {
+        return withTimes(status.modified(), status.accessed(), time);
+    }
+}

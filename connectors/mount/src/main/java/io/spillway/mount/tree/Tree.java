@@ -1,0 +1,308 @@
+package io.spillway.mount.tree;
+
+import java.util.UUID;
+import java.util.Map;
+import java.util.List;
+import java.time.Instant;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.io.IOException;
+import java.util.Optional;
+import io.spillway.transfer.folder.FileNames;
+import io.spillway.mount.s3.Errno;
+import java.util.Set;
+import io.spillway.transfer.folder.FileStatus;
+import io.spillway.mount.s3.Body;
+import io.spillway.mount.s3.Bucket;
+import io.spillway.mount.s3.StoredObject;
+import java.util.function.UnaryOperator;
+import io.spillway.transfer.folder.FileMetadata;
+import io.spillway.mount.s3.ErrnoException;
+/**
+ * The stored files and folders under a prefix. Keys here have no final slash, though a folder's marker object does. Where an object and
+ * a prefix share a name, the object hides the prefix.
+ */
+public final class Tree {
+    /** A hidden folder at the top for journals. Its marker holds the attributes of a bucket's root, which has no key. */
+    static final String RESERVED = ".spillway-mount";
+    public static final int MAX_NAME_BYTES = 255;
+    public static final int MAX_KEY_BYTES = 1024;
+    private static final int SET_GID = 02000;
+
+    private final Bucket bucket;
+    private final String root;
+    private final String reserved;
+    private final Inode.Owner owner;
+    private final Inode implicitFolder;
+    private final InodeCache cache = new InodeCache();
+    private final NegativeLookups negatives;
+    private final FolderRenames renames;
+
+    /** @param owner of objects that name no owner */
+    public Tree(Bucket bucket, String root, Inode.Owner owner) {
+        this.bucket = bucket;
+        this.root = root;
+        this.owner = owner;
+        reserved = prefix(root) + RESERVED;
+        implicitFolder = Inode.fresh(FileStatus.FOLDER | 0755, owner, Instant.now());
+        negatives = new NegativeLookups(bucket);
+        renames = new FolderRenames(bucket, prefix(root));
+    }
+
+    public static String parent(String key) {
+        return key.substring(0, Math.max(0, key.lastIndexOf('/')));
+    }
+
+    public static String name(String key) {
+        return key.substring(key.lastIndexOf('/') + 1);
+    }
+
+    public static String prefix(String folder) {
+        return folder.isEmpty() ? "" : folder + "/";
+    }
+
+    static String withoutSlash(String key) {
+        return key.endsWith("/") ? key.substring(0, key.length() - 1) : key;
+    }
+
+    private static String marker(String folder) {
+        return (folder.isEmpty() ? RESERVED : folder) + "/";
+    }
+
+    /** The key of a path that starts with a slash. */
+    public String key(String path) {
+        return path.length() == 1 ? root : root.isEmpty() ? path.substring(1) : root + path;
+    }
+
+    public void resumeRenames() throws IOException {
+        renames.resume();
+    }
+
+    public Optional<Inode> cached(String key) {
+        return cache.get(key).map(inode -> cache.withLocalTimes(key, inode));
+    }
+
+    public Optional<Inode> find(String key) throws IOException {
+        Optional<Inode> known = cached(key);
+        if (known.isPresent() || key.equals(reserved) || !key.equals(root) && negatives.isAbsent(key)) {
+            return known;
+        }
+        long start = System.nanoTime();
+        Optional<Inode> found = key.equals(root)
+                ? Optional.of(findFolder(marker(root)).orElse(implicitFolder)) : lookUp(key);
+        seen(key, found, start);
+        return found.map(inode -> cache.withLocalTimes(key, inode));
+    }
+
+    public Inode get(String key) throws IOException {
+        return find(key).orElseThrow(() -> new ErrnoException(Errno.ENOENT));
+    }
+
+    /** One listing finds a file or a folder, unless names such as KEY.txt sort between the two. */
+    private Optional<Inode> lookUp(String key) throws IOException {
+        Bucket.Page<StoredObject> page = bucket.list(key, "", 1);
+        for (StoredObject first : page.items()) {
+            if (withoutSlash(first.key()).equals(key)) {
+                return Optional.of(inode(first));
+            }
+            if (first.key().charAt(key.length()) > '/') {
+                return Optional.empty();
+            }
+        }
+        return page.next().isEmpty() ? Optional.empty() : findFolder(marker(key));
+    }
+
+    private Optional<Inode> findFolder(String marker) throws IOException {
+        return bucket.list(marker, "", 1).items().stream().findFirst()
+                .map(first -> first.key().equals(marker) ? inode(first) : implicitFolder);
+    }
+
+    private Inode inode(StoredObject object) {
+        return object.etag().equals(Bucket.ABSENT) ? implicitFolder : Inode.of(object, owner);
+    }
+
+    /** A file's attributes, and the headers that a rewrite keeps. */
+    public record Head(Inode inode, Map<String, String> headers) {}
+
+    /** Bypasses the cache. If the file is gone, ESTALE makes the kernel look its name up again. */
+    public Head revalidate(String key) throws IOException {
+        long start = System.nanoTime();
+        Optional<Head> head = bucket.head(key).map(object -> new Head(cache.withLocalTimes(key, inode(object)), object.headers()));
+        seen(key, head.map(Head::inode), start);
+        return head.filter(found -> found.inode.status().type() == FileStatus.FILE).orElseThrow(() -> new ErrnoException(Errno.ESTALE));
+    }
+
+    public String place(String key) throws IOException {
+        return bucket.list(key, "", 1).items().stream().filter(object -> object.key().equals(key) && !object.place().isEmpty())
+                .findFirst().orElseThrow(() -> new ErrnoException(Errno.ENODATA)).place();
+    }
+
+    /** Lists a page of a folder into the cache, and returns the keys that are valid paths. */
+    public Bucket.Page<String> list(String folder, String token) throws IOException {
+        long start = System.nanoTime();
+        Bucket.Page<StoredObject> page = bucket.list(prefix(folder), token, Bucket.PAGE);
+        Set<String> keys = new LinkedHashSet<>();
+        for (StoredObject object : page.items()) {
+            String key = withoutSlash(object.key());
+            if (key.length() > prefix(folder).length() && isValid(name(key)) && !key.equals(reserved) && keys.add(key)) {
+                seen(key, Optional.of(inode(object)), start);
+            }
+        }
+        return new Bucket.Page<>(List.copyOf(keys), page.next());
+    }
+
+    private static boolean isValid(String name) {
+        return !name.equals(".") && !name.equals("..") && name.indexOf(0) < 0
+                && (name.length() <= MAX_NAME_BYTES / 3 || FileNames.unescape(name).length <= MAX_NAME_BYTES);
+    }
+
+    private void seen(String key, Optional<Inode> inode, long time) {
+        cache.put(key, inode, time);
+        if (inode.isPresent()) {
+            negatives.exists(key);
+        }
+    }
+
+    /** Records what this mount has just stored. */
+    public void remember(String key, Inode inode) {
+        seen(key, Optional.of(inode), System.nanoTime());
+    }
+
+    /** Makes the next lookup ask the store. */
+    public void forget(String key) {
+        cache.put(key, Optional.empty(), System.nanoTime());
+        negatives.exists(key);
+    }
+
+    /** The attributes of a new entry, which is not yet stored. */
+    public Inode prepare(String key, int mode, Inode.Owner creator) throws IOException {
+        claim(key);
+        FileStatus folder = get(parent(key)).status();
+        return (folder.mode() & SET_GID) == 0 ? Inode.fresh(mode, creator, Instant.now())
+                : Inode.fresh((mode & FileStatus.TYPE) == FileStatus.FOLDER ? mode | SET_GID : mode,
+                        new Inode.Owner(creator.uid(), folder.gid()), Instant.now());
+    }
+
+    private void claim(String key) throws ErrnoException {
+        if (key.equals(reserved)) {
+            throw new ErrnoException(Errno.EPERM);
+        }
+        negatives.created(key);
+        cache.folderWritten(parent(key));
+    }
+
+    /** Stores a new folder, link or special file. */
+    public Inode create(String key, Inode inode, byte[] contents) throws IOException {
+        String object = inode.isFolder() ? marker(key) : key;
+        String writeId = UUID.randomUUID().toString();
+        Map<String, String> metadata = inode.metadata();
+        metadata.put(Inode.WRITE_ID, writeId);
+        Map<String, String> headers = Map.of("content-type", FileMetadata.contentType(key, inode.status()));
+        String etag;
+        forget(key);
+        try {
+            etag = bucket.put(object, Bucket.ABSENT, StoredObject.requestHeaders(headers, metadata), Body.of(contents));
+        } catch (ErrnoException e) {
+            if (!e.isConflict()) {
+                throw e;
+            }
+            etag = findWrite(object, writeId).orElseThrow(() -> new ErrnoException(Errno.EEXIST));
+        }
+        remember(key, inode.withEtag(etag));
+        return inode.withEtag(etag);
+    }
+
+    /** The ETag of the object, if the write with this id made it. */
+    public Optional<String> findWrite(String object, String writeId) throws IOException {
+        return bucket.head(object).filter(found -> writeId.equals(found.metadata().get(Inode.WRITE_ID))).map(StoredObject::etag);
+    }
+
+    /** Fails with ESTALE if the object no longer has the ETag of {@code old}. */
+    public Inode change(String key, Inode old, AttributeChange change) throws IOException {
+        Inode inode = change.applyTo(old);
+        if (!old.isStored()) {
+            return create(key, inode, new byte[0]);
+        }
+        Map<String, String> set = inode.metadata();
+        // A folder's modification time may so far be known only here.
+        set.keySet().removeIf(name -> !change.entries().contains(name) && !name.equals(Inode.CTIME)
+                && !(old.isFolder() && name.endsWith("mtime")));
+        Set<String> removed = new HashSet<>(change.entries());
+        removed.removeAll(set.keySet());
+        forget(key);
+        Inode stored = inode.withEtag(bucket.updateMetadata(old.isFolder() ? marker(key) : key, old.etag(), set, removed));
+        remember(key, stored);
+        return stored;
+    }
+
+    public void unlink(String key) throws IOException {
+        keepParent(key);
+        bucket.delete(key);
+        removed(key);
+    }
+
+    public void removeFolder(String key) throws IOException {
+        requireEmpty(key);
+        keepParent(key);
+        bucket.delete(marker(key));
+        removed(key);
+    }
+
+    /** @see Bucket#rename */
+    public UnaryOperator<String> renameFile(String from, String to, String expected) throws IOException {
+        claim(to);
+        keepParent(from);
+        Optional<Inode> inode = cache.get(from);
+        try {
+            UnaryOperator<String> etags = bucket.rename(from, to, expected);
+            seen(to, inode.map(old -> old.withEtag(etags.apply(old.etag()))), System.nanoTime());
+            cache.renamed(to);
+            return etags;
+        } catch (ErrnoException e) {
+            throw e.errno() == Errno.ESTALE && expected.equals(Bucket.ABSENT) ? new ErrnoException(Errno.EEXIST) : e;
+        } finally {
+            removed(from);
+        }
+    }
+
+    public void renameFolder(String from, String to) throws IOException {
+        requireEmpty(to);
+        claim(to);
+        keepParent(from);
+        try {
+            renames.rename(prefix(from), prefix(to));
+            cache.renamed(to);
+            removed(from);
+        } finally {
+            cache.clear();
+            negatives.clear();
+        }
+    }
+
+    private void removed(String key) {
+        forget(key);
+        cache.folderWritten(parent(key));
+    }
+
+    private void requireEmpty(String folder) throws IOException {
+        if (!bucket.keys(marker(folder), "", 2).items().stream().allMatch(marker(folder)::equals)) {
+            throw new ErrnoException(Errno.ENOTEMPTY);
+        }
+    }
+
+    /** A folder without a marker would vanish with its last entry. */
+    private void keepParent(String key) throws IOException {
+        String parent = parent(key);
+        if (parent.equals(root) || get(parent).isStored()) {
+            return;
+        }
+        try {
+            create(parent, get(parent), new byte[0]);
+        } catch (ErrnoException e) {
+            // Deleting must work in a full bucket, and with a key that may only delete.
+            if (e.errno() == Errno.EIO) {
+                throw e;
+            }
+        }
+    }
+}
