@@ -179,6 +179,7 @@ public final class ChangeReceiver {
     /** The first metachunk of a version, if that is here. */
     private Optional<Metachunk> held(ContainerRef container, Item.Version version) throws ObjectStoreException {
         return directory.kept(container, version.key(), version.version()).isPresent()
+|| version.origin().isPresent() && directory.kept(container, version.origin().get(), version.version()).isPresent()
                 ? directory.metachunks(container, version.version(), 0, 1).stream().findFirst()
                 : Optional.empty();
     }

@@ -1,5 +1,7 @@
 package io.spillway.gateway.s3;
 
+import io.spillway.gateway.s3.object.RenameObject;
+import io.spillway.gateway.s3.object.UpdateMetadata;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.time.Clock;
@@ -83,6 +85,8 @@ final class S3Service implements GatewayServer.Operations {
     private final DescribeObject descriptions;
     private final WriteObject writes;
     private final CopyObject copies;
+private final RenameObject renames;
+private final UpdateMetadata metadata;
     private final RestoreObject restores;
     private final DeleteObjects deletes;
     private final Tagging tagging;
@@ -119,7 +123,9 @@ final class S3Service implements GatewayServer.Operations {
         RequestedClass requested = new RequestedClass(classes);
         this.writes = new WriteObject(store, requested);
         this.copies = new CopyObject(store, requested);
-        this.restores = new RestoreObject(store);
+        this.renames = new RenameObject(store);
+this.metadata = new UpdateMetadata(store);
+this.restores = new RestoreObject(store);
         this.deletes = new DeleteObjects(store);
         this.tagging = new Tagging(store);
         this.cors = new Cors(store);
@@ -264,7 +270,8 @@ final class S3Service implements GatewayServer.Operations {
             case GET_BUCKET_LIFECYCLE_CONFIGURATION -> lifecycles.get(call);
             case PUT_BUCKET_LIFECYCLE_CONFIGURATION -> lifecycles.put(call);
             case DELETE_BUCKET_LIFECYCLE -> lifecycles.delete(call);
-            case HEAD_BUCKET -> buckets.head(call);
+            case GET_BUCKET_CAPACITY -> buckets.capacity(call);
+case HEAD_BUCKET -> buckets.head(call);
             case CREATE_BUCKET -> buckets.create(call);
             case DELETE_BUCKET -> buckets.delete(call);
             case LIST_OBJECT_VERSIONS -> lists.versions(call);
@@ -318,7 +325,10 @@ final class S3Service implements GatewayServer.Operations {
             case GET_OBJECT, HEAD_OBJECT -> read(call);
             case PUT_OBJECT -> writes.put(call);
             case COPY_OBJECT -> copies.handle(call);
-            case RESTORE_OBJECT -> restores.handle(call);
+            case RENAME_OBJECT -> renames.object(call);
+case RENAME_PREFIX -> renames.prefix(call);
+case UPDATE_METADATA -> metadata.handle(call);
+case RESTORE_OBJECT -> restores.handle(call);
             case DELETE_OBJECT -> writes.delete(call);
             case CREATE_MULTIPART_UPLOAD -> uploads.create(call);
             case UPLOAD_PART_COPY -> uploads.copyPart(call);

@@ -112,7 +112,11 @@ class ForgedSignatureTest {
         routes.put(S3Operation.ABORT_MULTIPART_UPLOAD, "/bucket/key?uploadId=" + "0".repeat(32));
         routes.put(S3Operation.RESTORE_OBJECT, "/bucket/key?restore=");
         routes.put(S3Operation.DELETE_OBJECT, "/bucket/key");
-        return routes;
+        routes.put(S3Operation.RENAME_OBJECT, "/bucket/key?renameObject=");
+routes.put(S3Operation.RENAME_PREFIX, "/bucket/folder/?renamePrefix=");
+routes.put(S3Operation.UPDATE_METADATA, "/bucket/key?updateMetadata=");
+routes.put(S3Operation.GET_BUCKET_CAPACITY, "/bucket?capacity=");
+return routes;
     }
 
     @BeforeAll

@@ -1,5 +1,6 @@
 package io.spillway.cluster.directory;
 
+import io.spillway.cluster.api.object.FileOperations;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -82,7 +83,10 @@ public interface ContainerRows {
     /** A page of current versions in key order; keys folded by a delimiter are skipped by index, not scanned. */
     VersionPage list(ContainerRef container, ListRequest request) throws ObjectStoreException;
 
-    /** A page of all versions and delete markers. */
+    /** As {@link #list}, with the details of every object and folder marker. */
+FileOperations.DetailedListing listDetails(ContainerRef container, ListRequest request) throws ObjectStoreException;
+
+/** A page of all versions and delete markers. */
     VersionListing versions(ContainerRef container, VersionListRequest request) throws ObjectStoreException;
 
     /** The delete marker that has this id; without one, that which stands for the object since it was deleted. */

@@ -71,6 +71,9 @@ public sealed interface Refusal {
 
     record NoSuchUpload() implements Refusal {}
 
+    /** The client token belongs to a different request. */
+    record TokenReused() implements Refusal {}
+
     /** The write was abandoned before; its chunk files may be gone. */
     record WriteAbandoned() implements Refusal {}
 

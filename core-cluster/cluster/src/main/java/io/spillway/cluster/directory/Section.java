@@ -35,9 +35,10 @@ import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
  * @param complete up to which time nothing is missing once this is taken in
  * @param stretch a part of the container that is listed in full, if any
  * @param settings of the container itself, if they may have changed
+ * @param renamed versions that have left the slots of the items for other keys; absent if there are none
  */
 public record Section(List<Epoch> epochs, long from, long to, Instant complete, Optional<Stretch> stretch,
-        Optional<Settings> settings, List<Item> items) {
+        Optional<Settings> settings, List<Item> items, Optional<List<Renamed>> renamed) {
     /** What is set aside for a person to decide over is no rule's; it goes after a hundred years. */
     public static final Duration LEFT_BEHIND = Duration.ofDays(36_500);
     /** Follows a container from where this site was chosen, so that what clients did since is known when a person decides. */
@@ -57,11 +58,22 @@ public record Section(List<Epoch> epochs, long from, long to, Instant complete, 
         items = List.copyOf(items);
     }
 
-    /** The lowest format level at which a site can store all of it. */
+    public Section(List<Epoch> epochs, long from, long to, Instant complete, Optional<Stretch> stretch, Optional<Settings> settings, List<Item> items) {
+        this(epochs, from, to, complete, stretch, settings, items, Optional.empty());
+    }
+
+    /**
+     * The present key of a renamed version. A site that holds the version moves it there, and so keeps its bytes.
+     *
+     * @param origin the key that it was written with
+     */
+    public record Renamed(VersionId version, ObjectKey origin, ObjectKey key, long stamp) {}
+
+/** The lowest format level at which a site can store all of it. */
     public FormatLevel minimumLevel() {
-        if (items.stream().anyMatch(
+        if (renamed.isPresent() || items.stream().anyMatch(
                 item -> item instanceof Item.Version version && (Checksum.needLevel24(version.head().checksums())
-                        || hasLongSystemAttribute(version.head().attributes())))) {
+                        || version.origin().isPresent() || hasLongSystemAttribute(version.head().attributes())))) {
             return FormatLevel.V24;
         }
         boolean namesTarget = settings.flatMap(Settings::lifecycle).filter(StoredLifecycle::namesTarget).isPresent();
@@ -76,9 +88,9 @@ public record Section(List<Epoch> epochs, long from, long to, Instant complete, 
                 && !attributes.visible().headers().containsKey(header.getKey()));
     }
 
-    /** Only settings and many parts make a section much longer than was asked for. */
+    /** Only settings, renames and many parts make a section much longer than was asked for. */
     public boolean mayBeLong() {
-        return settings.isPresent() || items.stream()
+        return settings.isPresent() || renamed.isPresent() || items.stream()
                 .anyMatch(item -> item instanceof Item.Version version && version.head().partSizes().size() > 100);
     }
 
@@ -153,10 +165,11 @@ public record Section(List<Epoch> epochs, long from, long to, Instant complete, 
          * @param digest SHA-256 over its block checksums
          * @param body of a small object; others' bytes have to be there before
          * @param pointer to the bytes, if both sites read the target that has them
+         * @param origin the key that it was written with, if it was ever renamed
          */
         record Version(ObjectHead head, VersionId version, boolean named, long stamp, Instant created,
                 Instant modified, String digest, int metachunks, Optional<Metachunk> body,
-                Optional<Pointer> pointer) implements Item {
+                Optional<Pointer> pointer, Optional<ObjectKey> origin) implements Item {
             @Override
             public ObjectKey key() {
                 return head.key();

@@ -1,5 +1,8 @@
 package io.spillway.cluster.store;
 
+import java.util.Optional;
+import io.spillway.cluster.api.access.BucketAccess;
+import io.spillway.cluster.api.object.ObjectStat;
 import java.util.List;
 
 import io.spillway.cluster.access.StoredAccess;
@@ -82,7 +85,19 @@ final class AccessCheck {
         return container;
     }
 
-    /** For a PUT, which reads no objects: its condition is checked when its commit is applied. */
+    /** For one of many keys of a container that the call has entered. The object is the one that the call found there. */
+    void authorise(RequestContext context, Action action, ContainerEntry container, ObjectKey key, Optional<ObjectStat> found) throws ObjectStoreException {
+        authoriser.authorise(context, action, new Resource.ObjectResource(container.account(), container.name(), key), new Found(stored(container), found));
+    }
+
+    private record Found(StoredAccess container, Optional<ObjectStat> object) implements Authoriser.Stored {
+        @Override
+        public BucketAccess bucket() throws ObjectStoreException {
+            return container.bucket();
+        }
+    }
+
+/** For a PUT, which reads no objects: its condition is checked when its commit is applied. */
     ContainerEntry enterToPut(RequestContext context, ContainerName name, ObjectKey key) throws ObjectStoreException {
         containers.awaitCurrentSettings();
         ContainerEntry container = containers.findContainer(name)

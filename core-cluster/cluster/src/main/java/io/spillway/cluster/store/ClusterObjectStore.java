@@ -1,5 +1,6 @@
 package io.spillway.cluster.store;
 
+import io.spillway.cluster.api.object.FileOperations;
 import java.util.OptionalLong;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.object.ObjectFilters;
@@ -84,6 +85,7 @@ public final class ClusterObjectStore extends ClusterContainers implements Objec
     private final ReadNotes readNotes;
     private final BodyWriter bodies;
     private final Uploads uploads;
+private final FileOperations files;
     private final ObjectEncryption encryption;
 private volatile ObjectFilters filters = ObjectFilters.NONE;
 
@@ -95,6 +97,7 @@ private volatile ObjectFilters filters = ObjectFilters.NONE;
         super(node, authoriser);
         this.readNotes = readNotes;
         bodies = new BodyWriter(node);
+files = new ClusterFileOperations(node, access, () -> filters);
         this.encryption = encryption;
         uploads = new Uploads(node, access, this, encryption, () -> filters);
 }
@@ -520,4 +523,24 @@ if (from.ref().equals(to.ref()) && request.source().key().equals(request.key())
     public void abortUpload(RequestContext context, UploadRef upload) throws ObjectStoreException {
         uploads.abortUpload(context, upload);
     }
+
+@Override
+public void rename(RequestContext context, RenameRequest request) throws ObjectStoreException {
+files.rename(context, request);
+}
+
+@Override
+public RenamedPage renamePrefix(RequestContext context, PrefixRename request) throws ObjectStoreException {
+return files.renamePrefix(context, request);
+}
+
+@Override
+public <E extends Exception> ObjectStat updateAttributes(RequestContext context, ContainerName container, ObjectKey key, AttributeEdit<E> edit) throws ObjectStoreException, E {
+return files.updateAttributes(context, container, key, edit);
+}
+
+@Override
+public DetailedListing listDetails(RequestContext context, ContainerName container, ListRequest request) throws ObjectStoreException {
+return files.listDetails(context, container, request);
+}
 }

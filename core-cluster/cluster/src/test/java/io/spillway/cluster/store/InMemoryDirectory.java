@@ -1,5 +1,6 @@
 package io.spillway.cluster.store;
 
+import io.spillway.cluster.api.object.FileOperations;
 import java.io.ByteArrayOutputStream;
 import java.time.Duration;
 import java.time.Instant;
@@ -436,4 +437,9 @@ final class InMemoryDirectory implements Directory {
     public long countLeftBehind(ContainerRef container) {
         return 0;
     }
+
+@Override
+public FileOperations.DetailedListing listDetails(ContainerRef container, ListRequest request) {
+throw new UnsupportedOperationException("only the real store has file operations");
+}
 }

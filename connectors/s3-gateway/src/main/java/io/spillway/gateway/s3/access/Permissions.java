@@ -14,7 +14,7 @@ public final class Permissions {
             case CREATE_BUCKET -> "s3:CreateBucket";
             case DELETE_BUCKET -> "s3:DeleteBucket";
             case GET_BUCKET_LOCATION -> "s3:GetBucketLocation";
-            case HEAD_BUCKET, LIST_OBJECTS, LIST_OBJECTS_V2 -> "s3:ListBucket";
+            case HEAD_BUCKET, GET_BUCKET_CAPACITY, LIST_OBJECTS, LIST_OBJECTS_V2 -> "s3:ListBucket";
             case LIST_OBJECT_VERSIONS -> "s3:ListBucketVersions";
             case LIST_MULTIPART_UPLOADS -> "s3:ListBucketMultipartUploads";
             case GET_BUCKET_POLICY -> "s3:GetBucketPolicy";
@@ -65,7 +65,9 @@ public final class Permissions {
             case GET_OBJECT, HEAD_OBJECT, GET_OBJECT_ATTRIBUTES -> "s3:GetObject";
             case PUT_OBJECT, COPY_OBJECT, CREATE_MULTIPART_UPLOAD -> "s3:PutObject";
             case UPLOAD_PART, UPLOAD_PART_COPY, COMPLETE_MULTIPART_UPLOAD -> "s3:PutObject";
-            case ABORT_MULTIPART_UPLOAD -> "s3:AbortMultipartUpload";
+            // The store also asks for s3:GetObject on each source, and for s3:DeleteObject if it is renamed.
+case RENAME_OBJECT, RENAME_PREFIX, UPDATE_METADATA -> "s3:PutObject";
+case ABORT_MULTIPART_UPLOAD -> "s3:AbortMultipartUpload";
             case LIST_PARTS -> "s3:ListMultipartUploadParts";
             case DELETE_OBJECT, DELETE_OBJECTS -> "s3:DeleteObject";
             case RESTORE_OBJECT -> "s3:RestoreObject";

@@ -52,7 +52,7 @@ public final class ListObjects {
         if (!request.delimiter().isEmpty()) {
             xml.element("NextMarker", page.next().map(encoding::apply));
         }
-        contents(call, xml, page, encoding, /* withOwners= */ true);
+        contents(call, xml, ListedDetails.none(page, encoding), /* withOwners= */ true);
         return S3Response.xml(xml);
     }
 
@@ -67,13 +67,14 @@ public final class ListObjects {
         Optional<String> token = query.get("continuation-token");
         String after = token.isPresent() ? ContinuationToken.decode(token.get()) : startAfter.orElse("");
         ListRequest request = request(query, after);
-        Listing page = page(call, request, encoding);
+ListedDetails details = query.get("spillway-metadata").equals(Optional.of("true")) ? ListedDetails.read(objects, call, request, encoding) : ListedDetails.none(page(call, request, encoding), encoding);
+Listing page = details.page().listing();
         XmlOutput xml = begin("ListBucketResult", call, encoding, request);
         xml.element("StartAfter", startAfter.map(encoding::apply)).element("ContinuationToken", token)
                 .element("KeyCount", page.objects().size() + page.prefixes().size())
                 .element("IsTruncated", page.next().isPresent())
                 .element("NextContinuationToken", page.next().map(ContinuationToken::encode));
-        contents(call, xml, page, encoding, query.get("fetch-owner").filter(fetch -> fetch.equals("true"))
+        contents(call, xml, details, query.get("fetch-owner").filter(fetch -> fetch.equals("true"))
                 .isPresent());
         return S3Response.xml(xml);
     }
@@ -172,8 +173,9 @@ public final class ListObjects {
         return xml;
     }
 
-    private void contents(S3Call call, XmlOutput xml, Listing page, KeyEncoding encoding, boolean withOwners)
-            throws ObjectStoreException {
+    private void contents(S3Call call, XmlOutput xml, ListedDetails details, boolean withOwners) throws ObjectStoreException {
+Listing page = details.page().listing();
+KeyEncoding encoding = details.encoding();
         for (ObjectStat stat : page.objects()) {
             xml.open("Contents").element("Key", encoding.apply(stat.ref().key().value()))
                     .element("LastModified", HttpDates.xml(stat.modified()))
@@ -184,9 +186,15 @@ public final class ListObjects {
             }
             checksum(xml, stat);
             restoreStatus(call, xml, stat);
-            xml.element("StorageClass", stat.storageClass()).close();
-        }
-        prefixes(xml, page.prefixes(), encoding);
+            xml.element("StorageClass", stat.storageClass());
+details.ofObject(xml, stat.ref().key().value());
+xml.close();
+}
+for (String prefix : page.prefixes()) {
+xml.open("CommonPrefixes").element("Prefix", encoding.apply(prefix));
+details.ofPrefix(xml, prefix);
+xml.close();
+}
     }
 
     private static void checksum(XmlOutput xml, ObjectStat stat) {

@@ -116,7 +116,15 @@ public record ObjectStat(ObjectRef ref, Optional<VersionId> publicId, long size,
             return new ObjectAttributes(changed, metadata);
         }
 
-        /** Leaves out the system metadata. */
+        /** Replaces everything but the system metadata. */
+        public ObjectAttributes withVisible(ObjectAttributes other) {
+            Map<String, String> merged = new TreeMap<>(headers);
+            merged.keySet().removeIf(name -> !name.startsWith(SYSTEM));
+            merged.putAll(other.visible().headers);
+            return new ObjectAttributes(merged, other.metadata);
+        }
+
+/** Leaves out the system metadata. */
         public ObjectAttributes visible() {
             ObjectAttributes shown = this;
             for (String name : headers.keySet()) {

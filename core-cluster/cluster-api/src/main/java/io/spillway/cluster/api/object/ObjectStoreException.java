@@ -413,4 +413,23 @@ public abstract sealed class ObjectStoreException extends Exception {
             super(message, cause);
         }
     }
+
+    /** The change cannot be made in place; a copy can make it. */
+    public static final class CopyRequired extends ObjectStoreException {
+        public CopyRequired(String reason) {
+            super(reason + "; copy the object instead");
+        }
+    }
+
+    public static final class TokenReused extends ObjectStoreException {
+        public TokenReused() {
+            super("the client token was used for a different request; use a new token");
+        }
+    }
+
+    public static final class KeyTooLong extends ObjectStoreException {
+        public KeyTooLong(ObjectKey source) {
+            super("the new key of " + source + " would exceed " + ObjectKey.MAX_BYTES + " bytes; choose a shorter prefix");
+        }
+    }
 }

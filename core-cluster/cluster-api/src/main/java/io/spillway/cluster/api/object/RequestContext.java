@@ -1,5 +1,6 @@
 package io.spillway.cluster.api.object;
 
+import java.util.List;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -66,5 +67,11 @@ public record RequestContext(Principal principal, String requestId, Optional<Str
 
         /** A part of the appliance itself, such as the tiering engine, acting on no client's behalf. */
         record SystemPrincipal(String component) implements Principal {}
+    }
+
+    /** The context for a step of the request that needs other permissions. */
+    public RequestContext needing(String... permissions) {
+        return access.isOperator() ? this : new RequestContext(principal, requestId, client, deadline,
+                new AccessRequest(List.of(permissions), Optional.empty(), access.keys(), access.acl()), encryption);
     }
 }

@@ -600,4 +600,24 @@ public final class InMemoryObjectStore implements ObjectStore {
     public Optional<Encryption> encryption(RequestContext context, UploadRef upload) {
         return Optional.empty();
     }
+
+@Override
+public void rename(RequestContext context, RenameRequest request) throws ObjectStoreException {
+throw new ObjectStoreException.CopyRequired("this store changes nothing in place");
+}
+
+@Override
+public RenamedPage renamePrefix(RequestContext context, PrefixRename request) throws ObjectStoreException {
+throw new ObjectStoreException.CopyRequired("this store changes nothing in place");
+}
+
+@Override
+public <E extends Exception> ObjectStat updateAttributes(RequestContext context, ContainerName container, ObjectKey key, AttributeEdit<E> edit) throws ObjectStoreException {
+throw new ObjectStoreException.CopyRequired("this store changes nothing in place");
+}
+
+@Override
+public DetailedListing listDetails(RequestContext context, ContainerName container, ListRequest request) {
+throw new UnsupportedOperationException("only the real store has file operations");
+}
 }

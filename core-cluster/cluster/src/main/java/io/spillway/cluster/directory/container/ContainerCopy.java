@@ -54,7 +54,7 @@ final class ContainerCopy {
         // Answers are remembered for callers who repeat an operation, and changes for those who follow; a restored node has
         // neither. It rebuilds the reverse directory.
         for (String table : beside.all(
-                "SELECT name FROM copy.sqlite_schema WHERE type='table' AND name NOT IN ('operation', 'change', 'held', 'holding')",
+                "SELECT name FROM copy.sqlite_schema WHERE type='table' AND name NOT IN ('operation', 'token', 'change', 'held', 'holding')",
                 row -> row.text(1))) {
             String columns = table.equals("body") ? "id, zeroblob(0)" : "*";
             beside.execute("INSERT INTO copy." + table + " SELECT " + columns + " FROM main." + table);

@@ -1,5 +1,6 @@
 package io.spillway.cluster.directory.container;
 
+import io.spillway.cluster.api.object.FileOperations;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -85,7 +86,7 @@ public final class ContainerReads {
         return VersionTable.exact(file, key, version).map(this::named);
     }
 
-    /** As {@link #exact}, also of a version that has expired. */
+    /** As {@link #exact}, also of a version that has expired or was renamed. */
     public Optional<ObjectVersion> kept(ObjectKey key, VersionId version) {
         return VersionTable.wholeKept(file, key, version).map(this::named);
     }
@@ -144,7 +145,11 @@ public final class ContainerReads {
         return LifecycleTable.find(file);
     }
 
-    public VersionPage list(ListRequest request) {
+    public FileOperations.DetailedListing listDetails(ListRequest request) {
+return Listings.details(file, request);
+}
+
+public VersionPage list(ListRequest request) {
         return Listings.versions(file, request);
     }
 

@@ -56,7 +56,8 @@ final class IntentCommands {
         List<IntentId> planned = new ArrayList<>();
         try (var intents = new IntentTable.Writer(tx)) {
             for (Plan plan : command.plans()) {
-                Optional<VersionRow> version = generation(tx, plan.generation());
+                // A version that was renamed since it was selected has to be selected again.
+Optional<VersionRow> version = generation(tx, plan.generation()).filter(row -> row.key().equals(plan.generation().key()));
                 if (version.isPresent() && version.get().value().metachunks() > 0
                         && startsFrom(version.get(), command.movement())
                         && !IntentTable.hasOpen(tx.file(), plan.generation().version())) {
@@ -312,7 +313,12 @@ final class IntentCommands {
             IntentTable.store(tx, at(believed, new Abandoned(reason)));
             return new Advance.Superseded(reason);
         }
-        return apply(by(tx, believed), believed, version, next, graces);
+        Advance advance = apply(by(tx, believed), believed, version, next, graces);
+        if (advance instanceof Advance.Advanced && version.isPresent() && !version.get().key().equals(believed.generation().key())) {
+            IntentTable.rekey(tx, version.get());
+            return new Advance.Advanced(IntentTable.find(tx.file(), believed.id()).orElseThrow());
+        }
+        return advance;
     }
 
     /** The same transaction for the log: whoever wanted the move has caused what comes of it. */

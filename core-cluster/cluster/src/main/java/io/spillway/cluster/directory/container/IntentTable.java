@@ -1,5 +1,6 @@
 package io.spillway.cluster.directory.container;
 
+import io.spillway.cluster.api.transition.Intent.Generation;
 import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
 import java.time.Instant;
@@ -192,7 +193,22 @@ final class IntentTable {
                                         && other.equals(write.value())));
     }
 
-    /** Stores a move that is over, and was another site's. */
+    /**
+     * Gives the intents of a renamed version its key. A transfer in flight keeps the old one until it ends: the key is part of the
+     * pack that it sends, and a resumed upload must send the same bytes.
+     */
+    static void rekey(Transaction tx, VersionRow version) {
+        for (Stored stored : rows(tx.file(), new Cohorts(tx.file()), "WHERE version=?", version.raw())) {
+            Intent intent = stored.intent;
+            if (!stored.isOpen() || intent.state() instanceof TransitionState.Planned || intent.state() instanceof TransitionState.Committed) {
+                tx.file().updateChecked("UPDATE intent SET body=?7, crc=?8 WHERE id=?1", Ids.raw(intent.id()), version.raw(),
+                        stored.isOpen() ? 1 : 0, intent.planned().toEpochMilli(), stored.change, stored.cohort,
+                        IntentCodec.encode(new Generation(version.key(), version.version(), version.size(), version.digest())));
+            }
+        }
+    }
+
+/** Stores a move that is over, and was another site's. */
     static void arrive(Transaction tx, Intent intent) {
         try (Writer writer = new Writer(tx)) {
             writer.stored(intent.id()).ifPresent(writer::delete);

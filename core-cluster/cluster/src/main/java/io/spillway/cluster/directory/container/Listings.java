@@ -1,5 +1,11 @@
 package io.spillway.cluster.directory.container;
 
+import io.spillway.cluster.api.object.ObjectReader;
+import io.spillway.cluster.api.object.FileOperations.Details;
+import java.util.Set;
+import java.util.HashMap;
+import java.util.Map;
+import io.spillway.cluster.api.object.FileOperations;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -34,7 +40,24 @@ final class Listings {
         return new VersionPage(scan.rows(), scan.prefixes(), scan.more() ? last : Optional.empty());
     }
 
-    static VersionListing allVersions(Database file, ContainerName container, VersionListRequest request) {
+    static FileOperations.DetailedListing details(Database file, ListRequest request) {
+        Detailed objects = new Detailed(file, Header.load(file).name);
+        FoldedScan<Details> scan = new FoldedScan<>(objects, row -> row.stat().ref().key().utf8(), request.prefix(), request.delimiter());
+        byte[] low = start(scan, Ids.utf8(request.prefix()), Ids.utf8(request.after()));
+        scan.walk((source, high, limit) -> source.from(low, high, limit), request.limit());
+        Map<String, Details> details = new HashMap<>();
+        for (String prefix : scan.prefixes()) {
+            byte[] key = Ids.utf8(prefix);
+            objects.from(key, Ids.next(key), 1).forEach(marker -> details.put(prefix, marker));
+        }
+        Set<String> markers = Set.copyOf(details.keySet());
+        scan.rows().forEach(row -> details.put(row.stat().ref().key().value(), row));
+        Optional<String> last = scan.lastRow().map(row -> row.stat().ref().key().value()).or(scan::lastPrefix);
+        return new FileOperations.DetailedListing(new ObjectReader.Listing(scan.rows().stream().map(Details::stat).toList(), scan.prefixes(),
+                scan.more() ? last : Optional.empty()), markers, details);
+    }
+
+static VersionListing allVersions(Database file, ContainerName container, VersionListRequest request) {
         FoldedScan<VersionRow> scan = new FoldedScan<>(new AllVersions(file), VersionRow::utf8, request.prefix(),
                 request.delimiter());
         byte[] after = Ids.utf8(request.afterKey());
@@ -113,7 +136,19 @@ final class Listings {
         return Arrays.compareUnsigned(low, prefix) < 0 ? prefix : low;
     }
 
-    private record Versions(Database file) implements FoldedScan.Source<ObjectVersion> {
+    private record Detailed(Database file, ContainerName container) implements FoldedScan.Source<Details> {
+        @Override
+        public List<Details> from(byte[] low, byte[] high, int limit) {
+            return VersionTable.details(file, container, low, high, limit);
+        }
+
+        @Override
+        public List<Details> behind(Details row, byte[] high, int limit) {
+            return from(Ids.next(row.stat().ref().key().utf8()), high, limit);
+        }
+    }
+
+private record Versions(Database file) implements FoldedScan.Source<ObjectVersion> {
         @Override
         public List<ObjectVersion> from(byte[] low, byte[] high, int limit) {
             return VersionTable.range(file, low, high, limit);

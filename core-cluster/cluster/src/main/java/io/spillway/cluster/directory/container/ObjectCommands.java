@@ -164,12 +164,7 @@ final class ObjectCommands {
             return new Outcome.Refused(
                     tx.header().versioning == Versioning.OFF ? new Refusal.NoSuchKey() : new Refusal.VersionStays());
         }
-        boolean stays = switch (tx.header().versioning) {
-            case OFF -> false;
-            case ENABLED -> true;
-            case SUSPENDED -> current.get().value().named();
-        };
-        if (stays || !current.get().version().equals(command.expected())) {
+        if (isImmutable(tx, current.get()) || !current.get().version().equals(command.expected())) {
             return new Outcome.Refused(new Refusal.VersionStays());
         }
         ObjectVersion expected = VersionTable.current(tx.file(), command.key()).orElseThrow();
@@ -178,7 +173,31 @@ final class ObjectCommands {
         return new Outcome.Written(command.expected(), tx.date(), tx.publicId(command.expected()));
     }
 
-    /** Whatever moves the bytes goes on, since it is none of its business. */
+    /** Whether versioning protects the current version from a write to its key. */
+    private static boolean isImmutable(Transaction tx, VersionRow current) {
+        return switch (tx.header().versioning) {
+            case OFF -> false;
+            case ENABLED -> true;
+            case SUSPENDED -> current.value().named();
+        };
+    }
+
+    static Outcome updateAttributes(Transaction tx, ContainerCommand.UpdateAttributes command) {
+        Optional<VersionRow> current = current(tx, command.key()).filter(row -> row.is(command.version())
+                && VersionTable.whole(tx.file(), row).head().attributes().equals(command.expected()));
+        if (current.isEmpty()) {
+            return new Outcome.Refused(new Refusal.ConditionFailed());
+        }
+        if (isImmutable(tx, current.get())) {
+            return new Outcome.Refused(new Refusal.VersionStays());
+        }
+        VersionTable.editAttributes(tx, current.get(), _ -> command.attributes());
+        VersionTable.reindex(tx, current.get(), command.attributes());
+        tx.record(Change.Kind.ATTRIBUTES, current.get());
+        return new Outcome.Done();
+    }
+
+/** Whatever moves the bytes goes on, since it is none of its business. */
     static Outcome tag(Transaction tx, TagObject command) {
         Optional<VersionRow> version = VersionTable.narrow(tx.file(), command.key(), command.version().orElse(null));
         if (version.filter(found -> !found.isMarker()).isEmpty()) {
@@ -198,7 +217,7 @@ final class ObjectCommands {
             VersionTable.requireNone(tx.file(), command.key().utf8());
             return new Outcome.Refused(new Refusal.NoSuchVersion());
         }
-        VersionTable.setSystem(tx, row.get(), Acl.NAME, command.acl());
+        VersionTable.editAttributes(tx, row.get(), attributes -> attributes.withSystem(Acl.NAME, command.acl()));
         tx.record(Change.Kind.ACL, row.get());
         return new Outcome.Done();
     }

@@ -1,5 +1,8 @@
 package io.spillway.cluster.directory.container;
 
+import java.util.LinkedHashMap;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -52,6 +55,8 @@ final class Sections {
     private final Ask ask;
     private final List<Item> items = new ArrayList<>();
     private final Set<Place> told = new HashSet<>();
+private final Map<VersionId, Section.Renamed> renamed = new LinkedHashMap<>();
+private final boolean hasRenames;
     /** Whether some slots lack bytes here, too: this site was chosen before they came. */
     private final boolean late;
     /** Whether remote objects stay as long as the follower may point to them. Otherwise it gets no pointer. */
@@ -67,6 +72,7 @@ final class Sections {
         this.file = file;
         this.header = Header.load(file);
         this.ask = ask;
+this.hasRenames = Renames.any(file);
         this.late = StreamRow.countLate(file) > 0;
         this.points = !ask.readable().isEmpty() && ChangeTable.followers(file).stream()
                 .anyMatch(each -> each.name().equals(ask.follower()) && each.points() && !each.dropped());
@@ -160,7 +166,8 @@ final class Sections {
         // A former primary may have changed its settings alone.
         boolean rejoins = !ask.there().epochs().equals(epochs) && DivergentTable.exists(file);
         return new Section(epochs, ask.there().position(), to, complete, stretch,
-                rejoins ? Optional.of(settings(file, header)) : settings, items);
+                rejoins ? Optional.of(settings(file, header)) : settings, items,
+renamed.isEmpty() ? Optional.empty() : Optional.of(List.copyOf(renamed.values())));
     }
 
     /** Lists slots behind a mark, as many as there is room for, and those that the other site is to keep as they are. */
@@ -213,6 +220,9 @@ final class Sections {
                     : row.map(this::item).orElseGet(() -> new Item.Gone(key, slot));
             items.add(item);
             bytes += sizeOf(item);
+if (hasRenames) {
+tellDepartures(key);
+}
             if (item instanceof Item.Version version && version.body().isEmpty()) {
                 apart++;
                 apartBytes += version.pointer().isEmpty()
@@ -222,7 +232,24 @@ final class Sections {
         }
     }
 
-    /** Nothing of a section is there before all its bytes are, so it does not wait for many large objects. */
+    /**
+     * Tells where the versions went that left a key, and those that left their new keys in turn. The follower would otherwise delete
+     * them, and lack them until a later section. Past the bound that does happen, and their bytes are sent again.
+     */
+    private void tellDepartures(ObjectKey key) {
+        long bound = bytes + ask.most() / 4L;
+        Deque<ObjectKey> keys = new ArrayDeque<>(List.of(key));
+        while (!keys.isEmpty()) {
+            for (Section.Renamed left : Renames.departures(file, keys.remove(), ask.there().position())) {
+                if (bytes <= bound && renamed.putIfAbsent(left.version(), left) == null) {
+                    bytes += Cbor.encode(left).length;
+                    keys.add(left.key());
+                }
+            }
+        }
+    }
+
+/** Nothing of a section is there before all its bytes are, so it does not wait for many large objects. */
     private boolean isFull() {
         return bytes >= ask.most() || apart >= APART && apartBytes >= ask.most();
     }
@@ -230,7 +257,7 @@ final class Sections {
     /** At most so many bytes, as a message. Most objects are plain, and need not be encoded for it. */
     private static int sizeOf(Item item) {
         return item instanceof Item.Version version && version.head().attributes().equals(ObjectAttributes.NONE)
-                && version.pointer().isEmpty() && version.head().partSizes().isEmpty()
+                && version.pointer().isEmpty() && version.origin().isEmpty() && version.head().partSizes().isEmpty()
                 && version.head().tags().equals(Tags.NONE)
                         ? PLAIN + 3 * version.key().value().length()
                                 + version.body().map(body -> (int) body.length()).orElse(0)
@@ -253,7 +280,7 @@ final class Sections {
         ObjectVersion version = VersionTable.whole(file, row);
         return new Item.Version(version.head(), row.version(), row.value().named(), row.value().stamp(),
                 Instant.ofEpochMilli(row.created()), row.modified(), row.digest(), row.value().metachunks(), body,
-                pointer(row));
+                pointer(row), hasRenames ? Renames.find(file, row.version()).map(Renames.Keys::origin) : Optional.empty());
     }
 
     /** Where the bytes are, if they are in a target alone that the follower reads too. */

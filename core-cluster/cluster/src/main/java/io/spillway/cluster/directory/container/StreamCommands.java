@@ -87,7 +87,8 @@ final class StreamCommands {
     /** This container was chosen before the bytes had come, and takes writes itself by now. The site that follows gets the slot again. */
     static Outcome takeLate(Transaction tx, TakeLate command) {
         Item.Version version = command.version();
-        if (tx.header().state == Header.State.OPEN && StreamRow.isLate(tx.file(), version.key(), version.slot())) {
+        boolean hasOtherKey = Renames.follow(tx.file(), version.version()).filter(row -> !row.key().equals(version.key())).isPresent();
+if (!hasOtherKey && tx.header().state == Header.State.OPEN && StreamRow.isLate(tx.file(), version.key(), version.slot())) {
             StreamCommands commands = new StreamCommands(tx, command.arrived(), command.graces(),
                     StreamRow.load(tx.file()));
             commands.take(version);
@@ -105,7 +106,10 @@ final class StreamCommands {
     private void take(Section section) {
         ChangeTable.replaceEpochs(tx.file(), section.epochs());
         section.settings().ifPresent(this::set);
-        section.items().forEach(this::take);
+        ReplicatedRenames.apply(tx, section, this::evict, changed::add);
+section.renamed().orElse(List.of()).forEach(renamed -> noteStamp(renamed.stamp()));
+settle();
+section.items().forEach(this::take);
         settle();
         section.stretch().ifPresent(stretch -> removeOthers(section, stretch));
         settle();
@@ -157,11 +161,14 @@ final class StreamCommands {
         if (taken && stream.late() > 0) {
             StreamRow.arrived(tx, item.key(), item.slot());
         }
-        long stamp = switch (item) {
+        noteStamp(switch (item) {
             case Item.Marker marker -> marker.stamp();
             case Item.Version version -> version.stamp();
             case Item.Gone _,Item.Late _ -> 0;
-        };
+});
+}
+
+private void noteStamp(long stamp) {
         stream = new StreamRow(Math.max(stream.highest(), stamp), stream.whole(), stream.seeded(), stream.late(),
                 stream.complete());
     }
@@ -200,7 +207,8 @@ final class StreamCommands {
             VersionTable.arrive(tx, version, same);
             changed.add(version.key());
         }
-        return missing.isEmpty();
+        version.origin().ifPresent(origin -> Renames.remember(tx, version.version(), new Renames.Keys(origin, version.key())));
+return missing.isEmpty();
     }
 
     /** As most are; then it takes its place at once. */
@@ -302,7 +310,13 @@ final class StreamCommands {
         return held;
     }
 
-    /** Answers false if the version has to stay. */
+    private void evict(VersionRow row) {
+        if (!remove(Optional.of(row))) {
+            ExpiredTable.leaveBehind(tx, List.of(row));
+        }
+    }
+
+/** Answers false if the version has to stay. */
     private boolean remove(Optional<VersionRow> slot) {
         Optional<VersionRow> held = unlessRescued(slot);
         if (held.filter(this::isLocked).isPresent()) {

@@ -125,7 +125,12 @@ record VersionRow(byte[] utf8, byte[] raw, long size, long created, @Nullable Lo
         return new VersionRow(utf8, raw, bytes, created, lastRead, stays, touched, value, shelf);
     }
 
-    /** The same row in another table. */
+    /** Counts as touched, since policies select by key. */
+    VersionRow renamed(Transaction tx, ObjectKey key, long stamp) {
+        return new VersionRow(key.utf8(), raw, size, created, lastRead, stays, tx.now(), value.stamped(stamp), shelf);
+    }
+
+/** The same row in another table. */
     VersionRow on(Shelf other) {
         return new VersionRow(utf8, raw, size, created, lastRead, stays, touched, value, other);
     }
@@ -368,7 +373,12 @@ record VersionRow(byte[] utf8, byte[] raw, long size, long created, @Nullable Lo
             return with(time, checksum, placement, target, storageClass, lock, tags);
         }
 
-        Value storedBy(StoragePolicyName other) {
+        private Value stamped(long other) {
+            return new Value(etag, policy, blocksDigest, metachunks, other, named, modifiedMillis, attributes,
+                    placement, target, storageClass, lock, tags);
+        }
+
+Value storedBy(StoragePolicyName other) {
             return new Value(etag, other.value(), blocksDigest, metachunks, stamp, named, modifiedMillis, attributes,
                     placement, target, storageClass, lock, tags);
         }

@@ -1,5 +1,9 @@
 package io.spillway.cluster.directory.container;
 
+import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.object.FileOperations;
+import java.util.function.UnaryOperator;
+import java.util.function.Function;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
@@ -125,9 +129,10 @@ final class VersionTable {
                 .or(() -> FormerTable.exact(file, key, version));
     }
 
-    /** As {@link #exact}, also of a version that has expired: whoever reads or moves its bytes goes on. */
+    /** As {@link #exact}, also of a version that has expired or was renamed: whoever reads or moves its bytes goes on. */
     static Optional<ObjectVersion> wholeKept(Database file, ObjectKey key, VersionId version) {
-        return exact(file, key, version).or(() -> ExpiredTable.exact(file, key, version));
+        return exact(file, key, version).or(() -> ExpiredTable.exact(file, key, version))
+.or(() -> Renames.follow(file, version).map(row -> whole(file, row)));
     }
 
     private static <T> Optional<T> found(Database file, ObjectKey key, Optional<T> row) {
@@ -152,11 +157,23 @@ final class VersionTable {
 
     /** Versions with a key from {@code low} on and before {@code high}. None is left out for a damaged row beside it. */
     static List<ObjectVersion> range(Database file, byte[] low, byte[] high, int limit) {
+return range(file, low, high, limit, VersionTable::listed, ObjectVersion::key);
+}
+
+/** As {@link #range}, with tags and place. */
+static List<FileOperations.Details> details(Database file, ContainerName container, byte[] low, byte[] high, int limit) {
+return range(file, low, high, limit, row -> {
+VersionRow narrow = VersionRow.read(row);
+return new FileOperations.Details(whole(narrow, row, 10).stat(container), FileOperations.Place.valueOf(narrow.value().placement().name()));
+}, details -> details.stat().ref().key());
+}
+
+private static <T> List<T> range(Database file, byte[] low, byte[] high, int limit, Row.Reader<T> reader, Function<T, ObjectKey> key) {
         file.one(NARROW + "WHERE v.key<? ORDER BY v.key DESC, v.version DESC LIMIT 1", VersionRow::read, low);
-        List<ObjectVersion> found = file.all(WHOLE + "WHERE v.key>=? AND v.key<? ORDER BY v.key LIMIT ?",
-                VersionTable::listed, low, high, limit);
+        List<T> found = file.all(WHOLE + "WHERE v.key>=? AND v.key<? ORDER BY v.key LIMIT ?",
+                reader, low, high, limit);
         if (found.size() < limit) {
-            requireSoundFrom(file, found.isEmpty() ? low : Ids.next(found.getLast().key().utf8()));
+            requireSoundFrom(file, found.isEmpty() ? low : Ids.next(key.apply(found.getLast()).utf8()));
         }
         return found;
     }
@@ -169,9 +186,13 @@ final class VersionTable {
                 : current.filter(found -> found.is(version)).or(() -> FormerTable.find(file, key, version));
     }
 
-    /** An exact version, also one that has expired. */
+    /** An exact version, also one that has expired, or that has another key since a rename. */
     static Optional<VersionRow> kept(Database file, ObjectKey key, VersionId version) {
-        return narrow(file, key, version).or(() -> ExpiredTable.find(file, key, version));
+        return keptAt(file, key, version).or(() -> Renames.follow(file, version));
+    }
+
+    static Optional<VersionRow> keptAt(Database file, ObjectKey key, VersionId version) {
+return narrow(file, key, version).or(() -> ExpiredTable.find(file, key, version));
     }
 
     /** Current versions with a key from {@code low} on and before {@code high}. */
@@ -294,16 +315,16 @@ final class VersionTable {
         reindex(tx, row, attributes);
     }
 
-    /** Changes one system attribute. The modification time stays. */
-    static void setSystem(Transaction tx, VersionRow row, String name, Optional<String> value) {
+    /** The modification time stays. */
+    static void editAttributes(Transaction tx, VersionRow row, UnaryOperator<ObjectAttributes> edit) {
         ObjectHead head = whole(tx.file(), row).head();
         tx.file().update("DELETE FROM attributes WHERE version=?", row.raw());
         int checksum = storeExtras(tx, row.raw(),
-                new Extras(head.attributes().withSystem(name, value), head.checksums(), head.partSizes()));
+                new Extras(edit.apply(head.attributes()), head.checksums(), head.partSizes()));
         row.with(tx, row.value().modified(row.value().modifiedMillis(), checksum)).update(tx);
     }
 
-    private static void reindex(Transaction tx, VersionRow row, ObjectAttributes attributes) {
+    static void reindex(Transaction tx, VersionRow row, ObjectAttributes attributes) {
         if (row.current()) {
             FileTimeTable.delete(tx, row);
             FileTimeTable.insert(tx, row, attributes.metadata());
@@ -319,6 +340,7 @@ final class VersionTable {
         }
         MetachunkTable.dropAll(tx, id);
         IntentTable.versionRemoved(tx, id, graces);
+Renames.forget(tx, id);
         tx.file().update("DELETE FROM attributes WHERE version=?", id);
         version.delete(tx);
     }
@@ -346,8 +368,8 @@ final class VersionTable {
 
     static Outcome stay(Transaction tx, Stay command) {
         for (Generation version : command.versions()) {
-            narrow(tx.file(), version.key(), version.version())
-                    .ifPresent(row -> row.staying(tx, command.until()).update(tx));
+            narrow(tx.file(), version.key(), version.version()).or(() -> Renames.follow(tx.file(), version.version()))
+.ifPresent(row -> row.staying(tx, command.until()).update(tx));
         }
         return new Outcome.Done();
     }

@@ -1,5 +1,6 @@
 package io.spillway.cluster.directory.engine;
 
+import io.spillway.cluster.api.object.FileOperations;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -709,7 +710,12 @@ public final class DirectoryEngine implements Directory, AutoCloseable {
     }
 
     @Override
-    public VersionPage list(ContainerRef container, ListRequest request) throws ObjectStoreException {
+    public FileOperations.DetailedListing listDetails(ContainerRef container, ListRequest request) throws ObjectStoreException {
+return group.read(container, reads -> reads.listDetails(request));
+}
+
+@Override
+public VersionPage list(ContainerRef container, ListRequest request) throws ObjectStoreException {
         return group.read(container, reads -> reads.list(request));
     }
 

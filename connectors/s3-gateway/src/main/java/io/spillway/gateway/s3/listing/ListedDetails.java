@@ -1,0 +1,62 @@
+package io.spillway.gateway.s3.listing;
+
+import io.spillway.gateway.s3.object.ObjectHeaders;
+import java.util.Set;
+import java.util.Map;
+import io.spillway.gateway.s3.date.HttpDates;
+import java.util.Locale;
+import io.spillway.gateway.s3.xml.XmlOutput;
+import io.spillway.cluster.api.object.FileOperations.Details;
+import io.spillway.cluster.api.object.ObjectReader.Listing;
+import io.spillway.gateway.s3.operation.S3Call;
+import java.io.IOException;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.object.ObjectReader.ListRequest;
+import java.util.stream.Stream;
+import io.spillway.gateway.s3.error.S3Exception;
+import io.spillway.cluster.api.object.FileOperations;
+/** The elements that {@code spillway-metadata=true} adds to a page of a listing. */
+record ListedDetails(FileOperations.DetailedListing page, KeyEncoding encoding) {
+    /** Stands for the markup around a metadata entry when a page is measured. */
+    private static final String MARKUP = "-".repeat("<Entry><Name></Name><Value></Value></Entry>".length());
+
+    static ListedDetails none(Listing page, KeyEncoding encoding) {
+        return new ListedDetails(new FileOperations.DetailedListing(page, Set.of(), Map.of()), encoding);
+    }
+
+    /** Reads a page, with fewer entries if their text would be too long. */
+    static ListedDetails read(FileOperations store, S3Call call, ListRequest request, KeyEncoding encoding) throws S3Exception, ObjectStoreException, IOException {
+        call.heap().hold(PageSize.HEAP);
+        for (int limit = request.limit();; limit = Math.ceilDiv(limit, 4)) {
+            FileOperations.DetailedListing page = store.listDetails(call.context(), call.bucket(), new ListRequest(request.prefix(), request.delimiter(), request.after(), limit));
+            Stream<String> keys = Stream.concat(page.listing().prefixes().stream(), page.listing().objects().stream().map(stat -> stat.ref().key().value()));
+            Stream<String> metadata = page.details().values().stream().flatMap(details -> details.stat().attributes().metadata().entrySet().stream())
+                    .map(entry -> MARKUP + entry.getKey() + entry.getValue());
+            if (limit <= 1 || !PageSize.isTooLong(Stream.concat(keys, metadata), encoding)) {
+                return new ListedDetails(page, encoding);
+            }
+        }
+    }
+
+    void ofObject(XmlOutput xml, String key) {
+        Details details = page.details().get(key);
+        if (details != null) {
+            xml.element("Place", details.place().name().toLowerCase(Locale.ROOT)).open("Metadata");
+            details.stat().attributes().metadata().forEach((name, value) -> xml.open("Entry")
+                    .element("Name", encoding.apply(name)).element("Value", encoding.apply(value)).close());
+            xml.close();
+        }
+    }
+
+    void ofPrefix(XmlOutput xml, String prefix) {
+        if (page.markers().contains(prefix)) {
+            xml.open("Marker");
+            Details marker = page.details().get(prefix);
+            if (marker != null) {
+                xml.element("LastModified", HttpDates.xml(marker.stat().modified())).element("ETag", ObjectHeaders.quoted(marker.stat().etag()));
+                ofObject(xml, prefix);
+            }
+            xml.close();
+        }
+    }
+}

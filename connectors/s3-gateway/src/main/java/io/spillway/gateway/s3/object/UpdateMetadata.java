@@ -1,0 +1,37 @@
+package io.spillway.gateway.s3.object;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Locale;
+import io.spillway.gateway.s3.operation.S3Response;
+import io.spillway.gateway.s3.operation.S3Call;
+import java.util.List;
+import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.object.ObjectStat;
+import java.util.stream.Stream;
+import io.spillway.gateway.s3.error.S3Exception;
+import io.spillway.cluster.api.object.FileOperations;
+/** Changes an object's user metadata in place; see docs/formats/file-extensions.md. */
+public final class UpdateMetadata {
+    private final FileOperations store;
+
+    public UpdateMetadata(FileOperations store) {
+        this.store = store;
+    }
+
+    public S3Response handle(S3Call call) throws S3Exception, ObjectStoreException {
+        Map<String, String> given = RequestAttributes.metadata(call.headers());
+        boolean replaces = RequestAttributes.replaces(call.headers(), RequestAttributes.METADATA_DIRECTIVE);
+        List<String> removed = call.headers().get("x-spillway-remove-meta").stream()
+                .flatMap(names -> Stream.of(names.toLowerCase(Locale.ROOT).split(","))).map(String::strip).toList();
+        ObjectStat updated = store.updateAttributes(call.context(), call.bucket(), call.key(), current -> {
+            ReadConditions.ofRead(call.headers()).require(current);
+            Map<String, String> metadata = new HashMap<>(replaces ? Map.of() : current.attributes().metadata());
+            removed.forEach(metadata::remove);
+            metadata.putAll(given);
+            return new ObjectAttributes(current.attributes().headers(), RequestAttributes.withinLimit(metadata));
+        });
+        return S3Response.of(200).with("etag", ObjectHeaders.quoted(updated.etag()));
+    }
+}

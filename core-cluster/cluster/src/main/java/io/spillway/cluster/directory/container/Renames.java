@@ -1,0 +1,123 @@
+package io.spillway.cluster.directory.container;
+
+import io.spillway.cluster.directory.ContainerCommand.Graces;
+import java.util.Optional;
+import io.spillway.cluster.directory.Outcome;
+import io.spillway.cluster.directory.Refusal;
+import java.util.List;
+import io.spillway.cluster.api.change.ChangeLog.Change;
+import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.directory.Section;
+import io.spillway.cluster.directory.sqlite.Database;
+import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.change.Origin;
+import io.spillway.cluster.directory.ContainerCommand;
+import io.spillway.cluster.api.name.VersionId;
+import io.spillway.cluster.api.object.Containers.Versioning;
+/**
+ * Renames versions, and finds them afterwards. A version keeps its id, so its metachunks, attributes and open readers are not
+ * affected. Pack indexes, garbage notes and moves in flight still name an earlier key; the table {@code renamed} leads them to the
+ * present one. See ADR 0043.
+ */
+final class Renames {
+    /** A secondary holds one version under a key, nearly always the first that left it. */
+    private static final int DEPARTURES = 16;
+
+    private Renames() {}
+
+    /** @param origin the key that the version was written with */
+    record Keys(ObjectKey origin, ObjectKey present) {}
+
+    static Outcome apply(Transaction tx, ContainerCommand.RenameObjects command) {
+        Optional<Outcome> repeated = command.token().flatMap(token -> TokenTable.outcome(tx, token));
+        if (repeated.isPresent()) {
+            return repeated.get();
+        }
+        if (tx.header().versioning != Versioning.OFF) {
+            return new Outcome.Refused(new Refusal.VersionStays());
+        }
+        Transaction copying = tx.by(new Origin(tx.origin().by(), Origin.Way.COPY, tx.origin().request()));
+        if (command.renames().isEmpty()
+                || !command.renames().stream().allMatch(rename -> rename(copying, rename, command.graces()))) {
+            return new Outcome.Refused(new Refusal.ConditionFailed());
+        }
+        command.token().ifPresent(token -> TokenTable.insert(tx, token));
+        return new Outcome.Done();
+    }
+
+    private static boolean rename(Transaction tx, ContainerCommand.RenameObjects.Rename rename, Graces graces) {
+        Optional<VersionRow> source = ObjectCommands.current(tx, rename.from()).filter(row -> row.is(rename.version()));
+        Optional<VersionRow> replaced = VersionTable.narrow(tx.file(), rename.to(), null);
+        VersionId found = replaced.map(VersionRow::version).orElse(VersionId.NULL);
+        if (source.isEmpty() || !rename.replaces().orElse(found).equals(found)) {
+            return false;
+        }
+        if (!rename.from().equals(rename.to())) {
+            replaced.ifPresent(row -> VersionTable.remove(tx, row, graces));
+            source.get().delete(tx);
+            tx.record(Change.Kind.DELETE, source.get());
+            VersionRow renamed = source.get().renamed(tx, rename.to(), tx.stamp());
+            insert(tx, renamed, find(tx.file(), rename.version()).map(Keys::origin).orElse(rename.from()));
+            tx.record(Change.Kind.PUT, renamed, replaced);
+        }
+        return true;
+    }
+
+    /** Stores a version under its new key. */
+    static void insert(Transaction tx, VersionRow renamed, ObjectKey origin) {
+        renamed.insert(tx);
+        remember(tx, renamed.version(), new Keys(origin, renamed.key()));
+        IntentTable.rekey(tx, renamed);
+    }
+
+    static void remember(Transaction tx, VersionId version, Keys keys) {
+        if (tx.header().level.isAtLeast(FormatLevel.V24)) {
+            tx.file().updateChecked("REPLACE INTO renamed VALUES (?,?,?,?)", Ids.raw(version), keys.origin.utf8(), keys.present.utf8());
+        }
+    }
+
+    static void forget(Transaction tx, byte[] version) {
+        if (tx.header().level.isAtLeast(FormatLevel.V24)) {
+            tx.file().update("DELETE FROM renamed WHERE version=?", version);
+        }
+    }
+
+    static boolean any(Database file) {
+        return ContainerSchema.FORMAT.levelOf(file).isAtLeast(FormatLevel.V24)
+                && file.one("SELECT 1 FROM renamed LIMIT 1", _ -> true).isPresent();
+    }
+
+    /** Needs a file of level 24. */
+    static Optional<Keys> find(Database file, VersionId version) {
+        return file.one("SELECT version, origin, key, crc FROM renamed WHERE version=?", row -> {
+            row.begin();
+            row.bytes(1);
+            byte[] origin = row.bytes(2);
+            byte[] present = row.bytes(3);
+            row.require("renamed", 4);
+            return new Keys(Ids.key(origin), Ids.key(present));
+        }, Ids.raw(version));
+    }
+
+    /** The row of a version that was renamed. */
+    static Optional<VersionRow> follow(Database file, VersionId version) {
+        return any(file) ? find(file, version).flatMap(keys -> VersionTable.keptAt(file, keys.present, version)) : Optional.empty();
+    }
+
+    /** Whether a change is the half of a rename that frees the old key. */
+    static boolean isDeparture(Change change) {
+        return change.kind() == Change.Kind.DELETE && change.origin().way() == Origin.Way.COPY;
+    }
+
+    /** The present keys of the first versions that left a key after a position of the change log. */
+    static List<Section.Renamed> departures(Database file, ObjectKey key, long position) {
+        return file.all("""
+                SELECT DISTINCT c.version FROM change c INDEXED BY change_renamed CROSS JOIN renamed r ON r.version=c.version
+                WHERE c.kind='DELETE' AND c.way='COPY' AND c.key=? AND c.position>? ORDER BY c.position LIMIT ?""",
+                row -> Ids.version(row.bytes(1)), key.utf8(), position, DEPARTURES).stream().flatMap(version -> {
+                    Keys keys = find(file, version).orElseThrow();
+                    return VersionTable.narrow(file, keys.present, version).stream()
+                            .map(row -> new Section.Renamed(version, keys.origin, keys.present, row.value().stamp()));
+                }).toList();
+    }
+}
