@@ -1,5 +1,6 @@
 package io.spillway.replication;
 
+import io.spillway.cluster.api.object.FileOperations;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -418,7 +419,11 @@ final class SiteOnDisk implements AutoCloseable {
                 WriteCondition.ALWAYS);
     }
 
-    byte[] read(String bucket, String key) throws Exception {
+    void rename(String bucket, String from, String to) throws Exception {
+store().rename(context(), new FileOperations.RenameRequest(new ContainerName(bucket), new ObjectKey(from), new ObjectKey(to)));
+}
+
+byte[] read(String bucket, String key) throws Exception {
         return read(ObjectRef.current(new ContainerName(bucket), new ObjectKey(key)));
     }
 

@@ -1,5 +1,8 @@
 package io.spillway.appliance.tier;
 
+import io.spillway.cluster.api.object.RequestContext;
+import io.spillway.cluster.api.object.FileOperations;
+import io.spillway.cluster.api.object.KeyRights;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -301,7 +304,21 @@ class PointersTest {
     }
 
     @Test
-    void withoutTheTargetBytesTravel() throws Exception {
+    void renamedObjectsStayPointers() throws Exception {
+archiveAtBoth();
+var context = new RequestContext(new RequestContext.Principal.AccountPrincipal(AccountName.DEFAULT, "root", KeyRights.ALL), "test", clock.instant().plusSeconds(60));
+for (var rename : Map.of("large", "renamed", "small-0", "small-1").entrySet()) {
+a.node.store().rename(context, new FileOperations.RenameRequest(new ContainerName(BUCKET), new ObjectKey(rename.getKey()), new ObjectKey(rename.getValue())));
+expected.put(rename.getValue(), expected.remove(rename.getKey()));
+}
+await("all is there", () -> b.holds(expected));
+a.collect(Duration.ofDays(8));
+assertThat(b.isRemote("renamed")).isTrue();
+assertThat(b.holds(expected)).isTrue();
+}
+
+@Test
+void withoutTheTargetBytesTravel() throws Exception {
         pair();
         archive();
         await("all is there", () -> b.holds(expected));

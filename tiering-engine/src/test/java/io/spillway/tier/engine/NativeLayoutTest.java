@@ -576,4 +576,19 @@ class NativeLayoutTest extends EngineScenario {
         assertThat(node.stat("secret").storageClass()).isNotEqualTo("STANDARD");
         assertThat(natives()).containsExactly(K.value());
     }
+
+@Test
+void aRenamedObjectOutlivesANewOneUnderItsOldName() throws Exception {
+duringUpload(() -> node.rename("k", "renamed"));
+release();
+node.put("k", OTHER);
+release();
+node.delete("k");
+collectEverything();
+assertThat(natives()).containsExactly(K.value());
+assertThat(node.read("renamed")).isEqualTo(BYTES);
+node.delete("renamed");
+collectEverything();
+assertThat(natives()).isEmpty();
+}
 }

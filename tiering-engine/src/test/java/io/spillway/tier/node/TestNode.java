@@ -1,5 +1,6 @@
 package io.spillway.tier.node;
 
+import io.spillway.cluster.api.object.FileOperations;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -569,4 +570,8 @@ public final class TestNode implements AutoCloseable {
         deep.close();
         far.close();
     }
+
+public void rename(String from, String to) throws ObjectStoreException {
+cluster().store().rename(context(), new FileOperations.RenameRequest(BUCKET, new ObjectKey(from), new ObjectKey(to)));
+}
 }
