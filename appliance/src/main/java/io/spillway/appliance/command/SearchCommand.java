@@ -1,22 +1,25 @@
 package io.spillway.appliance.command;
 
-import io.spillway.cluster.api.name.Shell;
-import java.util.Objects;
-import io.spillway.cluster.api.text.DataSize;
-import io.spillway.appliance.text.TextTable;
+import java.io.PrintWriter;
 import java.util.Map;
-import io.spillway.cluster.api.object.ObjectReader.ListRequest;
-import io.spillway.admin.call.S3Calls;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+
 import io.spillway.admin.AdminClient;
+import io.spillway.admin.FolderAnswer;
+import io.spillway.admin.call.S3Calls;
+import io.spillway.appliance.text.TextTable;
+import io.spillway.cluster.api.name.Shell;
+import io.spillway.cluster.api.object.ObjectReader.ListRequest;
+import io.spillway.cluster.api.text.DataSize;
+import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import io.spillway.admin.FolderAnswer;
-import java.io.PrintWriter;
-import picocli.CommandLine.Command;
-import java.util.concurrent.Callable;
-@Command(name = "search", description = {"Finds current objects by key or by tag.", "It scans the bucket's metadata and reads nothing from targets."}, footer = {
- "%nExamples:", "  spillway search photos tag:kind=image", "  spillway search reports/2026/ invoice --json"})
+@Command(name = "search", description = {"Finds current objects by key or by tag.",
+        "It scans the bucket's metadata and reads nothing from targets."}, footer = {
+                "%nExamples:", "  spillway search photos tag:kind=image",
+                "  spillway search reports/2026/ invoice --json"})
 final class SearchCommand implements Callable<Integer> {
     @Parameters(index = "0", paramLabel = "BUCKET[/PREFIX]", description = "Where to search.")
     private String path = "";
@@ -43,8 +46,9 @@ final class SearchCommand implements Callable<Integer> {
     public Integer call() throws Exception {
         String[] parts = path.split("/", 2);
         try (AdminClient client = appliance.connect()) {
-            FolderAnswer found = client.call(S3Calls.list(Map.of("bucket", parts[0], "prefix", parts.length > 1 ? parts[1] : "",
-                    "view", "name", "search", text, "cursor", cursor, "limit", ListRequest.MAX_LIMIT)));
+            FolderAnswer found = client
+                    .call(S3Calls.list(Map.of("bucket", parts[0], "prefix", parts.length > 1 ? parts[1] : "",
+                            "view", "name", "search", text, "cursor", cursor, "limit", ListRequest.MAX_LIMIT)));
             answer.print(out, AdminClient.write(found), () -> text(found));
             return ExitCode.DONE;
         }
@@ -57,6 +61,8 @@ final class SearchCommand implements Callable<Integer> {
         TextTable table = new TextTable("KEY", "SIZE", "CLASS");
         found.objects().forEach(object -> table.add(object.key().replaceAll("\\p{Cc}", "?"),
                 new DataSize(Objects.requireNonNullElse(object.size(), 0L)), object.storageClass()));
-        return table + (found.cursor().isEmpty() ? "" : "More objects match; add --cursor " + Shell.quote(found.cursor()) + "\n");
+        return table + (found.cursor().isEmpty()
+                ? ""
+                : "More objects match; add --cursor " + Shell.quote(found.cursor()) + "\n");
     }
 }

@@ -1,114 +1,123 @@
 package io.spillway.appliance.wiring;
 
-import io.spillway.functions.trigger.FunctionTriggers;
-import io.spillway.functions.api.Deployments;
-import io.spillway.cluster.api.location.Location;
-import io.spillway.tier.alarm.AlarmBook;
-import io.spillway.functions.api.Invoker;
-import io.spillway.cluster.api.object.ObjectRef;
-import jakarta.inject.Singleton;
-import io.spillway.cluster.api.name.ContainerName;
-import io.spillway.membership.ClusterMembership;
-import io.spillway.cluster.conscience.Conscience;
-import io.micronaut.context.annotation.Factory;
-import java.util.Optional;
-import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.cluster.directory.SealedSite;
-import io.spillway.functions.trigger.Dispatcher;
-import io.spillway.cluster.ClusterNode;
-import java.time.Duration;
-import io.spillway.functions.trigger.TriggerSite;
-import io.spillway.cluster.directory.engine.DirectoryEngine;
-import java.util.Map;
 import java.io.IOException;
-import java.util.stream.Collectors;
-import java.util.List;
-import io.spillway.cluster.api.name.NodeId;
 import java.time.Clock;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
+
+import io.micronaut.context.annotation.Factory;
+import io.spillway.cluster.ClusterNode;
+import io.spillway.cluster.api.location.Location;
+import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.name.NodeId;
+import io.spillway.cluster.api.object.ObjectRef;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.conscience.Conscience;
+import io.spillway.cluster.directory.SealedSite;
+import io.spillway.cluster.directory.engine.DirectoryEngine;
+import io.spillway.functions.api.Deployments;
+import io.spillway.functions.api.Invoker;
+import io.spillway.functions.trigger.Dispatcher;
+import io.spillway.functions.trigger.FunctionTriggers;
+import io.spillway.functions.trigger.TriggerSite;
+import io.spillway.membership.ClusterMembership;
+import io.spillway.tier.alarm.AlarmBook;
+import jakarta.inject.Singleton;
 /** Assembles the triggers of functions, and their dispatch over the nodes. */
 @Factory
 final class FunctionTriggerFactory {
-@Singleton
-FunctionTriggers triggers(Deployments deployments, Invoker invoker, ClusterNode cluster, ClusterMembership membership, AlarmBook alarms,
-    Clock clock, ShutdownStack shutdown) {
-DirectoryEngine directory = cluster.directory();
-var site = new Site(cluster, alarms);
-var dispatcher = new Dispatcher(new ClusterNodes(cluster, membership), site, deployments, invoker);
-var triggers = shutdown.add("function triggers", new FunctionTriggers(deployments,
-    new FunctionTriggers.Ports(site, directory.changeLog(), directory.candidates(), directory.texts(), dispatcher, clock)));
-membership.functionsInvokedBy(dispatcher::serve);
-membership.onHeartbeat(triggers::wake);
-return triggers;
-}
+    @Singleton
+    FunctionTriggers triggers(Deployments deployments, Invoker invoker, ClusterNode cluster,
+            ClusterMembership membership, AlarmBook alarms,
+            Clock clock, ShutdownStack shutdown) {
+        DirectoryEngine directory = cluster.directory();
+        var site = new Site(cluster, alarms);
+        var dispatcher = new Dispatcher(new ClusterNodes(cluster, membership), site, deployments, invoker);
+        var triggers = shutdown.add("function triggers", new FunctionTriggers(deployments,
+                new FunctionTriggers.Ports(site, directory.changeLog(), directory.candidates(), directory.texts(),
+                        dispatcher, clock)));
+        membership.functionsInvokedBy(dispatcher::serve);
+        membership.onHeartbeat(triggers::wake);
+        return triggers;
+    }
 
-record Site(ClusterNode cluster, AlarmBook alarms) implements TriggerSite {
-@Override
-public boolean isLeader() {
-return cluster.directory().leads();
-}
+    record Site(ClusterNode cluster, AlarmBook alarms) implements TriggerSite {
+        @Override
+        public boolean isLeader() {
+            return cluster.directory().leads();
+        }
 
-@Override
-public long term() {
-return cluster.directory().term();
-}
+        @Override
+        public long term() {
+            return cluster.directory().term();
+        }
 
-@Override
-public boolean isPrimary() {
-return cluster.directory().site().filter(site -> site.role() != SealedSite.Role.WRITES).isEmpty();
-}
+        @Override
+        public boolean isPrimary() {
+            return cluster.directory().site().filter(site -> site.role() != SealedSite.Role.WRITES).isEmpty();
+        }
 
-@Override
-public void awaitCurrent() throws ObjectStoreException {
-cluster.directory().awaitCurrent();
-}
+        @Override
+        public void awaitCurrent() throws ObjectStoreException {
+            cluster.directory().awaitCurrent();
+        }
 
-@Override
-public Optional<TriggerSite.Bucket> bucket(ContainerName name) {
-return cluster.directory().findContainer(name).map(found -> new TriggerSite.Bucket(found.ref(), found.account(), name, found.created()));
-}
+        @Override
+        public Optional<TriggerSite.Bucket> bucket(ContainerName name) {
+            return cluster.directory().findContainer(name)
+                    .map(found -> new TriggerSite.Bucket(found.ref(), found.account(), name, found.created()));
+        }
 
-@Override
-public boolean hasClients() {
-return cluster.isInUse();
-}
+        @Override
+        public boolean hasClients() {
+            return cluster.isInUse();
+        }
 
-@Override
-public void alarm(String subject, Optional<String> message) {
-message.ifPresentOrElse(text -> alarms.raise(subject, text), () -> alarms.clear(subject));
-}
-}
+        @Override
+        public void alarm(String subject, Optional<String> message) {
+            message.ifPresentOrElse(text -> alarms.raise(subject, text), () -> alarms.clear(subject));
+        }
+    }
 
-private record ClusterNodes(ClusterNode cluster, ClusterMembership membership) implements Dispatcher.Nodes {
-@Override
-public NodeId self() {
-return membership.self();
-}
+    private record ClusterNodes(ClusterNode cluster, ClusterMembership membership) implements Dispatcher.Nodes {
+        @Override
+        public NodeId self() {
+            return membership.self();
+        }
 
-@Override
-public Map<NodeId, Integer> scores() {
-return !membership.isTogether() ? Map.of() : cluster.conscience().nodeScores().stream().filter(node -> !node.isSilent())
-    .collect(Collectors.toMap(Conscience.NodeScore::node, Conscience.NodeScore::reading));
-}
+        @Override
+        public Map<NodeId, Integer> scores() {
+            return !membership.isTogether()
+                    ? Map.of()
+                    : cluster.conscience().nodeScores().stream().filter(node -> !node.isSilent())
+                            .collect(Collectors.toMap(Conscience.NodeScore::node, Conscience.NodeScore::reading));
+        }
 
-@Override
-public Set<NodeId> holders(ObjectRef object) throws ObjectStoreException {
-var bucket = cluster.directory().findContainer(object.container());
-return bucket.isEmpty() ? Set.of() : cluster.directory().metachunks(bucket.get().ref(), object.version().orElseThrow(), 0, 1).stream()
-    .flatMap(first -> replicas(first.location()).stream()).map(file -> cluster.conscience().located(file).node()).collect(Collectors.toSet());
-}
+        @Override
+        public Set<NodeId> holders(ObjectRef object) throws ObjectStoreException {
+            var bucket = cluster.directory().findContainer(object.container());
+            return bucket.isEmpty()
+                    ? Set.of()
+                    : cluster.directory().metachunks(bucket.get().ref(), object.version().orElseThrow(), 0, 1).stream()
+                            .flatMap(first -> replicas(first.location()).stream())
+                            .map(file -> cluster.conscience().located(file).node()).collect(Collectors.toSet());
+        }
 
-private static List<Location.ChunkReplica> replicas(Location location) {
-return switch (location) {
-case Location.Local local -> local.replicas();
-case Location.Both both -> replicas(both.near());
-case Location.Inline _, Location.Remote _ -> List.of();
-};
-}
+        private static List<Location.ChunkReplica> replicas(Location location) {
+            return switch (location) {
+                case Location.Local local -> local.replicas();
+                case Location.Both both -> replicas(both.near());
+                case Location.Inline _,Location.Remote _ -> List.of();
+            };
+        }
 
-@Override
-public byte[] call(NodeId node, byte[] request, Duration timeout) throws IOException {
-return membership.invokeFunction(node, request, timeout);
-}
-}
+        @Override
+        public byte[] call(NodeId node, byte[] request, Duration timeout) throws IOException {
+            return membership.invokeFunction(node, request, timeout);
+        }
+    }
 }

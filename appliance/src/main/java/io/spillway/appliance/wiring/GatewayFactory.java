@@ -1,8 +1,5 @@
 package io.spillway.appliance.wiring;
 
-import io.spillway.functions.request.RequestFunctions;
-import io.spillway.functions.api.Invoker;
-import io.spillway.functions.api.Deployments;
 import java.io.IOException;
 import java.security.cert.CertificateException;
 import java.time.Clock;
@@ -21,6 +18,9 @@ import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.api.account.AccessKeys;
 import io.spillway.cluster.api.account.IamApi;
 import io.spillway.cluster.api.object.ObjectStore;
+import io.spillway.functions.api.Deployments;
+import io.spillway.functions.api.Invoker;
+import io.spillway.functions.request.RequestFunctions;
 import io.spillway.gateway.s3.S3Gateway;
 import io.spillway.gateway.s3.S3GatewayConfiguration;
 import io.spillway.gateway.s3.http.RequestObserver;
@@ -51,8 +51,9 @@ final class GatewayFactory {
     @Singleton
     S3Gateway gateway(ClusterNode cluster, Authenticator keys, IamApi iam, PolicyRegistry policies,
             TieringEngine engine,
-            Recalls recalls, SitePair pair, Metrics metrics, Traffic traffic, AccessLogs accessLogs, Deployments functions, Invoker invoker) throws StartException {
-cluster.filterBy(new RequestFunctions(functions, invoker, Runtime.getRuntime().maxMemory() / 8, clock));
+            Recalls recalls, SitePair pair, Metrics metrics, Traffic traffic, AccessLogs accessLogs,
+            Deployments functions, Invoker invoker) throws StartException {
+        cluster.filterBy(new RequestFunctions(functions, invoker, Runtime.getRuntime().maxMemory() / 8, clock));
         RequestLog requestLog = new RequestLog();
         ClientLatency latency = new ClientLatency(engine.clients());
         var classes = new TargetClasses(policies, engine, recalls, cluster.directory().levels());

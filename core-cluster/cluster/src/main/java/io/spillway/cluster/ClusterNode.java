@@ -1,6 +1,5 @@
 package io.spillway.cluster;
 
-import io.spillway.cluster.api.object.ObjectFilters;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -27,6 +26,7 @@ import io.spillway.cluster.api.location.RemoteChunks;
 import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.name.VolumeId;
 import io.spillway.cluster.api.object.Authoriser;
+import io.spillway.cluster.api.object.ObjectFilters;
 import io.spillway.cluster.api.object.ObjectImports;
 import io.spillway.cluster.api.object.ObjectReader;
 import io.spillway.cluster.api.object.ObjectStore;
@@ -311,11 +311,11 @@ public final class ClusterNode implements AutoCloseable {
     }
 
     /** Installs the functions on GET and PUT. Call it before a front end opens its port. */
-public void filterBy(ObjectFilters filters) {
-store.filterBy(filters);
-}
+    public void filterBy(ObjectFilters filters) {
+        store.filterBy(filters);
+    }
 
-/** The store's door. */
+    /** The store's door. */
     public ObjectStore store() {
         return store;
     }

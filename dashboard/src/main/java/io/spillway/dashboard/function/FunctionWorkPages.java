@@ -1,13 +1,9 @@
 package io.spillway.dashboard.function;
 
-import io.spillway.admin.FunctionEventsAnswer;
-import org.jspecify.annotations.Nullable;
-import io.spillway.admin.call.FunctionTriggerCalls;
-import io.spillway.admin.FunctionBatchAnswer;
-import io.spillway.dashboard.Visit;
-import io.spillway.dashboard.PageAccess;
 import java.util.List;
 import java.util.Map;
+
+import gg.jte.generated.precompiled.function.JtebatchesGenerated;
 import io.micronaut.http.HttpRequest;
 import io.micronaut.http.HttpResponse;
 import io.micronaut.http.MediaType;
@@ -22,7 +18,12 @@ import io.micronaut.scheduling.TaskExecutors;
 import io.micronaut.scheduling.annotation.ExecuteOn;
 import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.admin.AdminClient.UnreachableException;
-import gg.jte.generated.precompiled.function.JtebatchesGenerated;
+import io.spillway.admin.FunctionBatchAnswer;
+import io.spillway.admin.FunctionEventsAnswer;
+import io.spillway.admin.call.FunctionTriggerCalls;
+import io.spillway.dashboard.PageAccess;
+import io.spillway.dashboard.Visit;
+import org.jspecify.annotations.Nullable;
 
 /** The dead letters and batches on a function's page. */
 @Controller("/functions/{account}/{name}")
@@ -30,50 +31,59 @@ import gg.jte.generated.precompiled.function.JtebatchesGenerated;
 @Produces(Visit.HTML)
 @Consumes(MediaType.APPLICATION_FORM_URLENCODED)
 public class FunctionWorkPages {
-/** @param events null for a viewer */
-public record Work(@Nullable FunctionEventsAnswer events, List<FunctionBatchAnswer> batches) {}
+    /** @param events null for a viewer */
+    public record Work(@Nullable FunctionEventsAnswer events, List<FunctionBatchAnswer> batches) {}
 
-static Work work(Visit visit, String account, String name) throws UnreachableException, RefusedException {
-Map<String, String> owner = Map.of("account", account);
-return new Work(visit.may("operator") ? visit.call(FunctionTriggerCalls.events(name, owner)) : null, List.of(visit.call(FunctionTriggerCalls.batches(name, owner))));
-}
+    static Work work(Visit visit, String account, String name) throws UnreachableException, RefusedException {
+        Map<String, String> owner = Map.of("account", account);
+        return new Work(visit.may("operator") ? visit.call(FunctionTriggerCalls.events(name, owner)) : null,
+                List.of(visit.call(FunctionTriggerCalls.batches(name, owner))));
+    }
 
-@Get("/batches")
-HttpResponse<String> batches(HttpRequest<?> request, @PathVariable String account, @PathVariable String name) throws UnreachableException, RefusedException {
-Visit visit = PageAccess.visit(request);
-List<FunctionBatchAnswer> batches = List.of(visit.call(FunctionTriggerCalls.batches(name, Map.of("account", account))));
-return Visit.show(out -> JtebatchesGenerated.render(out, null, visit, "/functions/" + account + "/" + name, batches));
-}
+    @Get("/batches")
+    HttpResponse<String> batches(HttpRequest<?> request, @PathVariable String account, @PathVariable String name)
+            throws UnreachableException, RefusedException {
+        Visit visit = PageAccess.visit(request);
+        List<FunctionBatchAnswer> batches = List
+                .of(visit.call(FunctionTriggerCalls.batches(name, Map.of("account", account))));
+        return Visit.show(
+                out -> JtebatchesGenerated.render(out, null, visit, "/functions/" + account + "/" + name, batches));
+    }
 
-@Post("/batches")
-HttpResponse<String> plan(HttpRequest<?> request, @PathVariable String account, @PathVariable String name, @Body Map<String, String> form) throws UnreachableException, RefusedException {
-Map<String, String> fields = Visit.given(form, "path", "filter");
-fields.put("account", account);
-PageAccess.visit(request).execute(FunctionTriggerCalls.plan(name, fields));
-return Visit.again();
-}
+    @Post("/batches")
+    HttpResponse<String> plan(HttpRequest<?> request, @PathVariable String account, @PathVariable String name,
+            @Body Map<String, String> form) throws UnreachableException, RefusedException {
+        Map<String, String> fields = Visit.given(form, "path", "filter");
+        fields.put("account", account);
+        PageAccess.visit(request).execute(FunctionTriggerCalls.plan(name, fields));
+        return Visit.again();
+    }
 
-@Post("/batches/{id}/start")
-HttpResponse<String> start(HttpRequest<?> request, @PathVariable String account, @PathVariable String name, @PathVariable String id) throws UnreachableException, RefusedException {
-PageAccess.visit(request).execute(FunctionTriggerCalls.start(name, id, Map.of("account", account)));
-return Visit.again();
-}
+    @Post("/batches/{id}/start")
+    HttpResponse<String> start(HttpRequest<?> request, @PathVariable String account, @PathVariable String name,
+            @PathVariable String id) throws UnreachableException, RefusedException {
+        PageAccess.visit(request).execute(FunctionTriggerCalls.start(name, id, Map.of("account", account)));
+        return Visit.again();
+    }
 
-@Post("/batches/{id}/cancel")
-HttpResponse<String> cancel(HttpRequest<?> request, @PathVariable String account, @PathVariable String name, @PathVariable String id) throws UnreachableException, RefusedException {
-PageAccess.visit(request).execute(FunctionTriggerCalls.cancel(name, id, Map.of("account", account)));
-return Visit.again();
-}
+    @Post("/batches/{id}/cancel")
+    HttpResponse<String> cancel(HttpRequest<?> request, @PathVariable String account, @PathVariable String name,
+            @PathVariable String id) throws UnreachableException, RefusedException {
+        PageAccess.visit(request).execute(FunctionTriggerCalls.cancel(name, id, Map.of("account", account)));
+        return Visit.again();
+    }
 
-@Post("/dead-letters/{id}/retry")
-HttpResponse<String> retry(HttpRequest<?> request, @PathVariable String account, @PathVariable String name, @PathVariable String id) throws UnreachableException, RefusedException {
-PageAccess.visit(request).execute(FunctionTriggerCalls.retry(name, Map.of("account", account, "id", id)));
-return Visit.again();
-}
+    @Post("/dead-letters/{id}/retry")
+    HttpResponse<String> retry(HttpRequest<?> request, @PathVariable String account, @PathVariable String name,
+            @PathVariable String id) throws UnreachableException, RefusedException {
+        PageAccess.visit(request).execute(FunctionTriggerCalls.retry(name, Map.of("account", account, "id", id)));
+        return Visit.again();
+    }
 
-@Post("/dead-letters/{id}/drop")
-HttpResponse<String> drop(HttpRequest<?> request, @PathVariable String account, @PathVariable String name, @PathVariable String id) throws UnreachableException, RefusedException {
-PageAccess.visit(request).execute(FunctionTriggerCalls.drop(name, Map.of("account", account, "id", id)));
-return Visit.again();
-}
+    @Post("/dead-letters/{id}/drop")
+    HttpResponse<String> drop(HttpRequest<?> request, @PathVariable String account, @PathVariable String name,
+            @PathVariable String id) throws UnreachableException, RefusedException {
+        PageAccess.visit(request).execute(FunctionTriggerCalls.drop(name, Map.of("account", account, "id", id)));
+        return Visit.again();
+    }
 }

@@ -1,22 +1,23 @@
 package io.spillway.functions.request;
 
-import java.util.Collections;
-import java.io.SequenceInputStream;
 import java.io.ByteArrayInputStream;
-import io.spillway.cluster.api.object.ChecksumDigest;
-import java.time.Duration;
-import io.spillway.cluster.api.text.DataSize;
-import java.util.ArrayList;
-import org.jspecify.annotations.Nullable;
-import io.spillway.cluster.api.object.ObjectContent.ByteRange;
-import java.io.InputStream;
-import io.spillway.cluster.api.object.Checksum.ChecksumAlgorithm;
-import java.nio.ByteBuffer;
 import java.io.IOException;
-import io.spillway.cluster.api.object.ObjectStoreException;
-import java.util.List;
-import io.spillway.cluster.api.name.AccountName;
+import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.SequenceInputStream;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+
+import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.object.Checksum.ChecksumAlgorithm;
+import io.spillway.cluster.api.object.ChecksumDigest;
+import io.spillway.cluster.api.object.ObjectContent.ByteRange;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.text.DataSize;
+import org.jspecify.annotations.Nullable;
 /** One body in memory, charged to an account until it is closed. A function that has timed out may still use it, hence the locks. */
 final class BodyBuffer extends OutputStream {
     private static final int BLOCK = 16 << 10;
@@ -48,7 +49,8 @@ final class BodyBuffer extends OutputStream {
 
     private void requireFits(long bytes) throws ObjectStoreException {
         if (bytes > budget.maxBodyBytes()) {
-            throw new ObjectStoreException.FunctionRefused("a function on GET or PUT handles at most " + new DataSize(budget.maxBodyBytes())
+            throw new ObjectStoreException.FunctionRefused("a function on GET or PUT handles at most "
+                    + new DataSize(budget.maxBodyBytes())
                     + " on this node; exclude larger objects with the trigger's filter, or use an event trigger");
         }
     }
@@ -58,7 +60,8 @@ final class BodyBuffer extends OutputStream {
         while (bytes.hasRemaining()) {
             int offset = (int) (size % BLOCK);
             if (closed || offset == 0 && !budget.tryAcquire(account, BLOCK)) {
-                throw new ObjectStoreException.Unavailable("too many objects are passing through functions; try again", Duration.ofSeconds(1));
+                throw new ObjectStoreException.Unavailable("too many objects are passing through functions; try again",
+                        Duration.ofSeconds(1));
             }
             if (offset == 0) {
                 blocks.add(new byte[BLOCK]);

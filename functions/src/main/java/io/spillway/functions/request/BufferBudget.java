@@ -1,8 +1,9 @@
 package io.spillway.functions.request;
 
 import java.util.HashMap;
-import io.spillway.cluster.api.name.AccountName;
 import java.util.Map;
+
+import io.spillway.cluster.api.name.AccountName;
 /** Bounds the heap that bodies take on their way through functions. They are not spooled, as that would put plain text on disk. */
 final class BufferBudget {
     private static final long MAX_BODY_BYTES = 64 << 20;

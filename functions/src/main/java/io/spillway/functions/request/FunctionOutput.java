@@ -1,16 +1,17 @@
 package io.spillway.functions.request;
 
-import java.nio.channels.ReadableByteChannel;
-import java.util.List;
-import io.spillway.cluster.api.object.Checksum.ChecksumAlgorithm;
-import java.util.HexFormat;
-import java.nio.channels.Channels;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import io.spillway.cluster.api.object.ObjectContent.ByteRange;
-import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
-import io.spillway.cluster.api.object.ObjectStat;
+import java.nio.channels.Channels;
+import java.nio.channels.ReadableByteChannel;
+import java.util.HexFormat;
+import java.util.List;
+
+import io.spillway.cluster.api.object.Checksum.ChecksumAlgorithm;
 import io.spillway.cluster.api.object.ObjectContent;
+import io.spillway.cluster.api.object.ObjectContent.ByteRange;
+import io.spillway.cluster.api.object.ObjectStat;
+import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
 /** A function's output, served in place of the stored object. */
 final class FunctionOutput implements ObjectContent {
     private final BodyBuffer body;
@@ -20,8 +21,10 @@ final class FunctionOutput implements ObjectContent {
     FunctionOutput(ObjectStat stored, ObjectAttributes attributes, BodyBuffer body) {
         this.body = body;
         bytes = Channels.newChannel(body.stream());
-        stat = new ObjectStat(stored.ref(), stored.publicId(), body.size(), HexFormat.of().formatHex(body.checksum(ChecksumAlgorithm.MD5)),
-                stored.modified(), attributes, stored.tags(), List.of(), stored.storagePolicy(), stored.storageClass(), List.of(),
+        stat = new ObjectStat(stored.ref(), stored.publicId(), body.size(),
+                HexFormat.of().formatHex(body.checksum(ChecksumAlgorithm.MD5)),
+                stored.modified(), attributes, stored.tags(), List.of(), stored.storagePolicy(), stored.storageClass(),
+                List.of(),
                 stored.lock(), stored.expires());
     }
 

@@ -1,30 +1,31 @@
 package io.spillway.functions.request;
 
-import java.nio.channels.ReadableByteChannel;
-import java.util.HashMap;
-import io.spillway.functions.api.Invocation;
-import java.util.Arrays;
-import java.nio.channels.Channels;
-import java.time.Duration;
-import java.util.Map;
-import java.nio.ByteBuffer;
-import io.spillway.cluster.api.object.Checksum.ChecksumAlgorithm;
-import java.util.OptionalLong;
-import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
-import io.spillway.cluster.api.object.ObjectRef;
 import java.io.IOException;
-import io.spillway.cluster.api.object.ObjectStat;
-import io.spillway.cluster.api.object.ObjectFilters;
-import io.spillway.cluster.api.object.ObjectSource;
-import io.spillway.cluster.api.object.ObjectWriter.PutRequest;
-import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.cluster.api.object.ObjectContent;
-import io.spillway.cluster.api.object.RequestContext;
-import java.util.Optional;
+import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
+import java.nio.channels.ReadableByteChannel;
+import java.time.Duration;
 import java.time.Instant;
-import io.spillway.functions.api.Invoker;
-import io.spillway.functions.api.Deployment;
+import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+import io.spillway.cluster.api.object.Checksum.ChecksumAlgorithm;
+import io.spillway.cluster.api.object.ObjectContent;
+import io.spillway.cluster.api.object.ObjectFilters;
+import io.spillway.cluster.api.object.ObjectRef;
+import io.spillway.cluster.api.object.ObjectSource;
+import io.spillway.cluster.api.object.ObjectStat;
+import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.object.ObjectWriter.PutRequest;
+import io.spillway.cluster.api.object.RequestContext;
+import io.spillway.functions.api.Deployment;
+import io.spillway.functions.api.Invocation;
+import io.spillway.functions.api.Invoker;
 import io.spillway.functions.api.Outcome;
 /** Passes one request's body through the functions that apply to it, in order. Any failure fails the request. */
 final class Pipeline {
@@ -50,8 +51,9 @@ final class Pipeline {
         boolean served = false;
         try (stored) {
             if (context.access().source().isPresent()) {
-                throw new ObjectStoreException.FunctionRefused("a function transforms reads of " + object.ref().container() + "/"
-                        + object.ref().key() + ", so it cannot be copied; download and upload it instead");
+                throw new ObjectStoreException.FunctionRefused(
+                        "a function transforms reads of " + object.ref().container() + "/"
+                                + object.ref().key() + ", so it cannot be copied; download and upload it instead");
             }
             body.fill(object.size(), stored::read);
             for (Deployment function : functions) {
@@ -61,7 +63,8 @@ final class Pipeline {
             served = true;
             return output;
         } catch (IOException e) {
-            throw new ObjectStoreException.Unavailable(object.ref() + " cannot be read: " + e.getMessage(), Duration.ofSeconds(1), e);
+            throw new ObjectStoreException.Unavailable(object.ref() + " cannot be read: " + e.getMessage(),
+                    Duration.ofSeconds(1), e);
         } finally {
             if (!served) {
                 body.close();
@@ -69,7 +72,8 @@ final class Pipeline {
         }
     }
 
-    ObjectStat put(PutRequest request, ObjectSource sent, ObjectFilters.Write store) throws ObjectStoreException, IOException {
+    ObjectStat put(PutRequest request, ObjectSource sent, ObjectFilters.Write store)
+            throws ObjectStoreException, IOException {
         try {
             receive(sent);
             for (Deployment function : functions) {
@@ -78,9 +82,11 @@ final class Pipeline {
                     replace(output);
                 }
             }
-            return store.put(new PutRequest(request.container(), request.key(), typed(request.attributes()), request.tags(),
-                    request.checksums(), request.storagePolicy(), request.condition(), request.lock()),
-                    new Accepted(Channels.newChannel(body.stream()), OptionalLong.of(body.size()), sent.isChecked(), sent.announced()));
+            return store.put(
+                    new PutRequest(request.container(), request.key(), typed(request.attributes()), request.tags(),
+                            request.checksums(), request.storagePolicy(), request.condition(), request.lock()),
+                    new Accepted(Channels.newChannel(body.stream()), OptionalLong.of(body.size()), sent.isChecked(),
+                            sent.announced()));
         } finally {
             body.close();
         }
@@ -101,22 +107,29 @@ final class Pipeline {
 
     private BodyBuffer run(Deployment function, String event, ObjectRef object) throws ObjectStoreException {
         if (nested) {
-// Two accounts' functions could otherwise call each other without end.
-throw new ObjectStoreException.FunctionRefused(object + " is guarded by a function, so another account's function cannot access it");
-}
-BodyBuffer output = new BodyBuffer(budget, function.id().account());
+            // Two accounts' functions could otherwise call each other without end.
+            throw new ObjectStoreException.FunctionRefused(
+                    object + " is guarded by a function, so another account's function cannot access it");
+        }
+        BodyBuffer output = new BodyBuffer(budget, function.id().account());
         try {
-            Outcome outcome = invoker.invoke(function, new Invocation(event, time, Optional.of(object), body.size(), Map.of(), 0, false),
+            Outcome outcome = invoker.invoke(function,
+                    new Invocation(event, time, Optional.of(object), body.size(), Map.of(), 0, false),
                     body.stream(), output);
             output.requireComplete();
             String name = "function " + function.id().name();
-            contentType = switch (outcome.status()) { case SUCCEEDED -> outcome.contentType().or(() -> contentType);
-                case REJECTED -> throw new ObjectStoreException.FunctionRefused(name + " rejected the object: " + outcome.reason());
+            contentType = switch (outcome.status()) {
+                case SUCCEEDED -> outcome.contentType().or(() -> contentType);
+                case REJECTED ->
+                    throw new ObjectStoreException.FunctionRefused(name + " rejected the object: " + outcome.reason());
                 // The reason may quote the data that the function was to redact.
-                case FAILED -> throw new ObjectStoreException.FunctionRefused(name + " failed; its owner finds the cause with: spillway function logs " + function.id().name());
-                case DEFERRED -> throw new ObjectStoreException.Unavailable(name + " cannot run now: " + outcome.reason(), Duration.ofSeconds(1));
+                case FAILED -> throw new ObjectStoreException.FunctionRefused(name
+                        + " failed; its owner finds the cause with: spillway function logs " + function.id().name());
+                case DEFERRED -> throw new ObjectStoreException.Unavailable(
+                        name + " cannot run now: " + outcome.reason(), Duration.ofSeconds(1));
             };
-return output; } catch (ObjectStoreException | RuntimeException e) {
+            return output;
+        } catch (ObjectStoreException | RuntimeException e) {
             output.close();
             throw e;
         }
@@ -133,7 +146,8 @@ return output; } catch (ObjectStoreException | RuntimeException e) {
         return new ObjectAttributes(headers, attributes.metadata());
     }
 
-    private record Accepted(ReadableByteChannel bytes, OptionalLong length, boolean isChecked, Optional<ChecksumAlgorithm> announced) implements ObjectSource {
+    private record Accepted(ReadableByteChannel bytes, OptionalLong length, boolean isChecked,
+            Optional<ChecksumAlgorithm> announced) implements ObjectSource {
         @Override
         public int read(ByteBuffer target) throws IOException {
             return bytes.read(target);

@@ -42,8 +42,8 @@ final class InstancePool {
     private final long budget;
     private final long share;
     private final FairShare compiler = new FairShare(1, 1);
-/** Separate, so that a slow compilation does not hold up modules that are compiled already. */
-private final FairShare loader = new FairShare(1, 1);
+    /** Separate, so that a slow compilation does not hold up modules that are compiled already. */
+    private final FairShare loader = new FairShare(1, 1);
     /** Least recently used first. */
     private final Map<Deployment, Resident> functions = new LinkedHashMap<>(16, 0.75f, true);
     private final Map<AccountName, Long> usedBy = new HashMap<>();
@@ -136,24 +136,28 @@ private final FairShare loader = new FairShare(1, 1);
     private Loaded load(Resident resident, Deployment function)
             throws FunctionException, ObjectStoreException, IOException, InterruptedException {
         Optional<Bytecode> cached = Bytecode.cached(function.sha256());
-try (var _ = cached.isPresent() ? null : compiler.acquire(resident.account, COMPILE_WAIT, "the node is still compiling; try again")) {
-FunctionException refusal = resident.refusal;
-if (refusal != null) {
-throw refusal;
-}
-return load(resident, function, cached.isPresent() ? cached.get() : Bytecode.compile(deployments.module(function)));
-} catch (FunctionException e) {
-resident.refusal = e;
-throw e;
-}
-}
+        try (var _ = cached.isPresent()
+                ? null
+                : compiler.acquire(resident.account, COMPILE_WAIT, "the node is still compiling; try again")) {
+            FunctionException refusal = resident.refusal;
+            if (refusal != null) {
+                throw refusal;
+            }
+            return load(resident, function,
+                    cached.isPresent() ? cached.get() : Bytecode.compile(deployments.module(function)));
+        } catch (FunctionException e) {
+            resident.refusal = e;
+            throw e;
+        }
+    }
 
-private Loaded load(Resident resident, Deployment function, Bytecode code) throws FunctionException, IOException, InterruptedException {
-try (var _ = loader.acquire(resident.account, COMPILE_WAIT, "the node is still loading modules; try again")) {
-Loaded loaded = resident.loaded;
-if (loaded != null) {
-return loaded;
-}
+    private Loaded load(Resident resident, Deployment function, Bytecode code)
+            throws FunctionException, IOException, InterruptedException {
+        try (var _ = loader.acquire(resident.account, COMPILE_WAIT, "the node is still loading modules; try again")) {
+            Loaded loaded = resident.loaded;
+            if (loaded != null) {
+                return loaded;
+            }
             ModuleCheck.checkMemory(code.initialMemory(), function.limits());
             requireShare(code.weight());
             if (!tryReserve(resident.account, code.weight())) {
@@ -167,9 +171,9 @@ return loaded;
             } finally {
                 if (loaded == null) {
                     charge(resident.account, -code.weight());
-}
-}
-}
+                }
+            }
+        }
     }
 
     private Lease instance(Resident resident, Loaded module, Limits limits, Invocation invocation)

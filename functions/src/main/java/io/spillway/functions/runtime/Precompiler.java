@@ -1,6 +1,5 @@
 package io.spillway.functions.runtime;
 
-import io.spillway.functions.api.Deployment;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -8,6 +7,8 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+
+import io.spillway.functions.api.Deployment;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -1,6 +1,5 @@
 package io.spillway.functions.sandbox;
 
-import java.util.Optional;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.File;
@@ -12,6 +11,7 @@ import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
@@ -68,10 +68,10 @@ public final class Bytecode {
     }
 
     public static Optional<Bytecode> cached(String sha256) {
-return Optional.ofNullable(RECENT.getIfPresent(sha256));
-}
+        return Optional.ofNullable(RECENT.getIfPresent(sha256));
+    }
 
-private static Bytecode exchange(Process process, byte[] wasm)
+    private static Bytecode exchange(Process process, byte[] wasm)
             throws FunctionException, IOException, InterruptedException {
         try (OutputStream out = process.getOutputStream()) {
             out.write(wasm);

@@ -1,24 +1,25 @@
 package io.spillway.functions.trigger;
 
-import io.spillway.cluster.api.object.ObjectStoreException;
-import java.util.Map;
-import java.time.Instant;
-import java.util.function.IntSupplier;
-import io.spillway.functions.api.FunctionId;
-import io.spillway.functions.api.Deployment;
-import java.util.HashSet;
-import io.spillway.cluster.api.change.Origin;
 import java.time.Duration;
-import io.spillway.cluster.api.name.ContainerName;
+import java.time.Instant;
+import java.util.HashSet;
 import java.util.List;
-import io.spillway.cluster.api.change.ContainerRef;
-import io.spillway.functions.api.Trigger;
-import io.spillway.functions.api.FunctionException;
-import java.util.Set;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.IntSupplier;
+
 import io.spillway.cluster.api.change.ChangeLog.Feed;
+import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.change.Origin;
+import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
+import io.spillway.functions.api.Deployment;
+import io.spillway.functions.api.FunctionException;
+import io.spillway.functions.api.FunctionId;
+import io.spillway.functions.api.Trigger;
 import io.spillway.functions.trigger.Subscription.Backlog;
 /**
  * The triggers of one function on the leader, for one term. A follower is recorded before it is created and forgotten
@@ -45,7 +46,8 @@ public final class ActiveFunction {
         prefix = prefix(id);
         deadLetters = new DeadLetters(ports.texts(), id);
         delivery = new Delivery(function, ports.dispatcher(), ports.site(), ports.objects(), deadLetters);
-        batches = new Batches(prefix + "batch/", ports.texts(), ports.site(), ports.objects(), delivery, tasks, ports.clock());
+        batches = new Batches(prefix + "batch/", ports.texts(), ports.site(), ports.objects(), delivery, tasks,
+                ports.clock());
     }
 
     private static String prefix(FunctionId id) {
@@ -96,19 +98,22 @@ public final class ActiveFunction {
         }
         List<ContainerName> wanted = buckets(triggers);
         for (ContainerName name : wanted) {
-            Optional<TriggerSite.Bucket> bucket = ports.site().bucket(name).filter(found -> found.account().equals(id.account()));
+            Optional<TriggerSite.Bucket> bucket = ports.site().bucket(name)
+                    .filter(found -> found.account().equals(id.account()));
             if (bucket.isPresent()) {
                 follow(bucket.get(), primary && bucket.get().created().isAfter(function.created()));
             }
         }
         for (ContainerRef ref : followed(ports, id)) {
             // A deleted bucket stays known until its last events are delivered.
-            Optional<ContainerEntry> bucket = ports.objects().container(ref).filter(found -> wanted.contains(found.name()));
+            Optional<ContainerEntry> bucket = ports.objects().container(ref)
+                    .filter(found -> wanted.contains(found.name()));
             if (bucket.isEmpty()) {
                 tasks.stop(prefix + FOLLOWERS + ref);
                 leave(ports, id, ref);
             } else {
-                tasks.start(prefix + FOLLOWERS + ref, primary ? () -> subscribe(bucket.get()) : () -> standBy(bucket.get()));
+                tasks.start(prefix + FOLLOWERS + ref,
+                        primary ? () -> subscribe(bucket.get()) : () -> standBy(bucket.get()));
             }
         }
     }
@@ -138,7 +143,8 @@ public final class ActiveFunction {
         if (ports.log().read(follower(id), bucket.ref(), 1) instanceof Feed.Stranger) {
             ports.log().follow(follower(id), bucket.ref());
             if (late && ports.objects().standing(bucket.ref()).objects() > 0) {
-                deadLetters.missed(bucket.name(), ports.clock().instant(), "objects were written just after the bucket was created");
+                deadLetters.missed(bucket.name(), ports.clock().instant(),
+                        "objects were written just after the bucket was created");
             }
         }
     }
@@ -182,7 +188,8 @@ public final class ActiveFunction {
         for (Map.Entry<ContainerRef, Subscription> each : subscriptions.entrySet()) {
             Optional<ContainerEntry> bucket = ports.objects().container(each.getKey());
             if (bucket.isPresent() && each.getValue().backlog().changes() > 0) {
-                deadLetters.missed(bucket.get().name(), ports.clock().instant(), "this site became the secondary while they waited");
+                deadLetters.missed(bucket.get().name(), ports.clock().instant(),
+                        "this site became the secondary while they waited");
             }
         }
     }
@@ -206,7 +213,8 @@ public final class ActiveFunction {
         return ports.texts().all(prefix(id) + FOLLOWERS).values().stream().map(ContainerRef::new).toList();
     }
 
-    private static void leave(FunctionTriggers.Ports ports, FunctionId id, ContainerRef ref) throws ObjectStoreException {
+    private static void leave(FunctionTriggers.Ports ports, FunctionId id, ContainerRef ref)
+            throws ObjectStoreException {
         if (ports.objects().container(ref).isPresent()) {
             ports.log().leave(follower(id), ref);
         }

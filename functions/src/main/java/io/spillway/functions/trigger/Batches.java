@@ -1,29 +1,30 @@
 package io.spillway.functions.trigger;
 
-import io.spillway.cluster.api.object.ObjectStoreException;
-import java.util.Map;
-import java.util.UUID;
-import java.time.Instant;
-import java.util.concurrent.Future;
-import io.spillway.cluster.api.transition.Candidates;
-import java.util.concurrent.ExecutionException;
-import java.time.Duration;
-import io.spillway.cluster.api.name.ContainerName;
-import io.spillway.cluster.api.registry.KeptTexts;
-import java.util.List;
-import java.util.Comparator;
 import java.time.Clock;
-import io.spillway.cluster.api.name.ObjectKey;
-import java.util.Locale;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
-import io.spillway.cluster.api.change.ContainerRef;
-import io.spillway.functions.api.FunctionException;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ExecutorService;
-import io.spillway.cluster.api.name.AccountName;
-import java.util.TreeMap;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+
+import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.registry.KeptTexts;
+import io.spillway.cluster.api.transition.Candidates;
 import io.spillway.cluster.api.transition.Candidates.Candidate;
+import io.spillway.functions.api.FunctionException;
 import io.spillway.functions.trigger.Batch.Amount;
 import io.spillway.functions.trigger.Batch.State;
 import io.spillway.policy.predicate.Predicate;
@@ -45,7 +46,8 @@ public final class Batches {
     private final Tasks tasks;
     private final Clock clock;
 
-    Batches(String prefix, KeptTexts texts, TriggerSite site, Candidates objects, Delivery delivery, Tasks tasks, Clock clock) {
+    Batches(String prefix, KeptTexts texts, TriggerSite site, Candidates objects, Delivery delivery, Tasks tasks,
+            Clock clock) {
         this.prefix = prefix;
         this.texts = texts;
         this.site = site;
@@ -71,9 +73,11 @@ public final class Batches {
         requireCapacity();
         String[] parts = path.split("/", 2);
         AccountName account = delivery.function().id().account();
-        TriggerSite.Bucket bucket = Optional.of(parts[0]).filter(ContainerName::isLegal).map(ContainerName::new).flatMap(site::bucket)
+        TriggerSite.Bucket bucket = Optional.of(parts[0]).filter(ContainerName::isLegal).map(ContainerName::new)
+                .flatMap(site::bucket)
                 .filter(found -> found.account().equals(account)).orElseThrow(() -> new FunctionException(
-                        "account " + account + " has no bucket \"" + parts[0] + "\"; name one of its own as BUCKET[/PREFIX]"));
+                        "account " + account + " has no bucket \"" + parts[0]
+                                + "\"; name one of its own as BUCKET[/PREFIX]"));
         if (path.length() > Triggers.MAX_LENGTH) {
             throw new FunctionException("the prefix is longer than any key; shorten it");
         }
@@ -82,15 +86,17 @@ public final class Batches {
             texts.forget(prefix + old.id());
         }
         // Objects are stamped by the directory's time, which may be ahead of the clock.
-long now = Math.max(clock.millis(), objects.standing(bucket.ref()).time().toEpochMilli());
-return launch(new Batch(UUID.randomUUID().toString().substring(0, 8), now, bucket.ref().value(), parts[0],
-                parts.length > 1 ? parts[1] : "", filter, State.COUNTING, Amount.NONE, Map.of(), new Batch.Checkpoint("", 0, 0)));
+        long now = Math.max(clock.millis(), objects.standing(bucket.ref()).time().toEpochMilli());
+        return launch(new Batch(UUID.randomUUID().toString().substring(0, 8), now, bucket.ref().value(), parts[0],
+                parts.length > 1 ? parts[1] : "", filter, State.COUNTING, Amount.NONE, Map.of(),
+                new Batch.Checkpoint("", 0, 0)));
     }
 
     public synchronized Batch start(String id) throws FunctionException, ObjectStoreException {
         Batch batch = find(id);
         if (batch.state() != State.READY) {
-            throw new FunctionException("batch " + id + " is " + batch.state().name().toLowerCase(Locale.ROOT) + "; only one that is ready can start");
+            throw new FunctionException("batch " + id + " is " + batch.state().name().toLowerCase(Locale.ROOT)
+                    + "; only one that is ready can start");
         }
         requireCapacity();
         return launch(batch.in(State.RUNNING));
@@ -112,7 +118,8 @@ return launch(new Batch(UUID.randomUUID().toString().substring(0, 8), now, bucke
             throw new FunctionException("functions do not run at a secondary site; run the batch at the primary");
         }
         if (list().stream().filter(Batch::active).count() >= MAX_ACTIVE) {
-            throw new FunctionException("the function has " + MAX_ACTIVE + " active batches; wait for one, or cancel it");
+            throw new FunctionException(
+                    "the function has " + MAX_ACTIVE + " active batches; wait for one, or cancel it");
         }
     }
 
@@ -130,7 +137,8 @@ return launch(new Batch(UUID.randomUUID().toString().substring(0, 8), now, bucke
         }
     }
 
-    private void work(String id, State phase) throws FunctionException, ObjectStoreException, InterruptedException, ExecutionException {
+    private void work(String id, State phase)
+            throws FunctionException, ObjectStoreException, InterruptedException, ExecutionException {
         TriggerFilter filter = TriggerFilter.compile(find(id).filter());
         for (Batch batch = find(id); batch.state() == phase; batch = find(id)) {
             Batch next = phase == State.COUNTING ? count(batch, filter) : runPage(batch, filter);
@@ -149,14 +157,16 @@ return launch(new Batch(UUID.randomUUID().toString().substring(0, 8), now, bucke
             for (Candidate object : matching(batch, filter, page)) {
                 var amount = new Amount(1, object.generation().length());
                 total = total.plus(amount);
-                object.target().filter(_ -> !object.local()).ifPresent(target -> tiered.merge(target, amount, Amount::plus));
+                object.target().filter(_ -> !object.local())
+                        .ifPresent(target -> tiered.merge(target, amount, Amount::plus));
             }
             Thread.sleep(site.hasClients() ? 10 : 0);
         }
         return batch.counted(total, tiered);
     }
 
-    private Batch runPage(Batch batch, TriggerFilter filter) throws ObjectStoreException, InterruptedException, ExecutionException {
+    private Batch runPage(Batch batch, TriggerFilter filter)
+            throws ObjectStoreException, InterruptedException, ExecutionException {
         Batch.Checkpoint before = batch.checkpoint();
         List<Candidate> page = page(batch, before.after());
         if (page.isEmpty()) {
@@ -186,7 +196,8 @@ return launch(new Batch(UUID.randomUUID().toString().substring(0, 8), now, bucke
             for (Future<Boolean> result : results) {
                 succeeded += result.get() ? 1 : 0;
             }
-            return batch.at(new Batch.Checkpoint(last, before.succeeded() + succeeded, before.failed() + results.size() - succeeded));
+            return batch.at(new Batch.Checkpoint(last, before.succeeded() + succeeded,
+                    before.failed() + results.size() - succeeded));
         } finally {
             threads.shutdownNow();
             threads.close();
@@ -195,9 +206,12 @@ return launch(new Batch(UUID.randomUUID().toString().substring(0, 8), now, bucke
 
     private List<Candidate> page(Batch batch, String after) throws ObjectStoreException {
         var container = new ContainerRef(batch.container());
-        return objects.container(container).isEmpty() ? List.of() : objects.page(container,
-                new Candidates.CandidateFilter.Matching(new Predicate.KeyStartsWith(batch.prefix()), Instant.EPOCH),
-                Optional.of(after).filter(key -> !key.isEmpty()).map(ObjectKey::new), PAGE);
+        return objects.container(container).isEmpty()
+                ? List.of()
+                : objects.page(container,
+                        new Candidates.CandidateFilter.Matching(new Predicate.KeyStartsWith(batch.prefix()),
+                                Instant.EPOCH),
+                        Optional.of(after).filter(key -> !key.isEmpty()).map(ObjectKey::new), PAGE);
     }
 
     /** Leaves out objects newer than the batch: the estimate lacks them, and they may be the function's own output. */

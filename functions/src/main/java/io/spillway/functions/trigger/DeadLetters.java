@@ -1,21 +1,22 @@
 package io.spillway.functions.trigger;
 
-import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.functions.api.Outcome;
-import io.spillway.cluster.api.name.ContainerName;
-import io.spillway.cluster.api.registry.KeptTexts;
-import java.util.List;
-import java.util.Comparator;
-import java.util.UUID;
-import java.time.Instant;
-import io.spillway.functions.api.FunctionId;
 import java.nio.charset.StandardCharsets;
-import io.spillway.functions.api.FunctionException;
-import java.util.Set;
-import java.util.concurrent.Semaphore;
+import java.time.Instant;
+import java.util.Comparator;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+
+import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.registry.KeptTexts;
+import io.spillway.functions.api.FunctionException;
+import io.spillway.functions.api.FunctionId;
+import io.spillway.functions.api.Outcome;
 /** The events that one function could not process. They are stored in the cluster's metadata. */
 public final class DeadLetters {
     /** Further failures share one entry, so that a broken function cannot fill the metadata. */
@@ -56,12 +57,14 @@ public final class DeadLetters {
 
     /** The id follows from the event, so an event that is delivered twice is listed once. */
     synchronized void add(FunctionEvent event, int attempts, String reason) throws ObjectStoreException {
-        String id = HexFormat.of().toHexDigits(UUID.nameUUIDFromBytes(Json.write(event).getBytes(StandardCharsets.UTF_8)).getMostSignificantBits());
+        String id = HexFormat.of().toHexDigits(
+                UUID.nameUUIDFromBytes(Json.write(event).getBytes(StandardCharsets.UTF_8)).getMostSignificantBits());
         if (ids.size() < MAX_LETTERS || ids.contains(id)) {
             store(new Letter(id, event, attempts, shortened(reason), false));
         } else if (!ids.contains(OVERFLOW)) {
             store(new Letter(OVERFLOW, FunctionEvent.of(MISSED, Instant.ofEpochMilli(event.epochMillis()), ""), 0,
-                    "the list was full, so later failures are not listed; fix the function, then run: spillway function batch", false));
+                    "the list was full, so later failures are not listed; fix the function, then run: spillway function batch",
+                    false));
         }
     }
 
@@ -74,7 +77,8 @@ public final class DeadLetters {
     public synchronized int retry(Optional<String> id) throws ObjectStoreException, FunctionException {
         List<Letter> letters = select(id).stream().filter(Letter::retryable).toList();
         if (id.isPresent() && letters.isEmpty()) {
-            throw new FunctionException("this entry reports missed events and cannot be retried; run a batch, then drop it");
+            throw new FunctionException(
+                    "this entry reports missed events and cannot be retried; run a batch, then drop it");
         }
         requested.release();
         for (Letter letter : letters) {
@@ -99,8 +103,11 @@ public final class DeadLetters {
     }
 
     private List<Letter> select(Optional<String> id) throws FunctionException {
-        return id.isEmpty() ? list() : List.of(Json.read(texts.find(prefix + id.get()).orElseThrow(() -> new FunctionException(
-                "there is no dead letter " + id.get() + "; spillway function dead-letters lists them")), Letter.class));
+        return id.isEmpty()
+                ? list()
+                : List.of(Json.read(texts.find(prefix + id.get()).orElseThrow(() -> new FunctionException(
+                        "there is no dead letter " + id.get() + "; spillway function dead-letters lists them")),
+                        Letter.class));
     }
 
     /** Blocks until retries may be queued, and returns them. */
@@ -137,7 +144,8 @@ public final class DeadLetters {
     }
 
     private static String shortened(String reason) {
-        return reason.codePointCount(0, reason.length()) <= MAX_REASON ? reason
+        return reason.codePointCount(0, reason.length()) <= MAX_REASON
+                ? reason
                 : reason.substring(0, reason.offsetByCodePoints(0, MAX_REASON)) + "...";
     }
 }

@@ -1,14 +1,15 @@
 package io.spillway.functions.trigger;
 
-import io.spillway.functions.api.Trigger;
-import java.util.List;
-import io.spillway.cluster.api.object.ObjectStoreException;
 import java.time.Duration;
-import io.spillway.functions.api.Deployment;
-import io.spillway.cluster.api.transition.Candidates;
-import io.spillway.cluster.api.object.ObjectRef;
+import java.util.List;
 import java.util.Optional;
+
+import io.spillway.cluster.api.object.ObjectRef;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.transition.Candidates;
+import io.spillway.functions.api.Deployment;
 import io.spillway.functions.api.Outcome.Status;
+import io.spillway.functions.api.Trigger;
 import io.spillway.functions.trigger.Dispatcher.Result;
 /** Delivers events to the current version of one function, and decides between retry and dead letter. */
 final class Delivery {
@@ -22,13 +23,14 @@ final class Delivery {
     private final DeadLetters deadLetters;
     private final long term;
     private volatile Deployment function;
-private volatile List<Trigger> triggers = List.of();
+    private volatile List<Trigger> triggers = List.of();
 
     enum Verdict {
         DONE, DEAD, RETRY, DEFERRED
     }
 
-    Delivery(Deployment function, Dispatcher dispatcher, TriggerSite site, Candidates objects, DeadLetters deadLetters) {
+    Delivery(Deployment function, Dispatcher dispatcher, TriggerSite site, Candidates objects,
+            DeadLetters deadLetters) {
         this.function = function;
         this.dispatcher = dispatcher;
         this.site = site;
@@ -42,12 +44,12 @@ private volatile List<Trigger> triggers = List.of();
     }
 
     List<Trigger> triggers() {
-return triggers;
-}
+        return triggers;
+    }
 
-void use(Deployment version, List<Trigger> declared) {
-function = version;
-triggers = declared;
+    void use(Deployment version, List<Trigger> declared) {
+        function = version;
+        triggers = declared;
     }
 
     /** One second after the first failure, doubling up to about a minute. */
@@ -59,8 +61,9 @@ triggers = declared;
     Verdict attempt(FunctionEvent event, int failures) throws InterruptedException {
         try {
             if (event.depth() >= MAX_DEPTH) {
-                deadLetters.add(event, 0, "a chain of " + MAX_DEPTH + " functions led to this event, which suggests a cycle;"
-                        + " narrow their triggers by prefix or filter");
+                deadLetters.add(event, 0,
+                        "a chain of " + MAX_DEPTH + " functions led to this event, which suggests a cycle;"
+                                + " narrow their triggers by prefix or filter");
                 return Verdict.DEAD;
             }
             Result result = invoke(event);
@@ -126,6 +129,8 @@ triggers = declared;
     Optional<Candidates.Candidate> version(FunctionEvent event) throws ObjectStoreException {
         ObjectRef object = event.object().orElseThrow();
         Optional<TriggerSite.Bucket> bucket = site.bucket(object.container());
-        return bucket.isEmpty() ? Optional.empty() : objects.exact(bucket.get().ref(), object.key(), object.version().orElseThrow());
+        return bucket.isEmpty()
+                ? Optional.empty()
+                : objects.exact(bucket.get().ref(), object.key(), object.version().orElseThrow());
     }
 }

@@ -1,30 +1,31 @@
 package io.spillway.functions.trigger;
 
-import io.spillway.cluster.api.object.ObjectStoreException;
-import org.slf4j.Logger;
-import java.io.OutputStream;
-import java.util.Map;
-import java.io.InputStream;
-import io.spillway.functions.api.Deployment;
 import java.io.IOException;
-import io.spillway.cluster.api.object.ObjectRef;
-import io.spillway.functions.api.Invoker;
-import java.util.concurrent.FutureTask;
-import java.util.HashMap;
-import java.util.function.BooleanSupplier;
-import java.util.concurrent.ExecutionException;
-import java.time.Duration;
-import io.spillway.functions.api.Outcome;
-import java.util.Comparator;
-import io.spillway.functions.api.Deployments;
-import org.slf4j.LoggerFactory;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
-import io.spillway.cluster.api.name.NodeId;
-import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.function.BooleanSupplier;
+
+import io.spillway.cluster.api.name.NodeId;
+import io.spillway.cluster.api.object.ObjectRef;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.functions.api.Deployment;
+import io.spillway.functions.api.Deployments;
+import io.spillway.functions.api.Invoker;
+import io.spillway.functions.api.Outcome;
 import io.spillway.functions.api.Outcome.Status;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 /**
  * Runs an invocation on the node with the best score per running call, among those that hold the object's bytes if any
  * is healthy. If that node is silent or refuses, as one of an older release does, the invocation runs here.
@@ -82,9 +83,11 @@ public final class Dispatcher {
 
     private synchronized NodeId reserve(Map<NodeId, Integer> scores, Set<NodeId> holders) {
         avoidedUntil.values().removeIf(until -> System.nanoTime() - until > 0);
-        NodeId best = scores.keySet().stream().filter(node -> scores.getOrDefault(node, 0) > 0 && !avoidedUntil.containsKey(node))
+        NodeId best = scores.keySet().stream()
+                .filter(node -> scores.getOrDefault(node, 0) > 0 && !avoidedUntil.containsKey(node))
                 .max(Comparator.<NodeId, Boolean>comparing(holders::contains)
-                        .thenComparingDouble(node -> scores.getOrDefault(node, 0) / (1.0 + running.getOrDefault(node, 0)))
+                        .thenComparingDouble(
+                                node -> scores.getOrDefault(node, 0) / (1.0 + running.getOrDefault(node, 0)))
                         .thenComparing(nodes.self()::equals))
                 .orElse(nodes.self());
         running.merge(best, 1, Integer::sum);
@@ -95,7 +98,8 @@ public final class Dispatcher {
         running.merge(node, -1, Integer::sum);
     }
 
-    private Optional<Result> invokeOn(NodeId node, Deployment function, FunctionEvent event) throws InterruptedException {
+    private Optional<Result> invokeOn(NodeId node, Deployment function, FunctionEvent event)
+            throws InterruptedException {
         byte[] request = encode(new Request(function.id().toString(), function.version(), function.sha256(), event));
         Optional<Result> result = callWhile(() -> nodes.scores().containsKey(node),
                 () -> decode(nodes.call(node, request, function.limits().timeout().plus(QUEUEING)), Result.class))
@@ -107,7 +111,8 @@ public final class Dispatcher {
     }
 
     private Result invokeHere(Deployment function, FunctionEvent event) {
-        Outcome outcome = invoker.invoke(function, event.invocation(), InputStream.nullInputStream(), OutputStream.nullOutputStream());
+        Outcome outcome = invoker.invoke(function, event.invocation(), InputStream.nullInputStream(),
+                OutputStream.nullOutputStream());
         return new Result(outcome.status(), outcome.reason());
     }
 
@@ -115,12 +120,15 @@ public final class Dispatcher {
     public byte[] serve(byte[] message) {
         Request request = decode(message, Request.class);
         long term = site.term();
-        Optional<Deployment> function = deployments.current().stream().filter(known -> known.id().toString().equals(request.function)
-                && known.version() == request.version && known.sha256().equals(request.sha256)).findFirst();
+        Optional<Deployment> function = deployments.current().stream()
+                .filter(known -> known.id().toString().equals(request.function)
+                        && known.version() == request.version && known.sha256().equals(request.sha256))
+                .findFirst();
         Result result = new Result(Status.DEFERRED, "this node cannot run the function now");
         try {
             if (function.isPresent()) {
-                result = callWhile(() -> site.term() == term, () -> invokeHere(function.get(), request.event)).orElse(result);
+                result = callWhile(() -> site.term() == term, () -> invokeHere(function.get(), request.event))
+                        .orElse(result);
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
@@ -129,7 +137,8 @@ public final class Dispatcher {
     }
 
     /** Empty if the call failed or was no longer wanted. */
-    private static Optional<Result> callWhile(BooleanSupplier wanted, Callable<Result> call) throws InterruptedException {
+    private static Optional<Result> callWhile(BooleanSupplier wanted, Callable<Result> call)
+            throws InterruptedException {
         var task = new FutureTask<>(call);
         Thread thread = Thread.startVirtualThread(task);
         try {

@@ -1,21 +1,22 @@
 package io.spillway.functions.trigger;
 
-import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.cluster.api.name.ContainerName;
-import java.util.List;
-import io.spillway.cluster.api.change.ChangeLog;
 import java.util.ArrayList;
-import io.spillway.cluster.api.change.Origin;
-import io.spillway.functions.api.Trigger;
-import io.spillway.functions.api.FunctionException;
-import io.spillway.cluster.api.event.ObjectEvent;
+import java.util.List;
 import java.util.Optional;
-import io.spillway.policy.fact.Truth;
+
+import io.spillway.cluster.api.change.ChangeLog;
 import io.spillway.cluster.api.change.ChangeLog.Change;
+import io.spillway.cluster.api.change.Origin;
+import io.spillway.cluster.api.event.ObjectEvent;
+import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.functions.api.FunctionException;
+import io.spillway.functions.api.Trigger;
+import io.spillway.policy.fact.Truth;
 /** Selects the changes that trigger one version of a function. */
 final class EventSelector {
     private final Delivery delivery;
-private final List<Trigger> triggers;
+    private final List<Trigger> triggers;
     private final String ownWrites;
     private final List<Rule> rules = new ArrayList<>();
 
@@ -23,7 +24,7 @@ private final List<Trigger> triggers;
 
     EventSelector(Delivery delivery, ContainerName bucket) throws FunctionException {
         this.delivery = delivery;
-triggers = delivery.triggers();
+        triggers = delivery.triggers();
         ownWrites = Origin.FUNCTION + delivery.function().id().name() + ":";
         for (Trigger trigger : triggers) {
             if (trigger instanceof Trigger.Event on && on.bucket().equals(bucket)) {
@@ -44,14 +45,17 @@ triggers = delivery.triggers();
             return Optional.empty();
         }
         ChangeLog.Slot slot = change.slot().get();
-        int depth = origin.startsWith(Origin.FUNCTION) ? Integer.parseInt(origin.substring(origin.lastIndexOf(':') + 1)) : 0;
+        int depth = origin.startsWith(Origin.FUNCTION)
+                ? Integer.parseInt(origin.substring(origin.lastIndexOf(':') + 1))
+                : 0;
         var event = new FunctionEvent(kind.get().title(), change.time().toEpochMilli(), change.container().value(),
                 slot.key().value(), slot.version().value(), slot.size(), depth);
         for (Rule rule : rules) {
             if (rule.events.contains(kind.get()) && event.key().startsWith(rule.prefix)) {
                 Truth truth = rule.filter.test(change.container(), slot.key(), slot.size());
                 if (truth == Truth.TRUE || (truth == Truth.UNKNOWN && !event.removes()
-                        && delivery.version(event).filter(object -> rule.filter.matches(change.container(), object)).isPresent())) {
+                        && delivery.version(event).filter(object -> rule.filter.matches(change.container(), object))
+                                .isPresent())) {
                     return Optional.of(event);
                 }
             }

@@ -1,28 +1,29 @@
 package io.spillway.functions.trigger;
 
-import io.spillway.cluster.api.object.ObjectStoreException;
-import java.util.Map;
-import io.spillway.functions.api.FunctionId;
-import java.util.Objects;
-import java.util.stream.Stream;
-import io.spillway.functions.api.Deployment;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+import io.spillway.cluster.api.change.ChangeLog;
+import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.registry.KeptTexts;
 import io.spillway.cluster.api.schedule.PeriodicTask;
 import io.spillway.cluster.api.transition.Candidates;
-import java.util.HashMap;
-import java.time.Duration;
-import io.spillway.cluster.api.registry.KeptTexts;
-import java.util.List;
-import java.time.Clock;
-import io.spillway.cluster.api.change.ChangeLog;
-import org.jspecify.annotations.Nullable;
+import io.spillway.functions.api.Deployment;
 import io.spillway.functions.api.Deployments;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.Set;
-import io.spillway.cluster.api.name.AccountName;
-import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
+import io.spillway.functions.api.FunctionId;
+import org.jspecify.annotations.Nullable;
 /** Keeps the triggers of all functions running on the leader. Without functions it has no thread and polls nothing. */
 public final class FunctionTriggers implements AutoCloseable {
     /** Lists the functions that have stored state. */
@@ -45,7 +46,8 @@ public final class FunctionTriggers implements AutoCloseable {
     private volatile int window = MIN_WINDOW;
     private volatile boolean closed;
 
-    public record Ports(TriggerSite site, ChangeLog log, Candidates objects, KeptTexts texts, Dispatcher dispatcher, Clock clock) {}
+    public record Ports(TriggerSite site, ChangeLog log, Candidates objects, KeptTexts texts, Dispatcher dispatcher,
+            Clock clock) {}
 
     private record Role(long term, boolean primary) {}
 
@@ -57,21 +59,21 @@ public final class FunctionTriggers implements AutoCloseable {
     }
 
     /** Resumes the triggers, and any removal that a crash has cut short. */
-public void start() {
-if (!isUnused()) {
-startWatching();
-}
-}
+    public void start() {
+        if (!isUnused()) {
+            startWatching();
+        }
+    }
 
-/** Notices functions that were deployed on another node or site. Without any, it reads only memory. */
-public void wake() {
-if (!deployments.current().isEmpty()) {
-startWatching();
-}
-}
+    /** Notices functions that were deployed on another node or site. Without any, it reads only memory. */
+    public void wake() {
+        if (!deployments.current().isEmpty()) {
+            startWatching();
+        }
+    }
 
-private void startWatching() {
-if (!closed && watch.get() == null) {
+    private void startWatching() {
+        if (!closed && watch.get() == null) {
             PeriodicTask task = PeriodicTask.of("function triggers", CHECK, this::check);
             if (watch.compareAndSet(null, task)) {
                 task.startNow();
@@ -92,7 +94,9 @@ if (!closed && watch.get() == null) {
         }
         Exception failure = failures.get(id);
         if (failure != null) {
-            throw new ObjectStoreException.Unavailable("the triggers of function " + id + " are not updated yet; retrying: " + failure.getMessage(), CHECK, failure);
+            throw new ObjectStoreException.Unavailable(
+                    "the triggers of function " + id + " are not updated yet; retrying: " + failure.getMessage(), CHECK,
+                    failure);
         }
     }
 
@@ -123,10 +127,12 @@ if (!closed && watch.get() == null) {
             return;
         }
         List<Deployment> functions = deployments.current();
-        int subscriptions = functions.stream().mapToInt(function -> ActiveFunction.buckets(function.triggers()).size()).sum();
+        int subscriptions = functions.stream().mapToInt(function -> ActiveFunction.buckets(function.triggers()).size())
+                .sum();
         window = Math.clamp(TOTAL_WINDOW / Math.max(1, subscriptions), MIN_WINDOW, MAX_WINDOW);
         Set<FunctionId> removed = ports.texts.all(INDEX).keySet().stream().map(name -> name.split("/"))
-                .map(parts -> new FunctionId(new AccountName(parts[1]), parts[2])).collect(Collectors.toCollection(HashSet::new));
+                .map(parts -> new FunctionId(new AccountName(parts[1]), parts[2]))
+                .collect(Collectors.toCollection(HashSet::new));
         failures.clear();
         for (Deployment function : functions) {
             try {
@@ -152,7 +158,9 @@ if (!closed && watch.get() == null) {
 
     /** Stops all work when the term or the site's role changes. Returns whether this node is the leader. */
     private boolean assumeRole() throws ObjectStoreException {
-        Optional<Role> now = !closed && ports.site.isLeader() ? Optional.of(new Role(ports.site.term(), ports.site.isPrimary())) : Optional.empty();
+        Optional<Role> now = !closed && ports.site.isLeader()
+                ? Optional.of(new Role(ports.site.term(), ports.site.isPrimary()))
+                : Optional.empty();
         if (!now.equals(role)) {
             if (now.isPresent() && !now.get().primary) {
                 for (ActiveFunction function : active.values()) {
@@ -170,7 +178,8 @@ if (!closed && watch.get() == null) {
     }
 
     private void activate(Deployment function) throws ObjectStoreException {
-        var wanted = new Wanted(function, ActiveFunction.buckets(function.triggers()).stream().map(ports.site::bucket).toList());
+        var wanted = new Wanted(function,
+                ActiveFunction.buckets(function.triggers()).stream().map(ports.site::bucket).toList());
         if (!wanted.equals(reconciled.get(function.id()))) {
             reconciled.remove(function.id());
             active.computeIfAbsent(function.id(), _ -> new ActiveFunction(function, ports, () -> window))
@@ -181,11 +190,14 @@ if (!closed && watch.get() == null) {
 
     private void updateAlarms() {
         Map<String, String> now = new HashMap<>();
-        failures.forEach((id, e) -> now.put("function " + id + ", triggers", "cannot be updated; retrying: " + e.getMessage()));
+        failures.forEach(
+                (id, e) -> now.put("function " + id + ", triggers", "cannot be updated; retrying: " + e.getMessage()));
         active.forEach((id, function) -> {
             String arguments = id.name() + " --account " + id.account();
             if (function.deadLetters().count() > 0) {
-                now.put("function " + id + ", dead letters", "some events were not processed; retry or drop them: spillway function dead-letters " + arguments);
+                now.put("function " + id + ", dead letters",
+                        "some events were not processed; retry or drop them: spillway function dead-letters "
+                                + arguments);
             }
             if (function.lag().compareTo(LATE) > 0) {
                 now.put("function " + id + ", backlog", "events have waited for more than " + LATE.toMinutes()

@@ -1,14 +1,15 @@
 package io.spillway.functions.trigger;
 
-import io.spillway.cluster.api.object.ObjectStoreException;
-import java.time.Duration;
-import io.spillway.cluster.api.registry.KeptTexts;
-import java.time.ZonedDateTime;
 import java.time.Clock;
-import java.time.ZoneOffset;
-import java.time.temporal.ChronoUnit;
+import java.time.Duration;
 import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
+import java.time.temporal.ChronoUnit;
+
 import com.cronutils.model.time.ExecutionTime;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.registry.KeptTexts;
 import io.spillway.cluster.api.schedule.PeriodicTask;
 import io.spillway.functions.api.FunctionException;
 /**
@@ -17,7 +18,8 @@ import io.spillway.functions.api.FunctionException;
  *
  * @param name of the text that holds the instant up to which all runs are finished
  */
-record ScheduledRuns(String name, String cron, KeptTexts texts, Delivery delivery, Clock clock) implements PeriodicTask.Work {
+record ScheduledRuns(String name, String cron, KeptTexts texts, Delivery delivery,
+        Clock clock) implements PeriodicTask.Work {
     /** Short, because the clock may be set. */
     private static final Duration CHECK = Duration.ofMillis(500);
 
@@ -26,7 +28,8 @@ record ScheduledRuns(String name, String cron, KeptTexts texts, Delivery deliver
         ExecutionTime times = Triggers.cron(cron);
         Instant finished = Instant.parse(texts.find(name).orElseThrow());
         while (true) {
-            ZonedDateTime due = times.nextExecution(finished.truncatedTo(ChronoUnit.SECONDS).atZone(ZoneOffset.UTC)).orElseThrow();
+            ZonedDateTime due = times.nextExecution(finished.truncatedTo(ChronoUnit.SECONDS).atZone(ZoneOffset.UTC))
+                    .orElseThrow();
             while (clock.instant().isBefore(due.toInstant())) {
                 Thread.sleep(CHECK);
             }

@@ -1,32 +1,33 @@
 package io.spillway.functions.trigger;
 
-import io.spillway.cluster.api.object.ObjectStoreException;
-import org.slf4j.Logger;
-import java.time.Instant;
-import java.util.HashMap;
-import java.util.Deque;
-import java.util.List;
-import java.util.Comparator;
-import org.slf4j.LoggerFactory;
-import java.util.Queue;
-import io.spillway.functions.api.FunctionException;
-import java.util.concurrent.ExecutorService;
-import java.util.ArrayDeque;
-import java.util.Map;
-import java.util.OptionalLong;
-import java.util.function.IntSupplier;
-import io.spillway.cluster.api.transition.Candidates;
-import java.util.concurrent.BlockingQueue;
 import java.time.Duration;
-import io.spillway.cluster.api.change.ChangeLog;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.Executors;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.PriorityQueue;
+import java.util.Queue;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
+
+import io.spillway.cluster.api.change.ChangeLog;
 import io.spillway.cluster.api.change.ChangeLog.Change;
 import io.spillway.cluster.api.change.ChangeLog.Feed;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.transition.Candidates;
+import io.spillway.functions.api.FunctionException;
 import io.spillway.functions.trigger.Delivery.Verdict;
-import java.util.PriorityQueue;
-import java.util.concurrent.LinkedBlockingQueue;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 /**
  * Delivers the events of one bucket to one function, at least once and in order for each key. The change log is the
  * queue: a window of it is in memory, and the acknowledged position stays before the oldest unfinished event. One thread
@@ -83,8 +84,8 @@ final class Subscription {
         final Deque<Queued> events = new ArrayDeque<>(1);
         long due;
         int failures;
-boolean failing;
-/** The key's events after this position were evicted from the window, and must be read again. */
+        boolean failing;
+        /** The key's events after this position were evicted from the window, and must be read again. */
         OptionalLong evictedAfter = OptionalLong.empty();
 
         Lane(String key) {
@@ -97,7 +98,8 @@ boolean failing;
     }
 
     /** @param window how many events may wait in memory */
-    Subscription(ChangeLog log, String follower, Candidates.ContainerEntry bucket, Delivery delivery, IntSupplier window) throws FunctionException {
+    Subscription(ChangeLog log, String follower, Candidates.ContainerEntry bucket, Delivery delivery,
+            IntSupplier window) throws FunctionException {
         this.log = log;
         this.follower = follower;
         this.bucket = bucket;
@@ -122,7 +124,8 @@ boolean failing;
                     checkpoint();
                     nextCheckpoint = now() + INTERVAL;
                 }
-                for (Completion done = completions.poll(poll, TimeUnit.NANOSECONDS); done != null; done = completions.poll()) {
+                for (Completion done = completions.poll(poll, TimeUnit.NANOSECONDS); done != null; done = completions
+                        .poll()) {
                     complete(done.lane, done.verdict);
                 }
             }
@@ -176,13 +179,13 @@ boolean failing;
         if (lane == null) {
             lane = new Lane(next.event.key());
             lanes.put(lane.key, lane);
-// A new key is probed first: the cause, such as a target that is down, may not affect it.
-schedule(lane, deferrals < MAX_DEFERRALS ? Duration.ZERO : Duration.ofDays(-1));
+            // A new key is probed first: the cause, such as a target that is down, may not affect it.
+            schedule(lane, deferrals < MAX_DEFERRALS ? Duration.ZERO : Duration.ofDays(-1));
         }
         if (lane.evictedAfter.isEmpty()) {
             lane.events.add(next);
             queued++;
-evict(lane);
+            evict(lane);
         }
     }
 
@@ -238,7 +241,7 @@ evict(lane);
             }
         }
         lane.failing = verdict != Verdict.DONE;
-evict(lane);
+        evict(lane);
     }
 
     /** Keeps a failing key from filling the window. */
@@ -252,7 +255,8 @@ evict(lane);
     private void reload(Lane lane) throws ObjectStoreException, FunctionException {
         List<Change> changes = read(lane.evictedAfter.orElseThrow(), pageSize());
         for (Change change : changes) {
-            if (change.position() <= read && change.slot().filter(slot -> slot.key().value().equals(lane.key)).isPresent()) {
+            if (change.position() <= read
+                    && change.slot().filter(slot -> slot.key().value().equals(lane.key)).isPresent()) {
                 selector.select(change).ifPresent(event -> lane.events.add(new Queued(change.position(), event)));
             }
         }
@@ -269,7 +273,9 @@ evict(lane);
         }
         // This read also notices a dropped follower while the window is full.
         List<Change> oldest = lanes.isEmpty() && poll > 0 ? List.of() : read(finished, 1);
-        backlog = oldest.isEmpty() ? Backlog.NONE
-                : new Backlog(queued + log.page(bucket.ref(), Optional.empty(), 1).position() - read, oldest.getFirst().time());
+        backlog = oldest.isEmpty()
+                ? Backlog.NONE
+                : new Backlog(queued + log.page(bucket.ref(), Optional.empty(), 1).position() - read,
+                        oldest.getFirst().time());
     }
 }

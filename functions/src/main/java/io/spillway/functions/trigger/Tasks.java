@@ -1,14 +1,15 @@
 package io.spillway.functions.trigger;
 
 import java.time.Duration;
-import org.slf4j.Logger;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.locks.LockSupport;
-import org.slf4j.LoggerFactory;
-import io.spillway.cluster.api.schedule.PeriodicTask;
-import org.slf4j.event.Level;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.LockSupport;
+
+import io.spillway.cluster.api.schedule.PeriodicTask;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 /** Named tasks that run on virtual threads until they return or are stopped. A task that fails starts again. */
 final class Tasks {
     private static final Logger LOG = LoggerFactory.getLogger(Tasks.class);
@@ -33,7 +34,8 @@ final class Tasks {
             } catch (Throwable e) {
                 // A first failure is usually an election, or a bucket that was just deleted.
                 if (self.equals(threads.get(name))) {
-                    LOG.atLevel(failures > 1 ? Level.WARN : Level.DEBUG).log("{} failed; retrying: {}", name, e.toString());
+                    LOG.atLevel(failures > 1 ? Level.WARN : Level.DEBUG).log("{} failed; retrying: {}", name,
+                            e.toString());
                     LockSupport.parkNanos(Delivery.backoff(Math.min(failures, 5)).toNanos());
                 }
             }

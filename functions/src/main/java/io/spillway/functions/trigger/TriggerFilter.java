@@ -1,6 +1,5 @@
 package io.spillway.functions.trigger;
 
-import io.spillway.cluster.api.transition.Candidates;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -11,6 +10,7 @@ import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
 import io.spillway.cluster.api.object.Tags;
+import io.spillway.cluster.api.transition.Candidates;
 import io.spillway.functions.api.FunctionException;
 import io.spillway.policy.fact.Facts;
 import io.spillway.policy.fact.Truth;
@@ -70,7 +70,9 @@ public final class TriggerFilter {
     public Optional<Boolean> test(ContainerName bucket, ObjectKey key, OptionalLong size, ObjectAttributes attributes,
             Tags tags) {
         Truth truth = test(facts(bucket, key, size).withTags(tags.pairs()).withMetadata(attributes.metadata()));
-        return truth == Truth.UNKNOWN && usesSize && size.isEmpty() ? Optional.empty() : Optional.of(truth == Truth.TRUE);
+        return truth == Truth.UNKNOWN && usesSize && size.isEmpty()
+                ? Optional.empty()
+                : Optional.of(truth == Truth.TRUE);
     }
 
     /** Decides without reading the object; unknown if the filter needs its tags or metadata. */

@@ -1,11 +1,12 @@
 package io.spillway.functions.trigger;
 
-import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.cluster.api.name.ContainerName;
 import java.time.Instant;
+import java.util.Optional;
+
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.AccountName;
-import java.util.Optional;
+import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.object.ObjectStoreException;
 /** What triggers need to know about this site's metadata. */
 public interface TriggerSite {
     boolean isLeader();

@@ -1,43 +1,50 @@
 package io.spillway.functions.trigger;
 
-import io.spillway.functions.api.FunctionException;
-import java.util.OptionalLong;
-import io.spillway.cluster.api.name.ObjectKey;
-import io.spillway.cluster.api.name.ContainerName;
 import java.util.List;
-import io.spillway.cluster.api.object.ObjectStat;
-import org.junit.jupiter.api.Test;
 import java.util.Optional;
+import java.util.OptionalLong;
+
+import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.Tags;
+import io.spillway.functions.api.FunctionException;
+import org.junit.jupiter.api.Test;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 class TriggersTest {
-@Test
-void aTriggerIsWrittenAsItIsRead() throws Exception {
-for (String on : List.of("created:photos", "removed:photos/a:b/", "tiered:photos", "get:logs/x", "put:logs", "schedule:0 3 1 * *")) {
-assertThat(Triggers.text(Triggers.parse(on, ""))).isEqualTo(on);
-}
-}
+    @Test
+    void aTriggerIsWrittenAsItIsRead() throws Exception {
+        for (String on : List.of("created:photos", "removed:photos/a:b/", "tiered:photos", "get:logs/x", "put:logs",
+                "schedule:0 3 1 * *")) {
+            assertThat(Triggers.text(Triggers.parse(on, ""))).isEqualTo(on);
+        }
+    }
 
-@Test
-void badTriggersAndFiltersAreRefusedWithARemedy() {
-for (String on : List.of("", "photos", "made:photos", "created:", "created:A", "schedule:", "schedule:61 * * * *", "schedule:0 0 30 2 *")) {
-assertThatThrownBy(() -> Triggers.parse(on, ""), on).isInstanceOf(FunctionException.class).hasMessageContaining("; ");
-}
-for (String filter : List.of("object.sise > 1", "object.age > days(1)", "account == 'a'", "1 +")) {
-assertThatThrownBy(() -> TriggerFilter.compile(filter), filter).isInstanceOf(FunctionException.class).hasMessageContaining("; ");
-}
-}
+    @Test
+    void badTriggersAndFiltersAreRefusedWithARemedy() {
+        for (String on : List.of("", "photos", "made:photos", "created:", "created:A", "schedule:",
+                "schedule:61 * * * *", "schedule:0 0 30 2 *")) {
+            assertThatThrownBy(() -> Triggers.parse(on, ""), on).isInstanceOf(FunctionException.class)
+                    .hasMessageContaining("; ");
+        }
+        for (String filter : List.of("object.sise > 1", "object.age > days(1)", "account == 'a'", "1 +")) {
+            assertThatThrownBy(() -> TriggerFilter.compile(filter), filter).isInstanceOf(FunctionException.class)
+                    .hasMessageContaining("; ");
+        }
+    }
 
-@Test
-void onlyAnUnknownSizeLeavesAFilterUndecided() throws Exception {
-assertThat(test("object.size > KiB")).isEmpty();
-assertThat(test("tag('account') == 'x'")).contains(false);
-assertThat(test("object.extension == 'jpg' || object.size > KiB")).contains(true);
-}
+    @Test
+    void onlyAnUnknownSizeLeavesAFilterUndecided() throws Exception {
+        assertThat(test("object.size > KiB")).isEmpty();
+        assertThat(test("tag('account') == 'x'")).contains(false);
+        assertThat(test("object.extension == 'jpg' || object.size > KiB")).contains(true);
+    }
 
-private static Optional<Boolean> test(String filter) throws FunctionException {
-return TriggerFilter.compile(filter).test(new ContainerName("photos"), new ObjectKey("a.jpg"), OptionalLong.empty(), ObjectStat.ObjectAttributes.NONE, Tags.NONE);
-}
+    private static Optional<Boolean> test(String filter) throws FunctionException {
+        return TriggerFilter.compile(filter).test(new ContainerName("photos"), new ObjectKey("a.jpg"),
+                OptionalLong.empty(), ObjectStat.ObjectAttributes.NONE, Tags.NONE);
+    }
 }

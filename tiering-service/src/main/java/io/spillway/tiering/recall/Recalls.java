@@ -130,15 +130,16 @@ public final class Recalls {
 
     /** Estimates a job, target by target. */
     public List<Estimate> estimates(RecallJob job) {
-        return job.found().entrySet().stream().map(from -> estimate(from.getKey(), from.getValue(), job.speed())).toList();
+        return job.found().entrySet().stream().map(from -> estimate(from.getKey(), from.getValue(), job.speed()))
+                .toList();
     }
 
     /** Estimates one GET of each object. In an archive class, each counts as one restore. */
-public Estimate reading(String target, long objects, long bytes) {
-return estimate(target, new Amount(objects, bytes, objects), Speed.BULK);
-}
+    public Estimate reading(String target, long objects, long bytes) {
+        return estimate(target, new Amount(objects, bytes, objects), Speed.BULK);
+    }
 
-private Estimate estimate(String target, Amount amount, Speed speed) {
+    private Estimate estimate(String target, Amount amount, Speed speed) {
         Optional<Tariff> tariff = prices.of(target);
         long restores = prices.isArchive(target) ? Math.round(Math.ceil(amount.remoteObjects())) : 0;
         if (tariff.isEmpty()) {

@@ -1,6 +1,5 @@
 package io.spillway.tiering.status;
 
-import java.util.function.Predicate;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -11,6 +10,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
 
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
@@ -32,9 +32,9 @@ public final class BucketIndex {
     private static final Duration SCAN_TIMEOUT = Duration.ofSeconds(100);
 
     /** Begins a search by tag: {@code tag:KEY} or {@code tag:KEY=VALUE}. */
-private static final String TAG = "tag:";
+    private static final String TAG = "tag:";
 
-private final Directory directory;
+    private final Directory directory;
     private final ContainerEntry bucket;
     private final Clock clock;
 
@@ -113,7 +113,8 @@ private final Directory directory;
     }
 
     /** Scans all current objects under the prefix for keys that contain the text, ignoring case. */
-    public Page search(ListRequest request, String text, Order order, Predicate<ObjectKey> mayReadTags) throws ObjectStoreException, TimeoutException {
+    public Page search(ListRequest request, String text, Order order, Predicate<ObjectKey> mayReadTags)
+            throws ObjectStoreException, TimeoutException {
         Optional<Position> after = Optional.of(request.after()).filter(cursor -> !cursor.isEmpty())
                 .map(cursor -> fields(cursor, 2))
                 .map(parts -> new Position(Long.parseLong(parts.get(0)), new ObjectKey(parts.get(1))));
@@ -131,14 +132,15 @@ private final Directory directory;
             var page = directory.list(bucket.ref(),
                     new ListRequest(request.prefix(), "", next.get(), ListRequest.MAX_LIMIT));
             for (var version : page.versions()) {
-if (more && order == Order.NAME) {
-break;
-}
+                if (more && order == Order.NAME) {
+                    break;
+                }
                 ObjectStat object = version.stat(bucket.name());
                 var position = new Position(order.rank(object), object.ref().key());
                 if ((after.isEmpty() || Position.ORDER.compare(position, after.get()) > 0) && (text.startsWith(TAG)
- ? hasTag(position.key(), text.substring(TAG.length())) && mayReadTags.test(position.key())
- : position.key().value().substring(request.prefix().length()).toLowerCase(Locale.ROOT).contains(wanted))) {
+                        ? hasTag(position.key(), text.substring(TAG.length())) && mayReadTags.test(position.key())
+                        : position.key().value().substring(request.prefix().length()).toLowerCase(Locale.ROOT)
+                                .contains(wanted))) {
                     best.put(position, Row.current(object));
                 }
                 if (best.size() > request.limit()) {
@@ -153,12 +155,13 @@ break;
     }
 
     /** A listing carries no tags. Both parts of a tag may contain an equals sign, so the pair is compared whole. */
-private boolean hasTag(ObjectKey key, String wanted) throws ObjectStoreException {
-return directory.current(bucket.ref(), key).stream().flatMap(version -> version.head().tags().pairs().entrySet().stream())
- .anyMatch(tag -> wanted.equals(tag.getKey()) || wanted.equals(tag.getKey() + "=" + tag.getValue()));
-}
+    private boolean hasTag(ObjectKey key, String wanted) throws ObjectStoreException {
+        return directory.current(bucket.ref(), key).stream()
+                .flatMap(version -> version.head().tags().pairs().entrySet().stream())
+                .anyMatch(tag -> wanted.equals(tag.getKey()) || wanted.equals(tag.getKey() + "=" + tag.getValue()));
+    }
 
-private static List<String> fields(String cursor, int count) {
+    private static List<String> fields(String cursor, int count) {
         List<String> fields = List.of(cursor.split(":", count));
         if (fields.size() != count) {
             throw new IllegalArgumentException("the cursor belongs to another listing; start at the first page");

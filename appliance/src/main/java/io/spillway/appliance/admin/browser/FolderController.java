@@ -105,15 +105,17 @@ public class FolderController {
                 page.cursor());
     }
 
-    private BucketIndex.Page scan(HttpRequest<?> caller, BucketIndex index, ListRequest request, String text, String order) throws ObjectStoreException {
-Optional<AccountName> tenant = TenantFilter.tenant(caller).map(AccessKey::account);
+    private BucketIndex.Page scan(HttpRequest<?> caller, BucketIndex index, ListRequest request, String text,
+            String order) throws ObjectStoreException {
+        Optional<AccountName> tenant = TenantFilter.tenant(caller).map(AccessKey::account);
         // Key order without a filter reads only its own page, so an export never waits for a slot.
         boolean needsSlot = !text.isEmpty() || !order.equals("name");
         if (needsSlot) {
             scans.acquire(tenant);
         }
         try {
-            return index.search(request, text, BucketIndex.Order.valueOf(order.toUpperCase(Locale.ROOT)), key -> mayReadTags(caller, index.bucket().name() + "/" + key));
+            return index.search(request, text, BucketIndex.Order.valueOf(order.toUpperCase(Locale.ROOT)),
+                    key -> mayReadTags(caller, index.bucket().name() + "/" + key));
         } catch (TimeoutException e) {
             throw new HttpStatusException(HttpStatus.SERVICE_UNAVAILABLE, String.valueOf(e.getMessage()));
         } finally {
@@ -124,19 +126,20 @@ Optional<AccountName> tenant = TenantFilter.tenant(caller).map(AccessKey::accoun
     }
 
     /** The permission to list does not reveal tags. */
-private boolean mayReadTags(HttpRequest<?> caller, String path) {
-try {
-TenantFilter.tenant(caller).ifPresent(key -> relay.send(caller, key, new Request("GET", path, "tagging", Map.of()), ""));
-return true;
-} catch (HttpStatusException e) {
-if (e.getStatus() == HttpStatus.FORBIDDEN || e.getStatus() == HttpStatus.NOT_FOUND) {
-return false;
-}
-throw e;
-}
-}
+    private boolean mayReadTags(HttpRequest<?> caller, String path) {
+        try {
+            TenantFilter.tenant(caller)
+                    .ifPresent(key -> relay.send(caller, key, new Request("GET", path, "tagging", Map.of()), ""));
+            return true;
+        } catch (HttpStatusException e) {
+            if (e.getStatus() == HttpStatus.FORBIDDEN || e.getStatus() == HttpStatus.NOT_FOUND) {
+                return false;
+            }
+            throw e;
+        }
+    }
 
-/** Deletes the next 250 objects under a prefix. If only some are deleted, the status is 207 and {@code error} names the first refusal. */
+    /** Deletes the next 250 objects under a prefix. If only some are deleted, the status is 207 and {@code error} names the first refusal. */
     @Post("/deletions")
     @Needs(Role.OPERATOR)
     HttpResponse<S3Answer.DeletedBatch> delete(HttpRequest<?> caller, @Body PrefixDeletion wanted)

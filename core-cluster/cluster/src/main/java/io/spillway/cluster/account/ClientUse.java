@@ -1,8 +1,8 @@
 package io.spillway.cluster.account;
 
-import io.spillway.cluster.api.change.Origin;
 import java.util.concurrent.TimeUnit;
 
+import io.spillway.cluster.api.change.Origin;
 import io.spillway.cluster.api.object.Authoriser;
 import io.spillway.cluster.api.object.ObjectImports;
 import io.spillway.cluster.api.object.ObjectStoreException;
@@ -26,7 +26,8 @@ public final class ClientUse implements Authoriser {
     public void authorise(RequestContext context, Action action, Resource resource, Stored stored)
             throws ObjectStoreException {
         if (context.principal() instanceof Principal.AccountPrincipal client
-                && !client.accessKeyId().equals(ObjectImports.ACCESS_KEY) && !client.accessKeyId().startsWith(Origin.FUNCTION)) {
+                && !client.accessKeyId().equals(ObjectImports.ACCESS_KEY)
+                && !client.accessKeyId().startsWith(Origin.FUNCTION)) {
             last = System.nanoTime();
         }
         next.authorise(context, action, resource, stored);

@@ -1,13 +1,11 @@
 package io.spillway.cluster.store;
 
-import java.util.OptionalLong;
-import io.spillway.cluster.api.name.AccountName;
-import io.spillway.cluster.api.object.ObjectFilters;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 import io.spillway.cluster.access.StoredAccess;
 import io.spillway.cluster.api.access.Acl;
@@ -16,6 +14,7 @@ import io.spillway.cluster.api.change.Origin;
 import io.spillway.cluster.api.encryption.Envelope;
 import io.spillway.cluster.api.location.Location;
 import io.spillway.cluster.api.location.Location.RemoteCopy;
+import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
@@ -32,6 +31,7 @@ import io.spillway.cluster.api.object.MultipartUploads.UploadListing;
 import io.spillway.cluster.api.object.MultipartUploads.UploadRef;
 import io.spillway.cluster.api.object.ObjectContent;
 import io.spillway.cluster.api.object.ObjectContent.ByteRange;
+import io.spillway.cluster.api.object.ObjectFilters;
 import io.spillway.cluster.api.object.ObjectImports;
 import io.spillway.cluster.api.object.ObjectLock;
 import io.spillway.cluster.api.object.ObjectLock.Bypass;
@@ -85,7 +85,7 @@ public final class ClusterObjectStore extends ClusterContainers implements Objec
     private final BodyWriter bodies;
     private final Uploads uploads;
     private final ObjectEncryption encryption;
-private volatile ObjectFilters filters = ObjectFilters.NONE;
+    private volatile ObjectFilters filters = ObjectFilters.NONE;
 
     public ClusterObjectStore(LocalNode node, Authoriser authoriser, ReadNotes readNotes) {
         this(node, authoriser, readNotes, new ObjectEncryption(node.directory(), EncryptionSettings.NONE));
@@ -97,7 +97,7 @@ private volatile ObjectFilters filters = ObjectFilters.NONE;
         bodies = new BodyWriter(node);
         this.encryption = encryption;
         uploads = new Uploads(node, access, this, encryption, () -> filters);
-}
+    }
 
     public void filterBy(ObjectFilters installed) {
         filters = installed;
@@ -106,9 +106,9 @@ private volatile ObjectFilters filters = ObjectFilters.NONE;
     @Override
     public ObjectContent get(RequestContext context, ObjectRef ref) throws ObjectStoreException {
         Opened opened = open(context, ref);
-ObjectContent content = encryption.decrypt(opened.content(), context.encryption().key());
-Optional<ObjectFilters.ReadFilter> filter = filters.onRead(context, opened.owner(), content.stat());
-return filter.isPresent() ? filter.get().apply(content) : content;
+        ObjectContent content = encryption.decrypt(opened.content(), context.encryption().key());
+        Optional<ObjectFilters.ReadFilter> filter = filters.onRead(context, opened.owner(), content.stat());
+        return filter.isPresent() ? filter.get().apply(content) : content;
     }
 
     public ObjectReader storedBytes() {
@@ -116,12 +116,12 @@ return filter.isPresent() ? filter.get().apply(content) : content;
     }
 
     ObjectContent getStored(RequestContext context, ObjectRef ref) throws ObjectStoreException {
-return open(context, ref).content();
-}
+        return open(context, ref).content();
+    }
 
-private record Opened(AccountName owner, ObjectContent content) {}
+    private record Opened(AccountName owner, ObjectContent content) {}
 
-private Opened open(RequestContext context, ObjectRef ref) throws ObjectStoreException {
+    private Opened open(RequestContext context, ObjectRef ref) throws ObjectStoreException {
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
             StoredAccess target = access.enter(context, Action.READ_OBJECT, ref);
             ContainerEntry container = target.container();
@@ -142,12 +142,12 @@ private Opened open(RequestContext context, ObjectRef ref) throws ObjectStoreExc
         StoredAccess target = access.enter(context, Action.READ_OBJECT, ref);
         ContainerEntry container = target.container();
         ObjectStat stat = resolve(target, ref).stat(ref.container());
-if (context.access().readsContent() && filters.onRead(context, container.account(), stat).isPresent()) {
-// Clients size their range requests by HEAD, so it must describe the function's output.
-try (ObjectContent filtered = get(context, ref)) {
-return filtered.stat();
-}
-}
+        if (context.access().readsContent() && filters.onRead(context, container.account(), stat).isPresent()) {
+            // Clients size their range requests by HEAD, so it must describe the function's output.
+            try (ObjectContent filtered = get(context, ref)) {
+                return filtered.stat();
+            }
+        }
         return ref.version().isEmpty() ? current(directory, container, stat) : stat;
     }
 
@@ -241,14 +241,15 @@ return filtered.stat();
     public ObjectStat put(RequestContext context, PutRequest request, ObjectSource source)
             throws ObjectStoreException, IOException {
         ContainerEntry container = access.enterToPut(context, request.container(), request.key());
-Optional<ObjectFilters.WriteFilter> filter = filters.onWrite(context, container.account(), request, source.length());
-return filter.isPresent()
- ? filter.get().apply(source, (accepted, body) -> write(context, container, accepted, body))
- : write(context, container, request, source);
-}
+        Optional<ObjectFilters.WriteFilter> filter = filters.onWrite(context, container.account(), request,
+                source.length());
+        return filter.isPresent()
+                ? filter.get().apply(source, (accepted, body) -> write(context, container, accepted, body))
+                : write(context, container, request, source);
+    }
 
-private ObjectStat write(RequestContext context, ContainerEntry container, PutRequest request, ObjectSource source)
- throws ObjectStoreException, IOException {
+    private ObjectStat write(RequestContext context, ContainerEntry container, PutRequest request, ObjectSource source)
+            throws ObjectStoreException, IOException {
         StoragePolicies.Chosen policy = node.settings().policies().choose(request.storagePolicy(),
                 container.storagePolicy(), node.conscience().nodes());
         ObjectAttributes attributes = access.stored(container).ofNewObject(context, request.attributes());
@@ -352,9 +353,12 @@ private ObjectStat write(RequestContext context, ContainerEntry container, PutRe
         if (request.tags().isEmpty()) {
             access.inheritTags(context, request, source.head().tags());
         }
-        filters.requireUnfiltered(context, to.account(), new PutRequest(to.name(), request.key(), attributesOfCopy(request, source),
- request.tags().orElse(source.head().tags()), request.checksums(), request.storagePolicy(), request.condition()), OptionalLong.of(source.head().size()));
-if (from.ref().equals(to.ref()) && request.source().key().equals(request.key())
+        filters.requireUnfiltered(context, to.account(),
+                new PutRequest(to.name(), request.key(), attributesOfCopy(request, source),
+                        request.tags().orElse(source.head().tags()), request.checksums(), request.storagePolicy(),
+                        request.condition()),
+                OptionalLong.of(source.head().size()));
+        if (from.ref().equals(to.ref()) && request.source().key().equals(request.key())
                 && request.checksums().isEmpty() && request.lock().equals(ObjectLock.NONE)
                 && policy.name().equals(source.head().storagePolicy())
                 && encryption.staysAsItIs(to, source.head().attributes(), context.encryption())

@@ -1,14 +1,13 @@
 package io.spillway.cluster.store;
 
-import java.util.OptionalLong;
-import io.spillway.cluster.api.object.ObjectFilters;
-import java.util.function.Supplier;
 import java.io.IOException;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Supplier;
 
 import io.spillway.cluster.api.change.Origin;
 import io.spillway.cluster.api.encryption.Envelope;
@@ -27,6 +26,7 @@ import io.spillway.cluster.api.object.MultipartUploads.UploadListing;
 import io.spillway.cluster.api.object.MultipartUploads.UploadRef;
 import io.spillway.cluster.api.object.ObjectContent;
 import io.spillway.cluster.api.object.ObjectContent.ByteRange;
+import io.spillway.cluster.api.object.ObjectFilters;
 import io.spillway.cluster.api.object.ObjectLock;
 import io.spillway.cluster.api.object.ObjectReader;
 import io.spillway.cluster.api.object.ObjectRef;
@@ -60,12 +60,13 @@ final class Uploads implements MultipartUploads {
     private final ObjectReader reads;
     private final BodyWriter bodies;
     private final ObjectEncryption encryption;
-private final Supplier<ObjectFilters> filters;
+    private final Supplier<ObjectFilters> filters;
     private final UploadCompletion completion;
 
     /** @param reads of what parts are copied from */
-    Uploads(LocalNode node, AccessCheck access, ObjectReader reads, ObjectEncryption encryption, Supplier<ObjectFilters> filters) {
-this.filters = filters;
+    Uploads(LocalNode node, AccessCheck access, ObjectReader reads, ObjectEncryption encryption,
+            Supplier<ObjectFilters> filters) {
+        this.filters = filters;
         this.encryption = encryption;
         this.node = node;
         rows = node.directory();
@@ -79,7 +80,7 @@ this.filters = filters;
     public UploadId createUpload(RequestContext context, PutRequest request, Checksum.Kind kind)
             throws ObjectStoreException {
         ContainerEntry container = access.enter(context, Action.BEGIN_UPLOAD, request.container(), request.key());
-filters.get().requireUnfiltered(context, container.account(), request, OptionalLong.empty());
+        filters.get().requireUnfiltered(context, container.account(), request, OptionalLong.empty());
         StoragePolicies.Chosen policy = node.settings().policies().choose(request.storagePolicy(),
                 container.storagePolicy(), node.conscience().nodes());
         node.requireAllowed(request.lock().retention());

@@ -1,10 +1,11 @@
 package io.spillway.cluster.api.event;
 
-import io.spillway.cluster.api.change.Origin.Way;
-import io.spillway.cluster.api.change.ChangeLog.Change;
-import java.util.Optional;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
+
+import io.spillway.cluster.api.change.ChangeLog.Change;
+import io.spillway.cluster.api.change.Origin.Way;
 
 /** What can happen to an object, by the names of S3's event notifications. */
 public enum ObjectEvent {

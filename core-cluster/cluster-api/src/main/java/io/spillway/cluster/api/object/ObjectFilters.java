@@ -1,16 +1,18 @@
 package io.spillway.cluster.api.object;
 
 import java.io.IOException;
-import java.util.OptionalLong;
-import io.spillway.cluster.api.object.ObjectWriter.PutRequest;
 import java.util.Optional;
+import java.util.OptionalLong;
+
 import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.object.ObjectWriter.PutRequest;
 /**
  * Lets functions inspect or replace an object's bytes during a request. The store asks after it has authorised the request, so
  * every front end gets the same filters.
  */
 public interface ObjectFilters {
-    ObjectFilters NONE = new ObjectFilters() {};
+    ObjectFilters NONE = new ObjectFilters() {
+    };
 
     default Optional<ReadFilter> onRead(RequestContext context, AccountName owner, ObjectStat object) {
         return Optional.empty();

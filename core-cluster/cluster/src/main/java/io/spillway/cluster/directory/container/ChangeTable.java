@@ -105,7 +105,8 @@ final class ChangeTable {
     /** Whether every change behind a position is kept, for somebody who has not read it. */
     static boolean isKeptFrom(Database file, long position) {
         // A function also follows at a secondary site, where replicated changes leave no rows.
-        return followers(file).stream().anyMatch(follower -> !follower.dropped && follower.position <= position && !follower.name.startsWith(Origin.FUNCTION));
+        return followers(file).stream().anyMatch(follower -> !follower.dropped && follower.position <= position
+                && !follower.name.startsWith(Origin.FUNCTION));
     }
 
     /** Other changes get these positions. Those who follow begin anew. */

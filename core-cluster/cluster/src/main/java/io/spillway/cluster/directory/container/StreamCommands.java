@@ -1,6 +1,5 @@
 package io.spillway.cluster.directory.container;
 
-import io.spillway.cluster.api.change.Origin;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -16,6 +15,7 @@ import java.util.stream.Stream;
 
 import io.spillway.cluster.api.change.ChangeLog.Change;
 import io.spillway.cluster.api.change.ChangeLog.Mark;
+import io.spillway.cluster.api.change.Origin;
 import io.spillway.cluster.api.event.NotificationRule;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.ObjectKey;
@@ -479,7 +479,8 @@ final class StreamCommands {
         Set<String> followers = NotificationTable.load(tx.file()).stream().map(NotificationRule::follower)
                 .collect(Collectors.toCollection(TreeSet::new));
         command.follower().ifPresent(followers::add);
-        ChangeTable.followers(tx.file()).stream().map(ChangeTable.Follower::name).filter(name -> name.startsWith(Origin.FUNCTION)).forEach(followers::add);
+        ChangeTable.followers(tx.file()).stream().map(ChangeTable.Follower::name)
+                .filter(name -> name.startsWith(Origin.FUNCTION)).forEach(followers::add);
         followers.forEach(follower -> {
             ChangeTable.leave(tx, follower);
             ChangeTable.follow(tx, follower);
