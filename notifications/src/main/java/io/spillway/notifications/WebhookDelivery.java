@@ -360,7 +360,7 @@ public final class WebhookDelivery implements AutoCloseable {
                     return;
                 }
                 listener.missed(webhook, new MissedEvent(change.time(), change.container().value(),
-                        ObjectEvent.of(change).map(ObjectEvent::title).orElse("") + " " + key,
+                        change.event().map(ObjectEvent::title).orElse("") + " " + key,
                         "%s; tried %d times in %s, while it took others".formatted(reason,
                                 failed.tries + 1, DurationText.written(Duration.between(failed.since, now)))));
             }
@@ -389,7 +389,7 @@ public final class WebhookDelivery implements AutoCloseable {
      * time when the webhook was another account's.
      */
     private Optional<Event> event(List<NotificationRule> rules, Change change) {
-        return ObjectEvent.of(change).filter(_ -> webhook.account().map(change.account()::equals).orElse(true))
+        return change.event().filter(_ -> webhook.account().map(change.account()::equals).orElse(true))
                 .flatMap(event -> change.slot()
                         .flatMap(slot -> rules.stream().filter(rule -> rule.matches(event, slot.key())).findFirst()
                                 .map(rule -> new Event(rule, event, change, slot))));

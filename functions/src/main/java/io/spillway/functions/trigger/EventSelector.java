@@ -39,7 +39,7 @@ final class EventSelector {
 
     /** A change causes one event, however many triggers match it. */
     Optional<FunctionEvent> select(Change change) throws ObjectStoreException {
-        Optional<ObjectEvent> kind = ObjectEvent.of(change);
+        Optional<ObjectEvent> kind = change.event();
         String origin = change.origin().by();
         if (kind.isEmpty() || change.slot().isEmpty() || origin.startsWith(ownWrites)) {
             return Optional.empty();

@@ -2,10 +2,7 @@ package io.spillway.cluster.api.event;
 
 import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
 
-import io.spillway.cluster.api.change.ChangeLog.Change;
-import io.spillway.cluster.api.change.Origin.Way;
 
 /** What can happen to an object, by the names of S3's event notifications. */
 public enum ObjectEvent {
@@ -46,24 +43,4 @@ public enum ObjectEvent {
                 .toList();
     }
 
-    /** The event that a change is; empty if S3 knows none of this kind. */
-    public static Optional<ObjectEvent> of(Change change) {
-        Way way = change.origin().way();
-        return switch (change.kind()) {
-            case PUT -> Optional.of(switch (way) {
-                case DIRECT, RULE -> PUT;
-                case COPY -> COPY;
-                case UPLOAD -> COMPLETE;
-            });
-            case MARKER -> Optional.of(way == Way.RULE ? EXPIRED_MARKER : MARKER);
-            case DELETE -> Optional.of(way == Way.RULE ? EXPIRED : DELETE);
-            case TAGS -> Optional.of(TAGS);
-            case UNTAGGED -> Optional.of(UNTAGGED);
-            case TIERED -> Optional.of(MOVED);
-            case RECALLED -> Optional.of(BACK);
-            // The same object copied onto itself.
-            case ATTRIBUTES -> Optional.of(COPY);
-            case ACL, LOCK, RELEASED, STORED, SETTINGS, MISSED -> Optional.empty();
-        };
-    }
 }
