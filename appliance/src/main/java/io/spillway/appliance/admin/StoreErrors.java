@@ -41,6 +41,7 @@ import io.spillway.cluster.api.object.ObjectStoreException.UnknownStoragePolicy;
 import io.spillway.cluster.api.object.ObjectStoreException.WrongClaim;
 import io.spillway.cluster.api.object.ObjectStoreException.WrongLength;
 import io.spillway.cluster.api.object.ObjectStoreException.WrongVersioning;
+import io.spillway.functions.api.FunctionException;
 import io.spillway.notifications.WebhookException;
 import io.spillway.tiering.TierException;
 
@@ -59,6 +60,7 @@ class StoreErrors {
                 HttpStatus.FORBIDDEN;
             case Unavailable _,OutcomeUnknown _,Damaged _ -> HttpStatus.SERVICE_UNAVAILABLE;
             case ObjectStoreException.AclsDisabled _,ObjectStoreException.PublicAccessBlocked _ -> HttpStatus.FORBIDDEN;
+            case ObjectStoreException.FunctionRefused _ -> HttpStatus.BAD_REQUEST;
             case InsufficientStorage _ -> HttpStatus.INSUFFICIENT_STORAGE;
             case ContainerExists _,ContainerNotEmpty _,PreconditionFailed _,Archived _,NotArchived _,ObjectStoreException.KeyRefused _,WrongVersioning _,ObjectStoreException.UpgradeUnfinished _ ->
                 HttpStatus.CONFLICT;
@@ -76,6 +78,11 @@ class StoreErrors {
     /** What the tier refuses is the caller's to change. */
     @Error(global = true)
     HttpResponse<ErrorAnswer> answer(WebhookException e) {
+        return HttpResponse.<ErrorAnswer>badRequest().body(new ErrorAnswer(String.valueOf(e.getMessage())));
+    }
+
+    @Error(global = true)
+    HttpResponse<ErrorAnswer> answer(FunctionException e) {
         return HttpResponse.<ErrorAnswer>badRequest().body(new ErrorAnswer(String.valueOf(e.getMessage())));
     }
 }

@@ -42,7 +42,7 @@ public final class SpillwayCommand {
 
     private static final List<Part> PARTS = List.of(new Part("serve", ServeCommand::new),
             new Part("init", InitCommand::new), new Part("status", StatusCommand::new),
-            new Part("insights", InsightsCommand::new),
+            new Part("insights", InsightsCommand::new), new Part("search", SearchCommand::new),
             new Part("outlook", OutlookCommand::new), new Part("doctor", DoctorCommand::new),
             new Part("target", SpillwayCommand::target), new Part("policy", SpillwayCommand::policy),
             new Part("prices", PricesCommand::new), new Part("explain", ExplainCommand::new),
@@ -59,6 +59,7 @@ public final class SpillwayCommand {
             new Part("upgrade", UpgradeCommand::new), new Part("jobs", JobsCommand::new),
             new Part("site", SpillwayCommand::site),
             new Part("webhook", WebhookCommand::new),
+            new Part("function", FunctionCommand::new),
             new Part("alert", AlertCommand::new),
             new Part("usage", UsageCommand::new),
             new Part("stats", StatsCommand::new),

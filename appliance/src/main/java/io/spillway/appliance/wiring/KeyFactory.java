@@ -14,6 +14,7 @@ import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.account.MasterKey;
 import io.spillway.cluster.account.MasterKeySource;
 import io.spillway.cluster.account.SealedAccessKeys;
+import io.spillway.cluster.account.SealedFunctions;
 import io.spillway.cluster.account.SealedIdentities;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.TargetRecords;
@@ -87,6 +88,11 @@ final class KeyFactory {
     }
 
     @Singleton
+    SealedFunctions functionRows(MasterKey master) {
+        return new SealedFunctions(directory, master);
+    }
+
+    @Singleton
     ChannelStore alertChannels(MasterKey master) {
         return new ChannelStore(directory.texts(), master);
     }
@@ -99,11 +105,13 @@ final class KeyFactory {
     @Singleton
     MasterKeyRotation masterKeyRotation(MasterKey master, SealedAccessKeys keys, SealedTargets targets,
             SealedWebhooks webhooks, SealedSites sites, JobStore transfers, SealedIdentities identities,
+            SealedFunctions functions,
             AccountKeys accounts, ChannelStore channels,
             ClusterMembership membership) throws IOException {
         var rotation = new MasterKeyRotation(master, keys, targets, webhooks, sites, () -> {
             sealAgain(transfers);
             identities.sealAgain();
+            functions.sealAgain();
             channels.sealAgain();
         },
                 accounts, renewedWith(membership));

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.KeyFactory;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
@@ -14,6 +15,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Supplier;
 
 import io.micronaut.context.ApplicationContext;
 import io.spillway.appliance.admin.AdminServer;
@@ -28,6 +30,7 @@ import io.spillway.cluster.account.MasterKey;
 import io.spillway.cluster.account.MasterKeySource;
 import io.spillway.cluster.account.Quotas;
 import io.spillway.cluster.account.SealedAccessKeys;
+import io.spillway.cluster.account.SealedFunctions;
 import io.spillway.cluster.account.SealedIdentities;
 import io.spillway.cluster.api.account.AccessKeyRegister;
 import io.spillway.cluster.api.account.Secret;
@@ -45,6 +48,7 @@ import io.spillway.cluster.api.object.ObjectContent;
 import io.spillway.cluster.api.object.ObjectRef;
 import io.spillway.cluster.api.object.ObjectSource;
 import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
+import io.spillway.cluster.api.object.ObjectStore;
 import io.spillway.cluster.api.object.ObjectWriter.PutRequest;
 import io.spillway.cluster.api.object.ObjectWriter.WriteCondition;
 import io.spillway.cluster.api.object.RequestContext;
@@ -65,6 +69,8 @@ import io.spillway.cluster.registry.SealedSites;
 import io.spillway.cluster.registry.SealedSites.Site;
 import io.spillway.cluster.store.AccountAuthoriser;
 import io.spillway.cluster.view.NodeView;
+import io.spillway.functions.registry.FunctionCatalog;
+import io.spillway.functions.trigger.FunctionTriggers;
 import io.spillway.identity.IdentityAdministration;
 import io.spillway.identity.credential.Authenticator;
 import io.spillway.identity.sso.SingleSignOn;
@@ -75,6 +81,7 @@ import io.spillway.policy.lifecycle.Lifecycle.SmallObjects;
 import io.spillway.replication.SitePair;
 import io.spillway.replication.site.SiteContext;
 import io.spillway.replication.status.ReplicationLag;
+import io.spillway.tier.alarm.AlarmBook;
 import io.spillway.tier.engine.TieringEngine;
 import io.spillway.tiering.backup.BackupScheduler;
 import io.spillway.tiering.cost.CostEstimates;
@@ -168,7 +175,11 @@ public final class TierOnDisk implements AutoCloseable {
                 ClusterConfiguration.of(folder.resolve("data/directory"), configuration.node().volumes(),
                         new VolumeOwner(identity.cluster(), identity.node()))
                         .withStorage(storage).withProfile(ClusterConfiguration.Profile.SMALL),
-                new ClusterNode.Surroundings((_, _, _, _) -> {},
+                new ClusterNode.Surroundings((context, action, resource, stored) -> {
+                    if (!context.access().isOperator()) {
+                        new AccountAuthoriser().authorise(context, action, resource, stored);
+                    }
+                },
                         beans.getBean(BackReferences.class).clientReads(), clock,
                         () -> clock.millis() * 1_000_000, random)));
         var directory = cluster.directory();
@@ -199,9 +210,14 @@ public final class TierOnDisk implements AutoCloseable {
         return new Quotas(cluster.directory());
     }
 
+    public ObjectStore store() {
+        return cluster.store();
+    }
+
     /** What the administration's routes ask. */
     public Tier routes() {
-        return new Tier(beans.getBean(Authenticator.class), beans.getBean(IdentityAdministration.class),
+        return new Tier(this::idleTriggers, cluster.store(), beans.getBean(SealedFunctions.class),
+                beans.getBean(Authenticator.class), beans.getBean(IdentityAdministration.class),
                 beans.getBean(SingleSignOn.class), beans.getBean(TargetAdministration.class),
                 beans.getBean(Evacuations.class),
                 beans.getBean(PolicyRegistry.class), beans.getBean(PolicyRecords.class),
@@ -216,7 +232,8 @@ public final class TierOnDisk implements AutoCloseable {
     }
 
     /** What the routes of the tier ask. */
-    public record Tier(Authenticator credentials, IdentityAdministration identities, SingleSignOn providers,
+    public record Tier(Supplier<FunctionTriggers> triggers, ObjectStore store, SealedFunctions functions,
+            Authenticator credentials, IdentityAdministration identities, SingleSignOn providers,
             TargetAdministration targets, Evacuations evacuations, PolicyRegistry policies,
             PolicyRecords records,
             PolicyPlans plans, PolicyScheduler runs, BackupScheduler backups,
@@ -252,6 +269,7 @@ public final class TierOnDisk implements AutoCloseable {
     public SitePair pair(ClusterId self) {
         return parts.add("the other site", new SitePair(new SiteContext(cluster, cluster.store(),
                 SealedSites.open(cluster.directory(), master), keys, beans.getBean(SealedIdentities.class),
+                beans.getBean(SealedFunctions.class),
                 new ReplicatedTargets(beans.getBean(TargetRecords.class), routes().keys(),
                         beans.getBean(BackReferences.class).backgroundReads(), routes().engine()),
                 self, (_, _, _) -> false,
@@ -273,6 +291,17 @@ public final class TierOnDisk implements AutoCloseable {
     /** The rules by which a bucket tells webhooks of events. */
     public void tell(String bucket, List<NotificationRule> rules) throws Exception {
         cluster.store().setNotifications(context(), new ContainerName(bucket), rules);
+    }
+
+    private FunctionTriggers idleTriggers() {
+        return new FunctionTriggerFactory().triggers(new FunctionCatalog(beans.getBean(SealedFunctions.class)),
+                (_, _, _, _) -> {
+                    throw new AssertionError("these tests deploy no function");
+                }, cluster, beans.getBean(ClusterMembership.class), beans.getBean(AlarmBook.class), clock, parts);
+    }
+
+    ClusterNode cluster() {
+        return cluster;
     }
 
     public DirectoryEngine engine() {

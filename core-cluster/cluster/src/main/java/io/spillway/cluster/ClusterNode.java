@@ -26,6 +26,7 @@ import io.spillway.cluster.api.location.RemoteChunks;
 import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.name.VolumeId;
 import io.spillway.cluster.api.object.Authoriser;
+import io.spillway.cluster.api.object.ObjectFilters;
 import io.spillway.cluster.api.object.ObjectImports;
 import io.spillway.cluster.api.object.ObjectReader;
 import io.spillway.cluster.api.object.ObjectStore;
@@ -307,6 +308,11 @@ public final class ClusterNode implements AutoCloseable {
 
     public RestoreLosses restoreLosses() {
         return restoreLosses;
+    }
+
+    /** Installs the functions on GET and PUT. Call it before a front end opens its port. */
+    public void filterBy(ObjectFilters filters) {
+        store.filterBy(filters);
     }
 
     /** The store's door. */

@@ -19,6 +19,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.account.MasterKeySource;
@@ -48,10 +49,12 @@ import org.slf4j.LoggerFactory;
 public final class ClusterMembership implements AutoCloseable {
     static final String JOIN = "/join";
     private static final String FILES = "/files";
+    private static final String INVOKE = "/function-invocations";
     private static final String CHANGED = "/files/changed";
     private static final String ADMIN = "/administration";
     private static final String SITE = "/site";
     private static final String TRAFFIC = "/traffic";
+    private static final String RUNS = "/function-runs";
     private static final Logger LOG = LoggerFactory.getLogger(ClusterMembership.class);
     private static final Duration LOOK_EVERY = Duration.ofSeconds(2);
     /** It is asked for once an hour. */
@@ -85,6 +88,7 @@ public final class ClusterMembership implements AutoCloseable {
         throw new RefusedCall(RefusedCall.BUSY, "this node starts");
     };
     private volatile Supplier<String> traffic = () -> "";
+    private volatile UnaryOperator<String> runs = _ -> "";
     private volatile OfSite site = _ -> {
         throw new RefusedCall(RefusedCall.BUSY, "this node starts");
     };
@@ -92,6 +96,10 @@ public final class ClusterMembership implements AutoCloseable {
         throw new RefusedCall(RefusedCall.BUSY, "it is a member that is starting, or that has no cluster.secret-file");
     };
     private volatile Reading newFiles = () -> {};
+    private volatile NodeCall.Service invocations = _ -> {
+        throw new RefusedCall(RefusedCall.BUSY, "this node starts");
+    };
+    private volatile Runnable heartbeat = () -> {};
     private final Upgrade upgrade;
     private final PeriodicTask watch;
     private long round;
@@ -221,11 +229,14 @@ public final class ClusterMembership implements AutoCloseable {
             call.caller().ifPresent(invitations::confirm);
             switch (call.path()) {
                 case JOIN -> takeIn(call);
+                case INVOKE -> invocations.serve(call);
                 case PeerProtocol.PATH -> admission.serve(call);
                 case FILES -> call.answer(200, files.read());
                 case Upgrade.SUPPORTED -> call.answer(200, Upgrade.supportedHere());
                 case CHANGED -> merge(body(call));
                 case TRAFFIC -> call.answer(200, traffic.get().getBytes(StandardCharsets.UTF_8));
+                case RUNS -> call.answer(200,
+                        runs.apply(new String(body(call), StandardCharsets.UTF_8)).getBytes(StandardCharsets.UTF_8));
                 case SITE -> call.answer(200, answerSite(body(call)));
                 case ADMIN -> call.answer(200,
                         administration.answer(AdminRequestHandler.Request.decode(body(call))).encode());
@@ -415,6 +426,20 @@ public final class ClusterMembership implements AutoCloseable {
         byte[] answer(byte[] call) throws IOException;
     }
 
+    /** Runs a brief check every two seconds, for a feature that has no task of its own while it is unused. */
+    public void onHeartbeat(Runnable check) {
+        heartbeat = check;
+    }
+
+    public void functionsInvokedBy(UnaryOperator<byte[]> own) {
+        invocations = call -> call.answer(200, own.apply(body(call)));
+    }
+
+    /** Runs a function on another node. A node of format 23 refuses the call. */
+    public byte[] invokeFunction(NodeId node, byte[] request, Duration timeout) throws IOException {
+        return client(GroupMember.addressOf(memberOf(node))).call("POST", INVOKE, request, timeout);
+    }
+
     public void sitesAnsweredBy(OfSite own) {
         site = own;
     }
@@ -440,16 +465,30 @@ public final class ClusterMembership implements AutoCloseable {
 
     /** Collects the request counts of this node and of all others that answer. */
     public List<String> collectTraffic() {
-        List<String> counts = new ArrayList<>(List.of(traffic.get()));
+        return collect(TRAFFIC, "", traffic.get());
+    }
+
+    public void functionRunsReportedBy(UnaryOperator<String> own) {
+        runs = own;
+    }
+
+    /** Collects the recent runs of functions from this node and all others that answer. */
+    public List<String> collectFunctionRuns(String query) {
+        return collect(RUNS, query, runs.apply(query));
+    }
+
+    private List<String> collect(String route, String query, String own) {
+        List<String> answers = new ArrayList<>(List.of(own));
         for (NodeClient other : isTogether() ? others() : List.<NodeClient>of()) {
             try {
-                counts.add(new String(other.call("POST", TRAFFIC, new byte[0], LOOK_EVERY), StandardCharsets.UTF_8));
+                answers.add(new String(other.call("POST", route, query.getBytes(StandardCharsets.UTF_8), LOOK_EVERY),
+                        StandardCharsets.UTF_8));
             } catch (IOException e) {
-                LOG.debug("the request counts of {} are not available now", other.address(), e);
+                LOG.debug("{} of {} is not available now", route, other.address(), e);
             }
         }
-        counts.removeIf(String::isEmpty);
-        return counts;
+        answers.removeIf(String::isEmpty);
+        return answers;
     }
 
     private List<NodeClient> others() {
@@ -546,6 +585,7 @@ public final class ClusterMembership implements AutoCloseable {
                 renewCertificate(known.get());
             }
         }
+        heartbeat.run();
     }
 
     private void look() {

@@ -14,6 +14,7 @@ import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.StoragePolicyName;
 import io.spillway.cluster.api.object.KeyRights;
+import io.spillway.cluster.api.registry.FunctionRows;
 import io.spillway.cluster.api.registry.PolicyRecords;
 import io.spillway.cluster.api.registry.PolicyRunRecord;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
@@ -71,6 +72,32 @@ public sealed interface NamespaceCommand extends Command {
             Map<String, String> documents) implements NamespaceCommand {
         public ChangeIdentities {
             documents = Map.copyOf(documents);
+        }
+
+        @Override
+        public FormatLevel minimumLevel() {
+            return FormatLevel.V24;
+        }
+    }
+
+    /**
+    * Changes rows of an account's functions.
+    *
+    * @param rows by ID; an empty one is removed
+    * @param createsAccount at a standby, which may not know the account yet
+    */
+    record ChangeFunctions(AccountName account, Map<String, String> rows,
+            boolean createsAccount) implements NamespaceCommand {
+        /** What the names of the rows begin with, in the table {@code setting}. */
+        public static final String PREFIX = "deployment/";
+
+        public ChangeFunctions {
+            rows = Map.copyOf(rows);
+        }
+
+        /** A module has no effect until a record names it. */
+        public boolean changesRecords() {
+            return rows.keySet().stream().anyMatch(id -> !id.startsWith(FunctionRows.MODULE));
         }
 
         @Override

@@ -3,6 +3,7 @@ package io.spillway.cluster.api.event;
 import java.util.Arrays;
 import java.util.List;
 
+
 /** What can happen to an object, by the names of S3's event notifications. */
 public enum ObjectEvent {
     PUT("ObjectCreated:Put"), COPY("ObjectCreated:Copy"), COMPLETE("ObjectCreated:CompleteMultipartUpload"),
@@ -41,4 +42,5 @@ public enum ObjectEvent {
                         && event.title.startsWith(wanted.substring(0, wanted.length() - 1))))
                 .toList();
     }
+
 }

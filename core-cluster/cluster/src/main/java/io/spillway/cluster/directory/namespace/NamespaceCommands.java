@@ -8,6 +8,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 import io.spillway.cluster.api.account.AccessKeyRegister.KeyEntry;
 import io.spillway.cluster.api.account.Limit;
@@ -47,6 +48,7 @@ final class NamespaceCommands {
                 file.update("DELETE FROM access_key WHERE id=?", id) > 0
                         ? new Outcome.Done()
                         : new Outcome.Refused(new Refusal.NoSuchAccessKey());
+            case NamespaceCommand.ChangeFunctions change -> changeFunctions(file, change);
             case NamespaceCommand.ChangeIdentities change -> IdentityRows.change(file, change);
             case NamespaceCommand.LimitAccount limit -> limit(file, limit);
             case NamespaceCommand.RemoveAccount(AccountName account) -> removeAccount(file, account.value());
@@ -217,6 +219,7 @@ final class NamespaceCommands {
         }
         file.update("DELETE FROM access_key WHERE account=?", account);
         IdentityRows.remove(file, new AccountName(account));
+        file.update("DELETE FROM setting WHERE name GLOB ?", NamespaceCommand.ChangeFunctions.PREFIX + account + "/*");
         file.update("DELETE FROM account_limit WHERE account=?", account);
         file.update("DELETE FROM lifecycle_pause WHERE account=?", account);
         file.update("DELETE FROM account WHERE name=?", account);
@@ -241,5 +244,17 @@ final class NamespaceCommands {
     private static Outcome drawTerm(Database file) {
         file.update("UPDATE namespace SET term=term+1");
         return new Outcome.Drawn(file.one("SELECT term FROM namespace", row -> row.number(1)).orElseThrow());
+    }
+
+    private static Outcome changeFunctions(Database file, NamespaceCommand.ChangeFunctions change) {
+        if (change.createsAccount()) {
+            addAccount(file, change.account());
+        } else if (file.one("SELECT 1 FROM account WHERE name=?", _ -> true, change.account().value()).isEmpty()) {
+            return new Outcome.Refused(new Refusal.NoSuchAccount());
+        }
+        new TreeMap<>(change.rows()).forEach((id, value) -> RegistryCommands.keep(file,
+                NamespaceCommand.ChangeFunctions.PREFIX + change.account() + "/" + id,
+                Optional.of(value).filter(text -> !text.isEmpty())));
+        return new Outcome.Done();
     }
 }

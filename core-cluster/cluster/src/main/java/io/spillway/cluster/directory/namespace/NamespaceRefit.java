@@ -14,6 +14,7 @@ import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.restore.DirectoryRebuild.UnusableCopyException;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
+import io.spillway.cluster.directory.NamespaceCommand;
 import io.spillway.cluster.directory.NamespaceCommand.Count;
 import io.spillway.cluster.directory.SealedSite;
 import io.spillway.cluster.directory.SealedTarget;
@@ -124,11 +125,12 @@ public final class NamespaceRefit implements AutoCloseable {
         return RegistryRows.targets(file);
     }
 
-    /** Removes access keys and IAM entities, which nobody can decrypt, and returns the keys' IDs. */
+    /** Removes access keys, IAM entities and functions, which nobody can decrypt, and returns the keys' IDs. */
     public List<String> dropKeys() {
         List<String> ids = keys().stream().map(NamespaceFile.SealedKey::id).toList();
         file.update("DELETE FROM access_key");
         IdentityRows.removeAll(file);
+        file.update("DELETE FROM setting WHERE name GLOB ?", NamespaceCommand.ChangeFunctions.PREFIX + "*");
         return ids;
     }
 
