@@ -1,11 +1,12 @@
 package io.spillway.bench;
 
-import java.util.ArrayList;
-import java.util.OptionalLong;
-import io.spillway.bench.Measurement.Figure;
-import java.util.List;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+
+import io.spillway.bench.Measurement.Figure;
 /** The first call after a deployment, the overhead of a warm call, and the rate at which the tagger drains a backlog of events. */
 record FunctionRuns(Bed bed) implements Scenario {
     private static final int TURNS = 7;
@@ -25,7 +26,8 @@ record FunctionRuns(Bed bed) implements Scenario {
                     long begin = System.nanoTime();
                     put(s3, 1, 1, TIMEOUT);
                     await(appliance, before + 1);
-                    report.add(new Figure("first PUT after a deployment until " + example + " has run", "ms", (System.nanoTime() - begin) / 1e6));
+                    report.add(new Figure("first PUT after a deployment until " + example + " has run", "ms",
+                            (System.nanoTime() - begin) / 1e6));
                 }
                 events(appliance, report);
                 overhead(appliance, report);
@@ -43,7 +45,8 @@ record FunctionRuns(Bed bed) implements Scenario {
             double first = await(appliance, before + 1);
             long begin = System.nanoTime();
             double last = await(appliance, before + EVENTS);
-            report.add(new Figure("events of the tagger", "per second", (last - first) * 1e9 / (System.nanoTime() - begin)));
+            report.add(new Figure("events of the tagger", "per second",
+                    (last - first) * 1e9 / (System.nanoTime() - begin)));
         }
     }
 
@@ -60,7 +63,8 @@ record FunctionRuns(Bed bed) implements Scenario {
         }
     }
 
-    private static Measurement put(S3Load s3, int clients, long count, Duration time) throws IOException, InterruptedException {
+    private static Measurement put(S3Load s3, int clients, long count, Duration time)
+            throws IOException, InterruptedException {
         Body body = new Body(1024);
         Measurement puts = new Load("PUT", clients, count, time, OptionalLong.empty()).run(() -> s3.puts(body));
         if (puts.errors() > 0) {
@@ -82,10 +86,12 @@ record FunctionRuns(Bed bed) implements Scenario {
         return done;
     }
 
-    private S3Load deploy(Appliance appliance, String example, String trigger, String bucket) throws IOException, InterruptedException {
+    private S3Load deploy(Appliance appliance, String example, String trigger, String bucket)
+            throws IOException, InterruptedException {
         S3Load s3 = appliance.load(bucket);
         s3.createBucket();
-        run(appliance, "deploy", "functions/examples/wasm/" + example + ".wasm", "--name", bucket, "--on", trigger + ":" + bucket);
+        run(appliance, "deploy", "functions/examples/wasm/" + example + ".wasm", "--name", bucket, "--on",
+                trigger + ":" + bucket);
         return s3;
     }
 

@@ -149,7 +149,7 @@ final class MeasureCommand implements Callable<Integer> {
             case SIZES -> new Sizes(bed, Duration.ofSeconds(seconds));
             case EARLIER -> new EarlierBuild(bed, Launcher.normal(earlier.orElseThrow(), javaOptions));
             case FUNCTIONS -> new FunctionRuns(bed);
-case PAGES -> new DashboardPages(bed, objects.orElse(1_000_000L));
+            case PAGES -> new DashboardPages(bed, objects.orElse(1_000_000L));
             case MANY -> new OneContainer(bed, objects.orElse(100_000L));
             case LARGE -> new LargeObject(bed, large);
             case IDLE -> new Idle(bed);

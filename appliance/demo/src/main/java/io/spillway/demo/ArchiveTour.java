@@ -102,7 +102,8 @@ record ArchiveTour(Narration narration, CommandText commands, DemoFolder folder,
         String target = DemoRule.TARGET + "=" + cloud.place();
         terminal().show("policy", "simulate", folder.policy(), "--target", target);
         List<BillAnswer.Week> atOnce = AdminClient
-                .read(terminal().run("policy", "simulate", folder.policy(), "--target", target, "--json"), BillAnswer.class)
+                .read(terminal().run("policy", "simulate", folder.policy(), "--target", target, "--json"),
+                        BillAnswer.class)
                 .weeks()
                 .stream().filter(week -> week.week() == 0).toList();
         return new Volume(atOnce.stream().mapToLong(BillAnswer.Week::objects).sum(),
@@ -124,7 +125,7 @@ record ArchiveTour(Narration narration, CommandText commands, DemoFolder folder,
         }
     }
 
-private Terminal terminal() {
-return new Terminal(narration, commands, folder);
-}
+    private Terminal terminal() {
+        return new Terminal(narration, commands, folder);
+    }
 }

@@ -1,14 +1,14 @@
 package io.spillway.demo;
 
-import java.util.List;
-import java.util.function.BiFunction;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.BiFunction;
 
 import io.spillway.appliance.command.SpillwayCommand;
 import io.spillway.demo.ApplianceChild.Launch;
@@ -50,9 +50,9 @@ public final class Demo implements Callable<Integer> {
     private int nodes;
 
     @Option(names = "--functions", description = "Shows functions instead: thumbnails, tags, a policy that tiers by tag, and a chargeback report.")
-private boolean functions;
+    private boolean functions;
 
-@Option(names = "--exit", description = "End after the tour, with code 0 if all was as promised.")
+    @Option(names = "--exit", description = "End after the tour, with code 0 if all was as promised.")
     private boolean exit;
 
     /** The project's folder, which the launcher knows. */
@@ -95,10 +95,10 @@ private boolean functions;
                     "the demos of two sites and of three nodes stand alone; leave out --cloud, or one of the two");
         }
         if (functions) {
-tourOfFunctions();
-return;
-}
-Path source = from.or(() -> home).map(path -> path.toAbsolutePath().normalize())
+            tourOfFunctions();
+            return;
+        }
+        Path source = from.or(() -> home).map(path -> path.toAbsolutePath().normalize())
                 .orElseThrow(() -> new DemoException("no folder to take files from: name one with --from"));
         Optional<Duration> age = from.isPresent() && sites + nodes == 2 ? ArchiveTour.ageFor(source) : Optional.empty();
         if (age.isPresent()) {
@@ -137,24 +137,31 @@ Path source = from.or(() -> home).map(path -> path.toAbsolutePath().normalize())
     }
 
     private void tourOfFunctions() throws Exception {
-if (sites + nodes > 2 || from.isPresent()) {
-throw new DemoException("--functions draws its own pictures on one node; leave out --from, --sites and --nodes");
-}
-Path examples = home.orElseThrow(() -> new DemoException("the examples are in the project's folder; run ./spillway demo there")).resolve("functions/examples/wasm");
-DemoFolder folder = DemoFolder.take(data.toAbsolutePath().normalize());
-narration.line("folder    %s, with the appliance's log".formatted(commands.shorten(folder.path())));
-onOneNode(folder, (remote, appliance) -> new FunctionsTour(new Terminal(narration, commands, folder), remote, appliance, examples)::give);
-}
+        if (sites + nodes > 2 || from.isPresent()) {
+            throw new DemoException(
+                    "--functions draws its own pictures on one node; leave out --from, --sites and --nodes");
+        }
+        Path examples = home
+                .orElseThrow(
+                        () -> new DemoException("the examples are in the project's folder; run ./spillway demo there"))
+                .resolve("functions/examples/wasm");
+        DemoFolder folder = DemoFolder.take(data.toAbsolutePath().normalize());
+        narration.line("folder    %s, with the appliance's log".formatted(commands.shorten(folder.path())));
+        onOneNode(folder, (remote, appliance) -> new FunctionsTour(new Terminal(narration, commands, folder), remote,
+                appliance, examples)::give);
+    }
 
-private void tourOfArchive(Path source, Duration age) throws Exception {
+    private void tourOfArchive(Path source, Duration age) throws Exception {
         DemoFolder folder = DemoFolder.take(data.toAbsolutePath().normalize());
         narration.line("""
                 archive   %s, which is only read
                 folder    %s, with the appliance's log""".formatted(source, commands.shorten(folder.path())));
-onOneNode(folder, (remote, appliance) -> new ArchiveTour(narration, commands, folder, remote, appliance, source, age)::give);
-}
+        onOneNode(folder, (remote,
+                appliance) -> new ArchiveTour(narration, commands, folder, remote, appliance, source, age)::give);
+    }
 
-private void onOneNode(DemoFolder folder, BiFunction<DemoCloud, ApplianceChild, Narration.Work> tour) throws Exception {
+    private void onOneNode(DemoFolder folder, BiFunction<DemoCloud, ApplianceChild, Narration.Work> tour)
+            throws Exception {
         try (Children children = Children.bound()) {
             try {
                 DemoCloud remote = startCloud(children, folder);

@@ -1,22 +1,23 @@
 package io.spillway.demo;
 
-import java.io.ByteArrayOutputStream;
-import java.util.Arrays;
-import java.nio.file.Files;
-import io.spillway.demo.DemoPolicy.DemoRule;
-import java.util.stream.Stream;
-import io.spillway.appliance.credentials.CredentialsFile;
-import java.util.function.BooleanSupplier;
-import java.util.List;
-import software.amazon.awssdk.core.ResponseBytes;
-import software.amazon.awssdk.services.s3.model.S3Object;
-import software.amazon.awssdk.core.sync.RequestBody;
-import java.io.IOException;
-import software.amazon.awssdk.services.s3.S3Client;
-import java.time.Duration;
-import java.nio.file.Path;
-import javax.imageio.ImageIO;
 import java.awt.image.BufferedImage;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+import javax.imageio.ImageIO;
+
+import io.spillway.appliance.credentials.CredentialsFile;
+import io.spillway.demo.DemoPolicy.DemoRule;
+import software.amazon.awssdk.core.ResponseBytes;
+import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.S3Object;
 /** Deploys the example functions, and fails unless each result is right. */
 record FunctionsTour(Terminal terminal, DemoCloud cloud, ApplianceChild appliance, Path examples) {
     private static final String BUCKET = DemoPolicy.BUCKET;
@@ -25,7 +26,8 @@ record FunctionsTour(Terminal terminal, DemoCloud cloud, ApplianceChild applianc
 
     void give() throws Exception {
         Narration narration = terminal.narration();
-        try (S3Client s3 = S3Door.client(appliance.s3Address(), CredentialsFile.read(terminal.folder().credentials()))) {
+        try (S3Client s3 = S3Door.client(appliance.s3Address(),
+                CredentialsFile.read(terminal.folder().credentials()))) {
             s3.createBucket(request -> request.bucket(BUCKET));
             narration.step("Deploy two functions", () -> {
                 deploy("thumbnail", "created:" + BUCKET + "/inbox/");
@@ -40,7 +42,8 @@ record FunctionsTour(Terminal terminal, DemoCloud cloud, ApplianceChild applianc
     }
 
     private void deploy(String name, String trigger, String... options) throws DemoException {
-        terminal.show(Stream.concat(Stream.of("function", "deploy", examples.resolve(name + ".wasm"), "--name", name, "--on", trigger),
+        terminal.show(Stream.concat(
+                Stream.of("function", "deploy", examples.resolve(name + ".wasm"), "--name", name, "--on", trigger),
                 Stream.of(options)).toArray());
     }
 
@@ -59,10 +62,12 @@ record FunctionsTour(Terminal terminal, DemoCloud cloud, ApplianceChild applianc
             if (image == null || image.getWidth() != 128) {
                 throw new DemoException(object.key() + " is not a picture that is 128 pixels wide");
             }
-            terminal.narration().line("%s  %d x %d pixels".formatted(object.key(), image.getWidth(), image.getHeight()));
+            terminal.narration()
+                    .line("%s  %d x %d pixels".formatted(object.key(), image.getWidth(), image.getHeight()));
         }
         await("the tags", () -> list(s3, "inbox/").stream()
-                .noneMatch(object -> s3.getObjectTagging(request -> request.bucket(BUCKET).key(object.key())).tagSet().isEmpty()));
+                .noneMatch(object -> s3.getObjectTagging(request -> request.bucket(BUCKET).key(object.key())).tagSet()
+                        .isEmpty()));
         terminal.show("search", BUCKET, "tag:kind=image");
     }
 
@@ -95,14 +100,17 @@ record FunctionsTour(Terminal terminal, DemoCloud cloud, ApplianceChild applianc
     }
 
     private void report(S3Client s3) throws Exception {
-        deploy("chargeback", "schedule:0 1 1 * *", "--on", "created:" + BUCKET + "/report-now", "--env", "BUCKET=" + BUCKET);
+        deploy("chargeback", "schedule:0 1 1 * *", "--on", "created:" + BUCKET + "/report-now", "--env",
+                "BUCKET=" + BUCKET);
         // Requests are metered every ten seconds, in a line without a place.
-await("the report", () -> {
-put(s3, "report-now", RequestBody.empty());
-return list(s3, "chargeback/").stream().anyMatch(report -> get(s3, report).asUtf8String().contains(",default,,,"));
-});
+        await("the report", () -> {
+            put(s3, "report-now", RequestBody.empty());
+            return list(s3, "chargeback/").stream()
+                    .anyMatch(report -> get(s3, report).asUtf8String().contains(",default,,,"));
+        });
         S3Object report = list(s3, "chargeback/").getFirst();
-        terminal.narration().line("An upload of report-now has produced " + report.key() + ":\n" + get(s3, report).asUtf8String());
+        terminal.narration()
+                .line("An upload of report-now has produced " + report.key() + ":\n" + get(s3, report).asUtf8String());
     }
 
     private static void put(S3Client s3, String key, RequestBody body) {

@@ -1,16 +1,17 @@
 package io.spillway.demo;
 
-import java.util.stream.Stream;
-import io.spillway.appliance.command.SpillwayCommand;
 import java.io.PrintWriter;
-import java.util.List;
 import java.io.StringWriter;
+import java.util.List;
+import java.util.stream.Stream;
+
+import io.spillway.appliance.command.SpillwayCommand;
 /** Runs commands against the demo's appliance. */
 record Terminal(Narration narration, CommandText commands, DemoFolder folder) {
     /** The exit code of a command that has listed what it could not do. */
     private static final int PARTLY = 4;
 
-/** Prints the command and its output. */
+    /** Prints the command and its output. */
     void show(Object... words) throws DemoException {
         narration.command(commands.spillway(withData(words).toArray()));
         execute(new StringWriter() {

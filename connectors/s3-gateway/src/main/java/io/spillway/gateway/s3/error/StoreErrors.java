@@ -50,7 +50,7 @@ public final class StoreErrors {
             case ObjectStoreException.Locked _ -> new S3Exception(S3ErrorCode.ACCESS_DENIED,
                     "Access Denied because object protected by object lock. " + text(e));
             case ObjectStoreException.FunctionRefused _ -> error(S3ErrorCode.INVALID_REQUEST, e);
-case ObjectStoreException.NotLocking _,ObjectStoreException.ChecksumMissing _ ->
+            case ObjectStoreException.NotLocking _,ObjectStoreException.ChecksumMissing _ ->
                 error(S3ErrorCode.INVALID_REQUEST, e);
             case ObjectStoreException.RetentionOver _,ObjectStoreException.RetentionTooLong _ ->
                 error(S3ErrorCode.INVALID_ARGUMENT, e);

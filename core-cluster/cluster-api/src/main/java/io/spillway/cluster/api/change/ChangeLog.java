@@ -1,10 +1,10 @@
 package io.spillway.cluster.api.change;
 
-import io.spillway.cluster.api.event.ObjectEvent;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
+import io.spillway.cluster.api.event.ObjectEvent;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.name.ContainerName;
@@ -77,28 +77,28 @@ public interface ChangeLog {
             return stamp.position();
         }
 
-            /** The event that a change is; empty if S3 knows none of this kind. */
-    public Optional<ObjectEvent> event() {
-        Origin.Way way = origin.way();
-        return switch (kind) {
-            case PUT -> Optional.of(switch (way) {
-                case DIRECT, RULE -> ObjectEvent.PUT;
-                case COPY -> ObjectEvent.COPY;
-                case UPLOAD -> ObjectEvent.COMPLETE;
-            });
-            case MARKER -> Optional.of(way == Origin.Way.RULE ? ObjectEvent.EXPIRED_MARKER : ObjectEvent.MARKER);
-            case DELETE -> Optional.of(way == Origin.Way.RULE ? ObjectEvent.EXPIRED : ObjectEvent.DELETE);
-            case TAGS -> Optional.of(ObjectEvent.TAGS);
-            case UNTAGGED -> Optional.of(ObjectEvent.UNTAGGED);
-            case TIERED -> Optional.of(ObjectEvent.MOVED);
-            case RECALLED -> Optional.of(ObjectEvent.BACK);
-            // The same object copied onto itself.
-            case ATTRIBUTES -> Optional.of(ObjectEvent.COPY);
-            case ACL, LOCK, RELEASED, STORED, SETTINGS, MISSED -> Optional.empty();
-        };
-    }
+        /** The event that a change is; empty if S3 knows none of this kind. */
+        public Optional<ObjectEvent> event() {
+            Origin.Way way = origin.way();
+            return switch (kind) {
+                case PUT -> Optional.of(switch (way) {
+                    case DIRECT, RULE -> ObjectEvent.PUT;
+                    case COPY -> ObjectEvent.COPY;
+                    case UPLOAD -> ObjectEvent.COMPLETE;
+                });
+                case MARKER -> Optional.of(way == Origin.Way.RULE ? ObjectEvent.EXPIRED_MARKER : ObjectEvent.MARKER);
+                case DELETE -> Optional.of(way == Origin.Way.RULE ? ObjectEvent.EXPIRED : ObjectEvent.DELETE);
+                case TAGS -> Optional.of(ObjectEvent.TAGS);
+                case UNTAGGED -> Optional.of(ObjectEvent.UNTAGGED);
+                case TIERED -> Optional.of(ObjectEvent.MOVED);
+                case RECALLED -> Optional.of(ObjectEvent.BACK);
+                // The same object copied onto itself.
+                case ATTRIBUTES -> Optional.of(ObjectEvent.COPY);
+                case ACL, LOCK, RELEASED, STORED, SETTINGS, MISSED -> Optional.empty();
+            };
+        }
 
-/** What happened. */
+        /** What happened. */
         public enum Kind {
             PUT,
             /** A delete that left a delete marker. */

@@ -3,7 +3,6 @@ package io.spillway.cluster.api.event;
 import java.util.Arrays;
 import java.util.List;
 
-
 /** What can happen to an object, by the names of S3's event notifications. */
 public enum ObjectEvent {
     PUT("ObjectCreated:Put"), COPY("ObjectCreated:Copy"), COMPLETE("ObjectCreated:CompleteMultipartUpload"),
