@@ -107,7 +107,8 @@ public final class InMemoryObjectStore implements ObjectStore {
 
     @Override
     public Capacity capacity(ContainerName name) {
-        throw new AssertionError("only a real store has disks");
+        // It has no disks.
+return new Capacity(0, 0);
     }
 
     @Override
