@@ -181,13 +181,13 @@ class FormatLevelsOfSitesTest extends TwoSites {
                                 .filter(found -> found.head().equals(head)).isPresent());
     }
 
-@Test
-void aRenameWaitsForASiteOfTheOlderLevel() throws Exception {
-pairWithLevel23();
-a.rename(BUCKET, "plain", "renamed");
-SiteOnDisk.await("the reason", () -> a.pair().status().toString().contains("spillway upgrade finish"));
-assertThat(holds(b, "plain")).isTrue();
-assertThat(b.node().directory().propose(new NamespaceCommand.RaiseLevel(24))).isInstanceOf(Outcome.Done.class);
-SiteOnDisk.awaitEqual(a, b, BUCKET);
-}
+    @Test
+    void aRenameWaitsForASiteOfTheOlderLevel() throws Exception {
+        pairWithLevel23();
+        a.rename(BUCKET, "plain", "renamed");
+        SiteOnDisk.await("the reason", () -> a.pair().status().toString().contains("spillway upgrade finish"));
+        assertThat(holds(b, "plain")).isTrue();
+        assertThat(b.node().directory().propose(new NamespaceCommand.RaiseLevel(24))).isInstanceOf(Outcome.Done.class);
+        SiteOnDisk.awaitEqual(a, b, BUCKET);
+    }
 }

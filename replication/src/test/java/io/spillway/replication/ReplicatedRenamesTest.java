@@ -1,21 +1,23 @@
 package io.spillway.replication;
 
-import io.spillway.replication.protocol.DivergentChangePage.Cursor;
 import java.util.List;
-import io.spillway.cluster.api.name.ObjectKey;
-import java.util.Random;
-import io.spillway.cluster.api.change.ContainerRef;
-import io.spillway.cluster.directory.Section;
-import io.spillway.cluster.api.name.ContainerName;
-import java.util.Optional;
-import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
-import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
-import org.junit.jupiter.params.ParameterizedTest;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+
+import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.ObjectReader.ListRequest;
+import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
+import io.spillway.cluster.directory.Section;
+import io.spillway.replication.protocol.DivergentChangePage.Cursor;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+
 import static io.spillway.replication.SiteOnDisk.awaitEqual;
+import static org.assertj.core.api.Assertions.assertThat;
 
 class ReplicatedRenamesTest extends TwoSites {
     private static final int OBJECTS = 6;
@@ -31,7 +33,8 @@ class ReplicatedRenamesTest extends TwoSites {
     }
 
     private static List<String> keys(SiteOnDisk site) throws Exception {
-        return site.store().list(SiteOnDisk.context(), new ContainerName(BUCKET), new ListRequest("", "", "", 100)).objects().stream()
+        return site.store().list(SiteOnDisk.context(), new ContainerName(BUCKET), new ListRequest("", "", "", 100))
+                .objects().stream()
                 .map(object -> object.ref().key().value()).toList();
     }
 
@@ -109,8 +112,10 @@ class ReplicatedRenamesTest extends TwoSites {
             String key = "k" + random.nextInt(4 * OBJECTS);
             switch (random.nextInt(6)) {
                 case 0 -> site.put(BUCKET, key, bytes(List.of(0, 100, SIZE).get(random.nextInt(3)), random.nextLong()));
-                case 1 -> site.store().updateAttributes(SiteOnDisk.context(), new ContainerName(BUCKET), new ObjectKey(existing),
-                        _ -> new ObjectAttributes(Map.of(), Map.of("mtime", Integer.toString(random.nextInt(1 << 30)))));
+                case 1 -> site.store().updateAttributes(SiteOnDisk.context(), new ContainerName(BUCKET),
+                        new ObjectKey(existing),
+                        _ -> new ObjectAttributes(Map.of(),
+                                Map.of("mtime", Integer.toString(random.nextInt(1 << 30)))));
                 default -> site.rename(BUCKET, existing, key);
             }
         }

@@ -1,6 +1,5 @@
 package io.spillway.replication;
 
-import io.spillway.cluster.api.object.FileOperations;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -55,6 +54,7 @@ import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.name.VolumeId;
 import io.spillway.cluster.api.object.Checksum.ChecksumAlgorithm;
+import io.spillway.cluster.api.object.FileOperations;
 import io.spillway.cluster.api.object.KeyRights;
 import io.spillway.cluster.api.object.ObjectContent;
 import io.spillway.cluster.api.object.ObjectReader.VersionListRequest;
@@ -420,10 +420,11 @@ final class SiteOnDisk implements AutoCloseable {
     }
 
     void rename(String bucket, String from, String to) throws Exception {
-store().rename(context(), new FileOperations.RenameRequest(new ContainerName(bucket), new ObjectKey(from), new ObjectKey(to)));
-}
+        store().rename(context(),
+                new FileOperations.RenameRequest(new ContainerName(bucket), new ObjectKey(from), new ObjectKey(to)));
+    }
 
-byte[] read(String bucket, String key) throws Exception {
+    byte[] read(String bucket, String key) throws Exception {
         return read(ObjectRef.current(new ContainerName(bucket), new ObjectKey(key)));
     }
 

@@ -1,8 +1,5 @@
 package io.spillway.appliance.tier;
 
-import io.spillway.cluster.api.object.RequestContext;
-import io.spillway.cluster.api.object.FileOperations;
-import io.spillway.cluster.api.object.KeyRights;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -35,7 +32,10 @@ import io.spillway.cluster.api.location.Location;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.object.FileOperations;
+import io.spillway.cluster.api.object.KeyRights;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.object.RequestContext;
 import io.spillway.cluster.api.transition.Intent;
 import io.spillway.cluster.api.transition.SiteCopies;
 import io.spillway.cluster.api.transition.SiteCopies.Answer;
@@ -305,20 +305,23 @@ class PointersTest {
 
     @Test
     void renamedObjectsStayPointers() throws Exception {
-archiveAtBoth();
-var context = new RequestContext(new RequestContext.Principal.AccountPrincipal(AccountName.DEFAULT, "root", KeyRights.ALL), "test", clock.instant().plusSeconds(60));
-for (var rename : Map.of("large", "renamed", "small-0", "small-1").entrySet()) {
-a.node.store().rename(context, new FileOperations.RenameRequest(new ContainerName(BUCKET), new ObjectKey(rename.getKey()), new ObjectKey(rename.getValue())));
-expected.put(rename.getValue(), expected.remove(rename.getKey()));
-}
-await("all is there", () -> b.holds(expected));
-a.collect(Duration.ofDays(8));
-assertThat(b.isRemote("renamed")).isTrue();
-assertThat(b.holds(expected)).isTrue();
-}
+        archiveAtBoth();
+        var context = new RequestContext(
+                new RequestContext.Principal.AccountPrincipal(AccountName.DEFAULT, "root", KeyRights.ALL), "test",
+                clock.instant().plusSeconds(60));
+        for (var rename : Map.of("large", "renamed", "small-0", "small-1").entrySet()) {
+            a.node.store().rename(context, new FileOperations.RenameRequest(new ContainerName(BUCKET),
+                    new ObjectKey(rename.getKey()), new ObjectKey(rename.getValue())));
+            expected.put(rename.getValue(), expected.remove(rename.getKey()));
+        }
+        await("all is there", () -> b.holds(expected));
+        a.collect(Duration.ofDays(8));
+        assertThat(b.isRemote("renamed")).isTrue();
+        assertThat(b.holds(expected)).isTrue();
+    }
 
-@Test
-void withoutTheTargetBytesTravel() throws Exception {
+    @Test
+    void withoutTheTargetBytesTravel() throws Exception {
         pair();
         archive();
         await("all is there", () -> b.holds(expected));

@@ -179,9 +179,10 @@ public final class ChangeReceiver {
     /** The first metachunk of a version, if that is here. */
     private Optional<Metachunk> held(ContainerRef container, Item.Version version) throws ObjectStoreException {
         return directory.kept(container, version.key(), version.version()).isPresent()
-|| version.origin().isPresent() && directory.kept(container, version.origin().get(), version.version()).isPresent()
-                ? directory.metachunks(container, version.version(), 0, 1).stream().findFirst()
-                : Optional.empty();
+                || version.origin().isPresent()
+                        && directory.kept(container, version.origin().get(), version.version()).isPresent()
+                                ? directory.metachunks(container, version.version(), 0, 1).stream().findFirst()
+                                : Optional.empty();
     }
 
     /** What the other site keeps on its disks is kept here too, if it could remove what this one reads from a target. */

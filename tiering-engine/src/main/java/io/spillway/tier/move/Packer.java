@@ -238,8 +238,8 @@ public final class Packer {
     /** What a version that stands in a target under its own name says of itself there. */
     CloudLabel label(Intent intent, PackIdentity identity, String mark) throws PackContentException {
         // Unlike stat, get follows a rename.
-try (ObjectContent content = objects.get(context(intent.id().value()), exact(intent, identity))) {
-ObjectAttributes attributes = content.stat().attributes();
+        try (ObjectContent content = objects.get(context(intent.id().value()), exact(intent, identity))) {
+            ObjectAttributes attributes = content.stat().attributes();
             return new CloudLabel(Optional.of(mark), attributes.visible().headers(), attributes.metadata());
         } catch (ObjectStoreException e) {
             throw new PackContentException(String.valueOf(e.getMessage()), e);

@@ -160,10 +160,10 @@ public final class PolicyGate implements CommitGate {
             Optional<Candidate> former = candidates.exact(intent.container(), intent.generation().key(),
                     intent.generation().version());
             if (former.isPresent()) {
-Optional<Candidate> renamed = current(intent);
-if (renamed.isPresent()) {
-return objection(container, intent, cause, renamed, newest);
-}
+                Optional<Candidate> renamed = current(intent);
+                if (renamed.isPresent()) {
+                    return objection(container, intent, cause, renamed, newest);
+                }
                 // What a rule has begun with a current version goes on after another has taken its place, unless it is held.
                 return held(container, former.get(), cause);
             }
@@ -215,10 +215,14 @@ return objection(container, intent, cause, renamed, newest);
     }
 
     /** The intent's version if it is current, under the key that it has now. */
-private Optional<Candidate> current(Intent intent) throws ObjectStoreException {
-Optional<Intent.Generation> version = candidates.exact(intent.container(), intent.generation().key(), intent.generation().version()).map(Candidate::generation);
-return version.isEmpty() ? Optional.empty() : candidates.current(intent.container(), version.get().key())
-.filter(candidate -> candidate.generation().equals(version.get()));
+    private Optional<Candidate> current(Intent intent) throws ObjectStoreException {
+        Optional<Intent.Generation> version = candidates
+                .exact(intent.container(), intent.generation().key(), intent.generation().version())
+                .map(Candidate::generation);
+        return version.isEmpty()
+                ? Optional.empty()
+                : candidates.current(intent.container(), version.get().key())
+                        .filter(candidate -> candidate.generation().equals(version.get()));
     }
 
     private static Verdict verdict(PolicyVersion version, ContainerEntry container, Candidate candidate,

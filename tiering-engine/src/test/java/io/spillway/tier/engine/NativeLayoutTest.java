@@ -577,18 +577,18 @@ class NativeLayoutTest extends EngineScenario {
         assertThat(natives()).containsExactly(K.value());
     }
 
-@Test
-void aRenamedObjectOutlivesANewOneUnderItsOldName() throws Exception {
-duringUpload(() -> node.rename("k", "renamed"));
-release();
-node.put("k", OTHER);
-release();
-node.delete("k");
-collectEverything();
-assertThat(natives()).containsExactly(K.value());
-assertThat(node.read("renamed")).isEqualTo(BYTES);
-node.delete("renamed");
-collectEverything();
-assertThat(natives()).isEmpty();
-}
+    @Test
+    void aRenamedObjectOutlivesANewOneUnderItsOldName() throws Exception {
+        duringUpload(() -> node.rename("k", "renamed"));
+        release();
+        node.put("k", OTHER);
+        release();
+        node.delete("k");
+        collectEverything();
+        assertThat(natives()).containsExactly(K.value());
+        assertThat(node.read("renamed")).isEqualTo(BYTES);
+        node.delete("renamed");
+        collectEverything();
+        assertThat(natives()).isEmpty();
+    }
 }

@@ -1,22 +1,24 @@
 package io.spillway.tier.engine;
 
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicReference;
+
+import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.tier.fault.Failpoints;
+import io.spillway.tier.fault.Step;
+import io.spillway.tier.move.PackLimits;
 import io.spillway.tier.node.TestNode;
 import org.junit.jupiter.api.Test;
-import java.util.Random;
 import org.junit.jupiter.params.ParameterizedTest;
-import io.spillway.tier.fault.Step;
-import io.spillway.cluster.api.object.ObjectStoreException;
-import static org.assertj.core.api.Assertions.assertThat;
-import java.util.Map;
-import java.util.TreeMap;
 import org.junit.jupiter.params.provider.EnumSource;
-import java.util.List;
-import io.spillway.cluster.api.name.ObjectKey;
-import io.spillway.tier.move.PackLimits;
-import java.util.Optional;
-import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.params.provider.ValueSource;
-import io.spillway.tier.fault.Failpoints;
+
+import static org.assertj.core.api.Assertions.assertThat;
 /** Renames of objects that are in a target, or on their way to or from it. */
 class RenameTest extends EngineScenario {
     private final AtomicReference<Step> renameAt = new AtomicReference<>();

@@ -1,6 +1,5 @@
 package io.spillway.tier.node;
 
-import io.spillway.cluster.api.object.FileOperations;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -37,6 +36,7 @@ import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VolumeId;
 import io.spillway.cluster.api.object.Encryption;
+import io.spillway.cluster.api.object.FileOperations;
 import io.spillway.cluster.api.object.KeyRights;
 import io.spillway.cluster.api.object.ObjectContent;
 import io.spillway.cluster.api.object.ObjectReader.ListRequest;
@@ -571,7 +571,8 @@ public final class TestNode implements AutoCloseable {
         far.close();
     }
 
-public void rename(String from, String to) throws ObjectStoreException {
-cluster().store().rename(context(), new FileOperations.RenameRequest(BUCKET, new ObjectKey(from), new ObjectKey(to)));
-}
+    public void rename(String from, String to) throws ObjectStoreException {
+        cluster().store().rename(context(),
+                new FileOperations.RenameRequest(BUCKET, new ObjectKey(from), new ObjectKey(to)));
+    }
 }

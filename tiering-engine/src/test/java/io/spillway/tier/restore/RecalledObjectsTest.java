@@ -76,26 +76,26 @@ class RecalledObjectsTest extends RestoreScenario {
 
     @Test
     void renamesBeforeAndAfterTheLastBackupLoseNoBytes() throws Exception {
-try (TestNode node = open()) {
-release(node, LARGE);
-node.put("tiered", bytes(2, LARGE));
-tier(node);
-assertThat(node.settle(monthAhead())).isTrue();
-recall(node, "k");
-node.rename("k", "before");
-assertThat(node.engine().backUp("cold", _ -> {}).orElseThrow().complete()).isTrue();
-node.rename("tiered", "after");
-}
-assertThat(LostNode.of(folder, clock).restore().rebuilt().totals().lost()).isZero();
-try (TestNode node = open()) {
-assertThat(node.list()).containsExactly("before", "tiered");
-assertThat(node.read("before")).isEqualTo(bytes(1, LARGE));
-assertThat(node.read("tiered")).isEqualTo(bytes(2, LARGE));
-}
-}
+        try (TestNode node = open()) {
+            release(node, LARGE);
+            node.put("tiered", bytes(2, LARGE));
+            tier(node);
+            assertThat(node.settle(monthAhead())).isTrue();
+            recall(node, "k");
+            node.rename("k", "before");
+            assertThat(node.engine().backUp("cold", _ -> {}).orElseThrow().complete()).isTrue();
+            node.rename("tiered", "after");
+        }
+        assertThat(LostNode.of(folder, clock).restore().rebuilt().totals().lost()).isZero();
+        try (TestNode node = open()) {
+            assertThat(node.list()).containsExactly("before", "tiered");
+            assertThat(node.read("before")).isEqualTo(bytes(1, LARGE));
+            assertThat(node.read("tiered")).isEqualTo(bytes(2, LARGE));
+        }
+    }
 
-@Test
-void whatIsWholeOnItsVolumeStaysThere() throws Exception {
+    @Test
+    void whatIsWholeOnItsVolumeStaysThere() throws Exception {
         try (TestNode node = open()) {
             release(node, LARGE);
             recall(node, "k");

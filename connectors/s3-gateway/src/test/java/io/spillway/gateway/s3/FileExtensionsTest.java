@@ -1,31 +1,35 @@
 package io.spillway.gateway.s3;
 
-import java.util.stream.IntStream;
-import software.amazon.awssdk.core.sync.RequestBody;
-import org.junit.jupiter.api.Test;
-import java.util.function.Consumer;
-import io.spillway.cluster.api.object.ObjectFilters;
 import java.io.IOException;
-import io.spillway.cluster.api.object.ObjectWriter.PutRequest;
-import software.amazon.awssdk.services.s3.model.S3Object;
-import io.spillway.cluster.api.name.AccountName;
-import io.spillway.cluster.api.object.ObjectStat;
 import java.time.Instant;
-import io.spillway.cluster.store.ClusterObjectStore;
-import java.util.OptionalLong;
-import static org.assertj.core.api.Assertions.assertThat;
-import java.util.Map;
-import java.util.stream.Stream;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.object.ObjectFilters;
+import io.spillway.cluster.api.object.ObjectStat;
+import io.spillway.cluster.api.object.ObjectWriter.PutRequest;
 import io.spillway.cluster.api.object.RequestContext;
+import io.spillway.cluster.store.ClusterObjectStore;
+import org.junit.jupiter.api.Test;
+import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.model.RenameObjectRequest;
 import software.amazon.awssdk.services.s3.model.S3Exception;
+import software.amazon.awssdk.services.s3.model.S3Object;
+
+import static org.assertj.core.api.Assertions.assertThat;
 
 /** The contract of docs/formats/file-extensions.md. */
 class FileExtensionsTest extends OnTieredNode {
     private String put(String key) {
-        return s3.putObject(b -> b.bucket(BUCKET).key(key).contentType("text/x").metadata(Map.of("mode", "644", "uid", "7")), RequestBody.fromString(key.endsWith("/") ? "" : key)).eTag();
+        return s3.putObject(
+                b -> b.bucket(BUCKET).key(key).contentType("text/x").metadata(Map.of("mode", "644", "uid", "7")),
+                RequestBody.fromString(key.endsWith("/") ? "" : key)).eTag();
     }
 
     private String get(String key) {
@@ -73,11 +77,13 @@ class FileExtensionsTest extends OnTieredNode {
         assertThat(rename("/bucket/a%20%2B", "a")).isEqualTo("OK");
         assertThat(rename("bucket/a", "a")).isEqualTo("OK");
         assertThat(rename("missing", "b")).isEqualTo("NoSuchKey");
-        assertThat(List.of(rename("a", "b", r -> r.destinationIfNoneMatch("*")), rename("a", "b", r -> r.destinationIfMatch(a)),
+        assertThat(List.of(rename("a", "b", r -> r.destinationIfNoneMatch("*")),
+                rename("a", "b", r -> r.destinationIfMatch(a)),
                 rename("a", "c", r -> r.destinationIfMatch(a)), rename("a", "b", r -> r.sourceIfMatch(b)),
                 rename("a", "b", r -> r.sourceIfUnmodifiedSince(Instant.EPOCH)))).containsOnly("PreconditionFailed");
         for (int i = 0; i < 2; i++) {
-            assertThat(rename("a", "b", r -> r.clientToken("one").sourceIfMatch(a).destinationIfMatch(b))).isEqualTo("OK");
+            assertThat(rename("a", "b", r -> r.clientToken("one").sourceIfMatch(a).destinationIfMatch(b)))
+                    .isEqualTo("OK");
         }
         for (int i = 0; i < 2; i++) {
             assertThat(rename("b", "c", r -> r.clientToken("two"))).isEqualTo("OK");
@@ -121,29 +127,36 @@ class FileExtensionsTest extends OnTieredNode {
         String update = "/f?updateMetadata=";
         assertThat(send("PUT", update, "if-match", "other")).contains("PreconditionFailed");
         assertThat(send("PUT", update, "x-amz-meta-a", "a".repeat(2040))).contains("MetadataTooLarge");
-        assertThat(send("PUT", update, "if-match", etag, "x-amz-meta-gid", "8", "x-spillway-remove-meta", "uid")).isEmpty();
-        assertThat(s3.headObject(b -> b.bucket(BUCKET).key("f")).equalsBySdkFields(before.toBuilder().metadata(Map.of("mode", "644", "gid", "8")).build())).isTrue();
-        assertThat(send("PUT", "/d/?updateMetadata=", "x-amz-metadata-directive", "REPLACE", "x-amz-meta-mode", "755")).isEmpty();
+        assertThat(send("PUT", update, "if-match", etag, "x-amz-meta-gid", "8", "x-spillway-remove-meta", "uid"))
+                .isEmpty();
+        assertThat(s3.headObject(b -> b.bucket(BUCKET).key("f"))
+                .equalsBySdkFields(before.toBuilder().metadata(Map.of("mode", "644", "gid", "8")).build())).isTrue();
+        assertThat(send("PUT", "/d/?updateMetadata=", "x-amz-metadata-directive", "REPLACE", "x-amz-meta-mode", "755"))
+                .isEmpty();
         assertThat(list()).contains("<Place>local</Place><Metadata><Entry><Name>gid</Name><Value>8</Value>",
                 "<Value>755</Value></Entry></Metadata></Marker>", "<Prefix>implied/</Prefix></CommonPrefixes>");
         assertThat(send("GET", "?capacity=")).contains("<Used>10</Used><Available>");
 
         s3.putBucketVersioning(b -> b.bucket(BUCKET).versioningConfiguration(v -> v.status("Enabled")));
-        assertThat(List.of(send("PUT", update), rename("f", "g"), renamePrefix("d/", "e/"))).allMatch(answer -> answer.contains("CopyRequired"));
+        assertThat(List.of(send("PUT", update), rename("f", "g"), renamePrefix("d/", "e/")))
+                .allMatch(answer -> answer.contains("CopyRequired"));
     }
 
     @Test
     void everyKeyIsAuthorised() throws IOException {
         Stream.of("no-get", "no-get/", "a/free", "a/no-delete", "b/no-get", "c/no-put").forEach(this::put);
-        s3.putBucketPolicy(b -> b.bucket(BUCKET).policy("""
-                {"Version": "2012-10-17", "Statement": [
-                  {"Effect": "Deny", "Principal": "*", "Action": "s3:GetObject", "Resource": "arn:aws:s3:::bucket/*no-get*"},
-                  {"Effect": "Deny", "Principal": "*", "Action": "s3:PutObject", "Resource": "arn:aws:s3:::bucket/*no-put"},
-                  {"Effect": "Deny", "Principal": "*", "Action": "s3:DeleteObject", "Resource": "arn:aws:s3:::bucket/*no-delete"}]}
-                """));
+        s3.putBucketPolicy(b -> b.bucket(BUCKET)
+                .policy("""
+                        {"Version": "2012-10-17", "Statement": [
+                          {"Effect": "Deny", "Principal": "*", "Action": "s3:GetObject", "Resource": "arn:aws:s3:::bucket/*no-get*"},
+                          {"Effect": "Deny", "Principal": "*", "Action": "s3:PutObject", "Resource": "arn:aws:s3:::bucket/*no-put"},
+                          {"Effect": "Deny", "Principal": "*", "Action": "s3:DeleteObject", "Resource": "arn:aws:s3:::bucket/*no-delete"}]}
+                        """));
         List<String> before = keys();
-        assertThat(List.of(rename("no-get", "x"), rename("a/no-delete", "x"), rename("a/free", "no-put"), renamePrefix("a/", "x/"),
-                renamePrefix("b/", "x/"), renamePrefix("c/", "x/"), send("PUT", "/c/no-put?updateMetadata="), send("PUT", "/no-get?updateMetadata=")))
+        assertThat(List.of(rename("no-get", "x"), rename("a/no-delete", "x"), rename("a/free", "no-put"),
+                renamePrefix("a/", "x/"),
+                renamePrefix("b/", "x/"), renamePrefix("c/", "x/"), send("PUT", "/c/no-put?updateMetadata="),
+                send("PUT", "/no-get?updateMetadata=")))
                 .allMatch(answer -> answer.contains("AccessDenied"));
         assertThat(keys()).isEqualTo(before);
         assertThat(list()).contains("<Key>no-get</Key>", "<Marker").doesNotContain("Metadata", "Place");
@@ -160,11 +173,15 @@ class FileExtensionsTest extends OnTieredNode {
             }
 
             @Override
-            public Optional<WriteFilter> onWrite(RequestContext context, AccountName owner, PutRequest request, OptionalLong size) {
-                return request.key().value().startsWith("checked/") ? Optional.of((body, store) -> store.put(request, body)) : Optional.empty();
+            public Optional<WriteFilter> onWrite(RequestContext context, AccountName owner, PutRequest request,
+                    OptionalLong size) {
+                return request.key().value().startsWith("checked/")
+                        ? Optional.of((body, store) -> store.put(request, body))
+                        : Optional.empty();
             }
         });
-        assertThat(List.of(rename("redacted", "x"), renamePrefix("d/", "checked/"), send("PUT", "/redacted?updateMetadata=")))
+        assertThat(List.of(rename("redacted", "x"), renamePrefix("d/", "checked/"),
+                send("PUT", "/redacted?updateMetadata=")))
                 .allMatch(answer -> answer.contains("CopyRequired"));
         assertThat(list()).contains("redacted").doesNotContain("Metadata");
     }

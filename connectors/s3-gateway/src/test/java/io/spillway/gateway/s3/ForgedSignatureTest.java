@@ -113,10 +113,10 @@ class ForgedSignatureTest {
         routes.put(S3Operation.RESTORE_OBJECT, "/bucket/key?restore=");
         routes.put(S3Operation.DELETE_OBJECT, "/bucket/key");
         routes.put(S3Operation.RENAME_OBJECT, "/bucket/key?renameObject=");
-routes.put(S3Operation.RENAME_PREFIX, "/bucket/folder/?renamePrefix=");
-routes.put(S3Operation.UPDATE_METADATA, "/bucket/key?updateMetadata=");
-routes.put(S3Operation.GET_BUCKET_CAPACITY, "/bucket?capacity=");
-return routes;
+        routes.put(S3Operation.RENAME_PREFIX, "/bucket/folder/?renamePrefix=");
+        routes.put(S3Operation.UPDATE_METADATA, "/bucket/key?updateMetadata=");
+        routes.put(S3Operation.GET_BUCKET_CAPACITY, "/bucket?capacity=");
+        return routes;
     }
 
     @BeforeAll

@@ -1,6 +1,5 @@
 package io.spillway.cluster.directory;
 
-import io.spillway.cluster.api.object.FileOperations;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -20,6 +19,7 @@ import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.Checksum;
 import io.spillway.cluster.api.object.Containers.StoredLifecycle;
 import io.spillway.cluster.api.object.Containers.Versioning;
+import io.spillway.cluster.api.object.FileOperations;
 import io.spillway.cluster.api.object.MultipartUploads.UploadId;
 import io.spillway.cluster.api.object.ObjectLock;
 import io.spillway.cluster.api.object.ObjectLock.Bypass;
@@ -148,7 +148,8 @@ public sealed interface ContainerCommand extends Command {
      * Renames all of these current versions, or none. Without any, it succeeds only if the token is known. Refused with
      * {@link Refusal.ConditionFailed} if an object is not the expected one, and {@link Refusal.VersionStays} in a container with versions.
      */
-    record RenameObjects(ContainerRef container, List<Rename> renames, Optional<FileOperations.ClientToken> token, Graces graces) implements ContainerCommand {
+    record RenameObjects(ContainerRef container, List<Rename> renames, Optional<FileOperations.ClientToken> token,
+            Graces graces) implements ContainerCommand {
         public RenameObjects {
             renames = List.copyOf(renames);
         }
@@ -156,21 +157,22 @@ public sealed interface ContainerCommand extends Command {
         /** @param replaces the version that must be at the destination, {@link VersionId#NULL} for none; empty accepts any */
         public record Rename(ObjectKey from, VersionId version, ObjectKey to, Optional<VersionId> replaces) {}
 
-@Override
+        @Override
         public FormatLevel minimumLevel() {
             return FormatLevel.V24;
         }
     }
 
     /** Swaps the attributes of the current version, and keeps its modification time. Refused as {@link RenameObjects} is. */
-    record UpdateAttributes(ContainerRef container, ObjectKey key, VersionId version, ObjectAttributes expected, ObjectAttributes attributes) implements ContainerCommand {
-@Override
+    record UpdateAttributes(ContainerRef container, ObjectKey key, VersionId version, ObjectAttributes expected,
+            ObjectAttributes attributes) implements ContainerCommand {
+        @Override
         public FormatLevel minimumLevel() {
             return FormatLevel.V24;
         }
     }
 
-/** Replaces the container's own tags. */
+    /** Replaces the container's own tags. */
     record TagContainer(ContainerRef container, Tags tags) implements ContainerCommand {}
 
     record SetVersioning(ContainerRef container, Versioning versioning) implements ContainerCommand {}

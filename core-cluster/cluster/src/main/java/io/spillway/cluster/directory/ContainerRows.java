@@ -1,6 +1,5 @@
 package io.spillway.cluster.directory;
 
-import io.spillway.cluster.api.object.FileOperations;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,6 +15,7 @@ import io.spillway.cluster.api.object.Checksum;
 import io.spillway.cluster.api.object.Checksum.ChecksumAlgorithm;
 import io.spillway.cluster.api.object.Containers.StoredLifecycle;
 import io.spillway.cluster.api.object.Containers.Versioning;
+import io.spillway.cluster.api.object.FileOperations;
 import io.spillway.cluster.api.object.MultipartUploads.PartStat;
 import io.spillway.cluster.api.object.MultipartUploads.UploadId;
 import io.spillway.cluster.api.object.MultipartUploads.UploadListRequest;
@@ -84,9 +84,9 @@ public interface ContainerRows {
     VersionPage list(ContainerRef container, ListRequest request) throws ObjectStoreException;
 
     /** As {@link #list}, with the details of every object and folder marker. */
-FileOperations.DetailedListing listDetails(ContainerRef container, ListRequest request) throws ObjectStoreException;
+    FileOperations.DetailedListing listDetails(ContainerRef container, ListRequest request) throws ObjectStoreException;
 
-/** A page of all versions and delete markers. */
+    /** A page of all versions and delete markers. */
     VersionListing versions(ContainerRef container, VersionListRequest request) throws ObjectStoreException;
 
     /** The delete marker that has this id; without one, that which stands for the object since it was deleted. */

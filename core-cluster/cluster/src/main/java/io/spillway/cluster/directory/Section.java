@@ -58,7 +58,8 @@ public record Section(List<Epoch> epochs, long from, long to, Instant complete, 
         items = List.copyOf(items);
     }
 
-    public Section(List<Epoch> epochs, long from, long to, Instant complete, Optional<Stretch> stretch, Optional<Settings> settings, List<Item> items) {
+    public Section(List<Epoch> epochs, long from, long to, Instant complete, Optional<Stretch> stretch,
+            Optional<Settings> settings, List<Item> items) {
         this(epochs, from, to, complete, stretch, settings, items, Optional.empty());
     }
 
@@ -69,7 +70,7 @@ public record Section(List<Epoch> epochs, long from, long to, Instant complete, 
      */
     public record Renamed(VersionId version, ObjectKey origin, ObjectKey key, long stamp) {}
 
-/** The lowest format level at which a site can store all of it. */
+    /** The lowest format level at which a site can store all of it. */
     public FormatLevel minimumLevel() {
         if (renamed.isPresent() || items.stream().anyMatch(
                 item -> item instanceof Item.Version version && (Checksum.needLevel24(version.head().checksums())

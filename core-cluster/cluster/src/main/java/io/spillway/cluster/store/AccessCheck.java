@@ -1,12 +1,11 @@
 package io.spillway.cluster.store;
 
-import java.util.Optional;
-import io.spillway.cluster.api.access.BucketAccess;
-import io.spillway.cluster.api.object.ObjectStat;
 import java.util.List;
+import java.util.Optional;
 
 import io.spillway.cluster.access.StoredAccess;
 import io.spillway.cluster.api.access.AccessRequest;
+import io.spillway.cluster.api.access.BucketAccess;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
@@ -16,6 +15,7 @@ import io.spillway.cluster.api.object.Authoriser.Resource;
 import io.spillway.cluster.api.object.MultipartUploads.UploadRef;
 import io.spillway.cluster.api.object.ObjectLock.Bypass;
 import io.spillway.cluster.api.object.ObjectRef;
+import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.object.ObjectWriter.CopyRequest;
 import io.spillway.cluster.api.object.RequestContext;
@@ -86,8 +86,10 @@ final class AccessCheck {
     }
 
     /** For one of many keys of a container that the call has entered. The object is the one that the call found there. */
-    void authorise(RequestContext context, Action action, ContainerEntry container, ObjectKey key, Optional<ObjectStat> found) throws ObjectStoreException {
-        authoriser.authorise(context, action, new Resource.ObjectResource(container.account(), container.name(), key), new Found(stored(container), found));
+    void authorise(RequestContext context, Action action, ContainerEntry container, ObjectKey key,
+            Optional<ObjectStat> found) throws ObjectStoreException {
+        authoriser.authorise(context, action, new Resource.ObjectResource(container.account(), container.name(), key),
+                new Found(stored(container), found));
     }
 
     private record Found(StoredAccess container, Optional<ObjectStat> object) implements Authoriser.Stored {
@@ -97,7 +99,7 @@ final class AccessCheck {
         }
     }
 
-/** For a PUT, which reads no objects: its condition is checked when its commit is applied. */
+    /** For a PUT, which reads no objects: its condition is checked when its commit is applied. */
     ContainerEntry enterToPut(RequestContext context, ContainerName name, ObjectKey key) throws ObjectStoreException {
         containers.awaitCurrentSettings();
         ContainerEntry container = containers.findContainer(name)

@@ -1,41 +1,42 @@
 package io.spillway.cluster.store;
 
-import java.util.Set;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashMap;
-import io.spillway.cluster.directory.Refusal;
-import io.spillway.cluster.api.access.Acl;
 import java.util.List;
-import io.spillway.cluster.api.object.ObjectWriter.WriteCondition;
-import io.spillway.cluster.api.object.ObjectReader.ListRequest;
-import io.spillway.cluster.directory.ContainerCommand;
-import io.spillway.cluster.api.name.VersionId;
-import java.util.function.Supplier;
 import java.util.Map;
 import java.util.Optional;
-import io.spillway.cluster.api.encryption.Envelope;
 import java.util.OptionalLong;
-import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
-import io.spillway.cluster.api.object.ObjectReader;
-import java.time.Duration;
-import io.spillway.cluster.api.object.Tags;
-import io.spillway.cluster.api.object.Containers.Versioning;
-import io.spillway.cluster.api.object.ObjectWriter.PutRequest;
-import java.util.ArrayDeque;
-import java.util.Deque;
-import java.util.ArrayList;
-import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.cluster.api.name.ObjectKey;
-import io.spillway.cluster.api.object.ObjectFilters;
-import io.spillway.cluster.directory.Outcome;
-import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
-import io.spillway.cluster.api.object.Authoriser.Action;
-import io.spillway.cluster.api.object.Encryption;
-import io.spillway.cluster.api.object.ObjectStat;
-import io.spillway.cluster.api.object.RequestContext;
+import java.util.Set;
+import java.util.function.Supplier;
+
+import io.spillway.cluster.api.access.Acl;
+import io.spillway.cluster.api.encryption.Envelope;
 import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.name.VersionId;
+import io.spillway.cluster.api.object.Authoriser.Action;
+import io.spillway.cluster.api.object.Containers.Versioning;
+import io.spillway.cluster.api.object.Encryption;
 import io.spillway.cluster.api.object.FileOperations;
+import io.spillway.cluster.api.object.ObjectFilters;
+import io.spillway.cluster.api.object.ObjectReader;
+import io.spillway.cluster.api.object.ObjectReader.ListRequest;
+import io.spillway.cluster.api.object.ObjectStat;
+import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.object.ObjectWriter.PutRequest;
+import io.spillway.cluster.api.object.ObjectWriter.WriteCondition;
+import io.spillway.cluster.api.object.RequestContext;
+import io.spillway.cluster.api.object.Tags;
+import io.spillway.cluster.directory.ContainerCommand;
 import io.spillway.cluster.directory.ContainerCommand.RenameObjects;
 import io.spillway.cluster.directory.ContainerCommand.RenameObjects.Rename;
+import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
+import io.spillway.cluster.directory.Outcome;
+import io.spillway.cluster.directory.Refusal;
 
 /**
  * Renames, metadata updates and detailed listings. A change reads its objects, checks permissions and conditions on them, and proposes a
@@ -70,7 +71,8 @@ final class ClusterFileOperations implements FileOperations {
             Rename rename;
             try {
                 rename = prepare(context, container, request, source);
-            } catch (ObjectStoreException.NoSuchKey | ObjectStoreException.PreconditionFailed | ObjectStoreException.AccessDenied e) {
+            } catch (ObjectStoreException.NoSuchKey | ObjectStoreException.PreconditionFailed
+                    | ObjectStoreException.AccessDenied e) {
                 // A retry finds the objects as its first attempt left them.
                 if (request.token().isPresent() && node.directory().versioning(container.ref()) == Versioning.OFF
                         && commit(context, container, List.of(), request.token())) {
@@ -85,7 +87,8 @@ final class ClusterFileOperations implements FileOperations {
         throw contended(request.source());
     }
 
-    private Rename prepare(RequestContext context, ContainerEntry container, RenameRequest request, Optional<ObjectStat> found) throws ObjectStoreException {
+    private Rename prepare(RequestContext context, ContainerEntry container, RenameRequest request,
+            Optional<ObjectStat> found) throws ObjectStoreException {
         ObjectStat source = readable(context, container, request.source(), found);
         authoriseMove(context, container, source, request.destination());
         if (!request.sourceCondition().test(source)) {
@@ -101,10 +104,13 @@ final class ClusterFileOperations implements FileOperations {
     @Override
     public RenamedPage renamePrefix(RequestContext context, PrefixRename request) throws ObjectStoreException {
         String prefix = request.source().value();
-        RequestContext listing = context.needing("s3:ListBucket").with(keys -> keys.replace(Map.of("s3:prefix", List.of(prefix))));
+        RequestContext listing = context.needing("s3:ListBucket")
+                .with(keys -> keys.replace(Map.of("s3:prefix", List.of(prefix))));
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
             ContainerEntry container = access.enter(listing, Action.LIST_OBJECTS, request.container(), prefix);
-            ObjectReader.Listing page = node.directory().listDetails(container.ref(), new ListRequest(prefix, "", prefix, ListRequest.MAX_LIMIT - 1)).listing();
+            ObjectReader.Listing page = node.directory()
+                    .listDetails(container.ref(), new ListRequest(prefix, "", prefix, ListRequest.MAX_LIMIT - 1))
+                    .listing();
             Deque<ObjectStat> left = new ArrayDeque<>(page.objects());
             if (page.next().isEmpty()) {
                 current(container, request.source()).ifPresent(left::add);
@@ -122,12 +128,15 @@ final class ClusterFileOperations implements FileOperations {
         throw contended(request.source());
     }
 
-    private Rename prepare(RequestContext context, ContainerEntry container, PrefixRename request, ObjectStat source) throws ObjectStoreException {
+    private Rename prepare(RequestContext context, ContainerEntry container, PrefixRename request, ObjectStat source)
+            throws ObjectStoreException {
         ObjectKey from = source.ref().key();
-        if (from.utf8().length - request.source().utf8().length + request.destination().utf8().length > ObjectKey.MAX_BYTES) {
+        if (from.utf8().length - request.source().utf8().length
+                + request.destination().utf8().length > ObjectKey.MAX_BYTES) {
             throw new ObjectStoreException.KeyTooLong(from);
         }
-        ObjectKey to = new ObjectKey(request.destination().value() + from.value().substring(request.source().value().length()));
+        ObjectKey to = new ObjectKey(
+                request.destination().value() + from.value().substring(request.source().value().length()));
         authoriseWrite(context.needing("s3:PutObject"), container, to);
         authoriseMove(context, container, readable(context, container, from, Optional.of(source)), to);
         if (request.existing() == Existing.REPLACE) {
@@ -145,15 +154,18 @@ final class ClusterFileOperations implements FileOperations {
     }
 
     @Override
-    public <E extends Exception> ObjectStat updateAttributes(RequestContext context, ContainerName name, ObjectKey key, AttributeEdit<E> edit) throws ObjectStoreException, E {
+    public <E extends Exception> ObjectStat updateAttributes(RequestContext context, ContainerName name, ObjectKey key,
+            AttributeEdit<E> edit) throws ObjectStoreException, E {
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
             // It adds no bytes, so no quota applies, as for tags.
             ContainerEntry container = access.enter(context.needing("s3:PutObject"), Action.TAG_OBJECT, name, key);
             ObjectStat old = readable(context, container, key, current(container, key));
             ObjectAttributes attributes = old.attributes().withVisible(edit.apply(old));
             requireUnfiltered(context, container, old, key, attributes);
-            if (commit(context, container, new ContainerCommand.UpdateAttributes(container.ref(), key, old.version(), old.attributes(), attributes))) {
-                return new ObjectStat(old.ref(), old.publicId(), old.size(), old.etag(), old.modified(), attributes, old.tags(),
+            if (commit(context, container, new ContainerCommand.UpdateAttributes(container.ref(), key, old.version(),
+                    old.attributes(), attributes))) {
+                return new ObjectStat(old.ref(), old.publicId(), old.size(), old.etag(), old.modified(), attributes,
+                        old.tags(),
                         old.checksums(), old.storagePolicy(), old.storageClass(), old.partSizes(), old.lock());
             }
         }
@@ -161,7 +173,8 @@ final class ClusterFileOperations implements FileOperations {
     }
 
     @Override
-    public DetailedListing listDetails(RequestContext context, ContainerName name, ListRequest request) throws ObjectStoreException {
+    public DetailedListing listDetails(RequestContext context, ContainerName name, ListRequest request)
+            throws ObjectStoreException {
         ContainerEntry container = access.enter(context, Action.LIST_OBJECTS, name, request.prefix());
         DetailedListing page = node.directory().listDetails(container.ref(), request);
         // A policy must see the keys of a HEAD, not those of the listing.
@@ -176,32 +189,39 @@ final class ClusterFileOperations implements FileOperations {
         return new DetailedListing(page.listing(), page.markers(), shown);
     }
 
-    private boolean shows(RequestContext head, ContainerEntry container, ObjectStat object) throws ObjectStoreException {
+    private boolean shows(RequestContext head, ContainerEntry container, ObjectStat object)
+            throws ObjectStoreException {
         try {
             access.authorise(head, Action.READ_OBJECT, container, object.ref().key(), Optional.of(object));
         } catch (ObjectStoreException.AccessDenied | ObjectStoreException.BeyondKeyRights _) {
             return false;
         }
         return filters.get().onRead(head, container.account(), object).isEmpty()
-                && Envelope.of(object.attributes()).filter(envelope -> envelope.encryption().kind() == Encryption.Kind.CUSTOMER).isEmpty();
+                && Envelope.of(object.attributes())
+                        .filter(envelope -> envelope.encryption().kind() == Encryption.Kind.CUSTOMER).isEmpty();
     }
 
     private Optional<ObjectStat> current(ContainerEntry container, ObjectKey key) throws ObjectStoreException {
         return node.directory().current(container.ref(), key).map(version -> version.stat(container.name()));
     }
 
-    private ObjectStat readable(RequestContext context, ContainerEntry container, ObjectKey key, Optional<ObjectStat> found) throws ObjectStoreException {
+    private ObjectStat readable(RequestContext context, ContainerEntry container, ObjectKey key,
+            Optional<ObjectStat> found) throws ObjectStoreException {
         access.authorise(context.needing("s3:GetObject"), Action.READ_OBJECT, container, key, found);
         return found.orElseThrow(() -> new ObjectStoreException.NoSuchKey(container.name(), key));
     }
 
     /** Tags and an ACL go with the object, so the caller must be allowed to set them at the destination. */
-    private void authoriseMove(RequestContext context, ContainerEntry container, ObjectStat source, ObjectKey to) throws ObjectStoreException {
+    private void authoriseMove(RequestContext context, ContainerEntry container, ObjectStat source, ObjectKey to)
+            throws ObjectStoreException {
         ObjectKey from = source.ref().key();
-        access.authorise(context.needing("s3:DeleteObject"), Action.DELETE_OBJECT, container, from, Optional.of(source));
+        access.authorise(context.needing("s3:DeleteObject"), Action.DELETE_OBJECT, container, from,
+                Optional.of(source));
         if (!source.tags().equals(Tags.NONE)) {
-            access.authorise(context.needing("s3:GetObjectTagging"), Action.READ_OBJECT, container, from, Optional.of(source));
-            authoriseWrite(context.needing("s3:PutObject", "s3:PutObjectTagging").with(keys -> keys.addRequestTags(source.tags().pairs())), container, to);
+            access.authorise(context.needing("s3:GetObjectTagging"), Action.READ_OBJECT, container, from,
+                    Optional.of(source));
+            authoriseWrite(context.needing("s3:PutObject", "s3:PutObjectTagging")
+                    .with(keys -> keys.addRequestTags(source.tags().pairs())), container, to);
         }
         Optional<String> acl = source.attributes().system(Acl.NAME);
         if (acl.isPresent() && access.stored(container).bucket().effective(acl, container.account()).grantsToOthers()) {
@@ -210,7 +230,8 @@ final class ClusterFileOperations implements FileOperations {
         requireUnfiltered(context, container, source, to, source.attributes());
     }
 
-    private void authoriseWrite(RequestContext context, ContainerEntry container, ObjectKey key) throws ObjectStoreException {
+    private void authoriseWrite(RequestContext context, ContainerEntry container, ObjectKey key)
+            throws ObjectStoreException {
         try {
             access.authorise(context, Action.WRITE_OBJECT, container, key, Optional.empty());
         } catch (ObjectStoreException.QuotaExceeded _) {
@@ -219,26 +240,32 @@ final class ClusterFileOperations implements FileOperations {
     }
 
     /** Functions select by key and metadata, so a change in place could take an object past them. */
-    private void requireUnfiltered(RequestContext context, ContainerEntry container, ObjectStat object, ObjectKey key, ObjectAttributes attributes) throws ObjectStoreException {
+    private void requireUnfiltered(RequestContext context, ContainerEntry container, ObjectStat object, ObjectKey key,
+            ObjectAttributes attributes) throws ObjectStoreException {
         if (filters.get().onRead(context, container.account(), object).isPresent()) {
             throw new ObjectStoreException.CopyRequired("a function transforms reads of " + object.ref().key());
         }
-        PutRequest put = new PutRequest(container.name(), key, attributes, object.tags(), Set.of(), Optional.empty(), WriteCondition.ALWAYS);
+        PutRequest put = new PutRequest(container.name(), key, attributes, object.tags(), Set.of(), Optional.empty(),
+                WriteCondition.ALWAYS);
         if (filters.get().onWrite(context, container.account(), put, OptionalLong.of(object.size())).isPresent()) {
             throw new ObjectStoreException.CopyRequired("a function checks uploads to " + key);
         }
     }
 
-    private boolean commit(RequestContext context, ContainerEntry container, List<Rename> renames, Optional<ClientToken> token) throws ObjectStoreException {
+    private boolean commit(RequestContext context, ContainerEntry container, List<Rename> renames,
+            Optional<ClientToken> token) throws ObjectStoreException {
         return commit(context, container, new RenameObjects(container.ref(), renames, token, node.settings().graces()));
     }
 
     /** Returns false if an object has changed since it was read. */
-    private boolean commit(RequestContext context, ContainerEntry container, ContainerCommand command) throws ObjectStoreException {
+    private boolean commit(RequestContext context, ContainerEntry container, ContainerCommand command)
+            throws ObjectStoreException {
         return switch (node.proposals().propose(context, command)) {
             case Outcome.Refused(Refusal.ConditionFailed _) -> false;
-            case Outcome.Refused(Refusal.VersionStays _) -> throw new ObjectStoreException.CopyRequired("bucket " + container.name() + " keeps versions, which cannot change");
-            case Outcome.Refused(Refusal.LevelTooLow _) -> throw new ObjectStoreException.CopyRequired("changes in place are off until the operator runs spillway upgrade finish");
+            case Outcome.Refused(Refusal.VersionStays _) -> throw new ObjectStoreException.CopyRequired(
+                    "bucket " + container.name() + " keeps versions, which cannot change");
+            case Outcome.Refused(Refusal.LevelTooLow _) -> throw new ObjectStoreException.CopyRequired(
+                    "changes in place are off until the operator runs spillway upgrade finish");
             case Outcome other -> {
                 Proposals.applied(other, Subject.of(container.name()));
                 yield true;
@@ -247,6 +274,7 @@ final class ClusterFileOperations implements FileOperations {
     }
 
     private static ObjectStoreException contended(ObjectKey key) {
-        return new ObjectStoreException.Unavailable("other clients keep changing " + key + "; try again", Duration.ofSeconds(1));
+        return new ObjectStoreException.Unavailable("other clients keep changing " + key + "; try again",
+                Duration.ofSeconds(1));
     }
 }

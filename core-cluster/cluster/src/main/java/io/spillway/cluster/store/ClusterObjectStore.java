@@ -1,6 +1,5 @@
 package io.spillway.cluster.store;
 
-import io.spillway.cluster.api.object.FileOperations;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -23,6 +22,7 @@ import io.spillway.cluster.api.object.Authoriser;
 import io.spillway.cluster.api.object.Authoriser.Action;
 import io.spillway.cluster.api.object.Checksum;
 import io.spillway.cluster.api.object.Encryption;
+import io.spillway.cluster.api.object.FileOperations;
 import io.spillway.cluster.api.object.MultipartUploads.Completion;
 import io.spillway.cluster.api.object.MultipartUploads.PartListing;
 import io.spillway.cluster.api.object.MultipartUploads.PartStat;
@@ -85,7 +85,7 @@ public final class ClusterObjectStore extends ClusterContainers implements Objec
     private final ReadNotes readNotes;
     private final BodyWriter bodies;
     private final Uploads uploads;
-private final FileOperations files;
+    private final FileOperations files;
     private final ObjectEncryption encryption;
     private volatile ObjectFilters filters = ObjectFilters.NONE;
 
@@ -97,7 +97,7 @@ private final FileOperations files;
         super(node, authoriser);
         this.readNotes = readNotes;
         bodies = new BodyWriter(node);
-files = new ClusterFileOperations(node, access, () -> filters);
+        files = new ClusterFileOperations(node, access, () -> filters);
         this.encryption = encryption;
         uploads = new Uploads(node, access, this, encryption, () -> filters);
     }
@@ -528,23 +528,25 @@ files = new ClusterFileOperations(node, access, () -> filters);
         uploads.abortUpload(context, upload);
     }
 
-@Override
-public void rename(RequestContext context, RenameRequest request) throws ObjectStoreException {
-files.rename(context, request);
-}
+    @Override
+    public void rename(RequestContext context, RenameRequest request) throws ObjectStoreException {
+        files.rename(context, request);
+    }
 
-@Override
-public RenamedPage renamePrefix(RequestContext context, PrefixRename request) throws ObjectStoreException {
-return files.renamePrefix(context, request);
-}
+    @Override
+    public RenamedPage renamePrefix(RequestContext context, PrefixRename request) throws ObjectStoreException {
+        return files.renamePrefix(context, request);
+    }
 
-@Override
-public <E extends Exception> ObjectStat updateAttributes(RequestContext context, ContainerName container, ObjectKey key, AttributeEdit<E> edit) throws ObjectStoreException, E {
-return files.updateAttributes(context, container, key, edit);
-}
+    @Override
+    public <E extends Exception> ObjectStat updateAttributes(RequestContext context, ContainerName container,
+            ObjectKey key, AttributeEdit<E> edit) throws ObjectStoreException, E {
+        return files.updateAttributes(context, container, key, edit);
+    }
 
-@Override
-public DetailedListing listDetails(RequestContext context, ContainerName container, ListRequest request) throws ObjectStoreException {
-return files.listDetails(context, container, request);
-}
+    @Override
+    public DetailedListing listDetails(RequestContext context, ContainerName container, ListRequest request)
+            throws ObjectStoreException {
+        return files.listDetails(context, container, request);
+    }
 }

@@ -53,7 +53,7 @@ record Subject(ContainerName container, Optional<ObjectKey> key, Optional<Versio
             case Refusal.Locked locked ->
                 new ObjectStoreException.Locked(new ObjectRef(container, key.orElseThrow(), version), locked.reason());
             case Refusal.TokenReused _ -> new ObjectStoreException.TokenReused();
-case Refusal.NotLocking _ -> new ObjectStoreException.NotLocking();
+            case Refusal.NotLocking _ -> new ObjectStoreException.NotLocking();
             case Refusal.RetentionOver _ -> new ObjectStoreException.RetentionOver();
             case Refusal.WrongVersioning wrong -> new ObjectStoreException.WrongVersioning(wrong.reason());
             case Refusal.NoSuchUpload _ -> new ObjectStoreException.NoSuchUpload(upload.orElseThrow());

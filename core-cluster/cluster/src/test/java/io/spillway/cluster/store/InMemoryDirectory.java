@@ -1,6 +1,5 @@
 package io.spillway.cluster.store;
 
-import io.spillway.cluster.api.object.FileOperations;
 import java.io.ByteArrayOutputStream;
 import java.time.Duration;
 import java.time.Instant;
@@ -33,6 +32,7 @@ import io.spillway.cluster.api.object.ChecksumDigest;
 import io.spillway.cluster.api.object.Containers;
 import io.spillway.cluster.api.object.Containers.StoredLifecycle;
 import io.spillway.cluster.api.object.Containers.Versioning;
+import io.spillway.cluster.api.object.FileOperations;
 import io.spillway.cluster.api.object.MultipartUploads.PartStat;
 import io.spillway.cluster.api.object.MultipartUploads.UploadId;
 import io.spillway.cluster.api.object.MultipartUploads.UploadListRequest;
@@ -438,8 +438,8 @@ final class InMemoryDirectory implements Directory {
         return 0;
     }
 
-@Override
-public FileOperations.DetailedListing listDetails(ContainerRef container, ListRequest request) {
-throw new UnsupportedOperationException("only the real store has file operations");
-}
+    @Override
+    public FileOperations.DetailedListing listDetails(ContainerRef container, ListRequest request) {
+        throw new UnsupportedOperationException("only the real store has file operations");
+    }
 }

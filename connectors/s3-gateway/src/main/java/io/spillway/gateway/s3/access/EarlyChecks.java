@@ -18,7 +18,8 @@ public final class EarlyChecks {
 
     /** S3 refuses these to anonymous callers, whatever the bucket allows. */
     private static final Set<S3Operation> SIGNED_ONLY = Set.of(S3Operation.CREATE_MULTIPART_UPLOAD,
-S3Operation.RENAME_OBJECT, S3Operation.RENAME_PREFIX, S3Operation.UPDATE_METADATA, S3Operation.GET_BUCKET_CAPACITY,
+            S3Operation.RENAME_OBJECT, S3Operation.RENAME_PREFIX, S3Operation.UPDATE_METADATA,
+            S3Operation.GET_BUCKET_CAPACITY,
             S3Operation.COPY_OBJECT, S3Operation.UPLOAD_PART_COPY, S3Operation.GET_BUCKET_OWNERSHIP_CONTROLS,
             S3Operation.PUT_BUCKET_OWNERSHIP_CONTROLS, S3Operation.DELETE_BUCKET_OWNERSHIP_CONTROLS);
 

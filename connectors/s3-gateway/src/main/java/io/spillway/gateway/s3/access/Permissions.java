@@ -66,8 +66,8 @@ public final class Permissions {
             case PUT_OBJECT, COPY_OBJECT, CREATE_MULTIPART_UPLOAD -> "s3:PutObject";
             case UPLOAD_PART, UPLOAD_PART_COPY, COMPLETE_MULTIPART_UPLOAD -> "s3:PutObject";
             // The store also asks for s3:GetObject on each source, and for s3:DeleteObject if it is renamed.
-case RENAME_OBJECT, RENAME_PREFIX, UPDATE_METADATA -> "s3:PutObject";
-case ABORT_MULTIPART_UPLOAD -> "s3:AbortMultipartUpload";
+            case RENAME_OBJECT, RENAME_PREFIX, UPDATE_METADATA -> "s3:PutObject";
+            case ABORT_MULTIPART_UPLOAD -> "s3:AbortMultipartUpload";
             case LIST_PARTS -> "s3:ListMultipartUploadParts";
             case DELETE_OBJECT, DELETE_OBJECTS -> "s3:DeleteObject";
             case RESTORE_OBJECT -> "s3:RestoreObject";

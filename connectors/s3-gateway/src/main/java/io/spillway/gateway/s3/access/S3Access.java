@@ -34,7 +34,8 @@ public final class S3Access {
     private static final Set<S3Operation> NEW_OBJECT = EnumSet.of(S3Operation.PUT_OBJECT, S3Operation.COPY_OBJECT,
             S3Operation.CREATE_MULTIPART_UPLOAD);
     private static final Set<S3Operation> CREATING = EnumSet.of(S3Operation.PUT_OBJECT, S3Operation.COPY_OBJECT,
-            S3Operation.COMPLETE_MULTIPART_UPLOAD, S3Operation.RENAME_OBJECT, S3Operation.RENAME_PREFIX, S3Operation.UPDATE_METADATA);
+            S3Operation.COMPLETE_MULTIPART_UPLOAD, S3Operation.RENAME_OBJECT, S3Operation.RENAME_PREFIX,
+            S3Operation.UPDATE_METADATA);
     /** They give nothing to a third account, so S3 asks for no further permission. */
     private static final Set<Acl.Request> HARMLESS = Set.of(Acl.Canned.PRIVATE, Acl.Canned.BUCKET_OWNER_READ,
             Acl.Canned.BUCKET_OWNER_FULL_CONTROL);

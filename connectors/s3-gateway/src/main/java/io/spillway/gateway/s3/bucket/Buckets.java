@@ -200,13 +200,14 @@ public final class Buckets {
         }
     }
 
-/** The figures tell of the account's quota, so other accounts do not get them. */
-public S3Response capacity(S3Call call) throws S3Exception, ObjectStoreException {
-containers.statContainer(call.context(), call.bucket());
-if (!call.owner().equals(call.account())) {
-throw new S3Exception(S3ErrorCode.ACCESS_DENIED, "Only the bucket's account may read its capacity");
-}
-Containers.Capacity bytes = containers.capacity(call.bucket());
-return S3Response.xml(XmlOutput.result("BucketCapacity").element("Used", bytes.used()).element("Available", bytes.available()));
-}
+    /** The figures tell of the account's quota, so other accounts do not get them. */
+    public S3Response capacity(S3Call call) throws S3Exception, ObjectStoreException {
+        containers.statContainer(call.context(), call.bucket());
+        if (!call.owner().equals(call.account())) {
+            throw new S3Exception(S3ErrorCode.ACCESS_DENIED, "Only the bucket's account may read its capacity");
+        }
+        Containers.Capacity bytes = containers.capacity(call.bucket());
+        return S3Response.xml(XmlOutput.result("BucketCapacity").element("Used", bytes.used()).element("Available",
+                bytes.available()));
+    }
 }

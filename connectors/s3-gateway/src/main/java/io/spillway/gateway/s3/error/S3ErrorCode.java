@@ -31,8 +31,8 @@ public enum S3ErrorCode {
     ENTITY_TOO_LARGE("EntityTooLarge", 400), //
     ENTITY_TOO_SMALL("EntityTooSmall", 400), //
     COPY_REQUIRED("CopyRequired", 409), //
-IDEMPOTENCY_PARAMETER_MISMATCH("IdempotencyParameterMismatch", 400), //
-ILLEGAL_VERSIONING("IllegalVersioningConfigurationException", 400), //
+    IDEMPOTENCY_PARAMETER_MISMATCH("IdempotencyParameterMismatch", 400), //
+    ILLEGAL_VERSIONING("IllegalVersioningConfigurationException", 400), //
     ILLEGAL_LOCATION_CONSTRAINT("IllegalLocationConstraintException", 400), //
     INCOMPLETE_BODY("IncompleteBody", 400), //
     /** S3 itself is never full, so it has no code for this; clients do not retry a 507. */

@@ -50,10 +50,10 @@ public final class StoreErrors {
             case ObjectStoreException.Locked _ -> new S3Exception(S3ErrorCode.ACCESS_DENIED,
                     "Access Denied because object protected by object lock. " + text(e));
             case ObjectStoreException.CopyRequired _ -> error(S3ErrorCode.COPY_REQUIRED, e);
-case ObjectStoreException.TokenReused _ -> error(S3ErrorCode.IDEMPOTENCY_PARAMETER_MISMATCH, e);
-case ObjectStoreException.KeyTooLong _ -> error(S3ErrorCode.KEY_TOO_LONG, e);
-case ObjectStoreException.FunctionRefused _ -> error(S3ErrorCode.INVALID_REQUEST, e);
-case ObjectStoreException.NotLocking _,ObjectStoreException.ChecksumMissing _ ->
+            case ObjectStoreException.TokenReused _ -> error(S3ErrorCode.IDEMPOTENCY_PARAMETER_MISMATCH, e);
+            case ObjectStoreException.KeyTooLong _ -> error(S3ErrorCode.KEY_TOO_LONG, e);
+            case ObjectStoreException.FunctionRefused _ -> error(S3ErrorCode.INVALID_REQUEST, e);
+            case ObjectStoreException.NotLocking _,ObjectStoreException.ChecksumMissing _ ->
                 error(S3ErrorCode.INVALID_REQUEST, e);
             case ObjectStoreException.RetentionOver _,ObjectStoreException.RetentionTooLong _ ->
                 error(S3ErrorCode.INVALID_ARGUMENT, e);

@@ -67,8 +67,10 @@ public final class ListObjects {
         Optional<String> token = query.get("continuation-token");
         String after = token.isPresent() ? ContinuationToken.decode(token.get()) : startAfter.orElse("");
         ListRequest request = request(query, after);
-ListedDetails details = query.get("spillway-metadata").equals(Optional.of("true")) ? ListedDetails.read(objects, call, request, encoding) : ListedDetails.none(page(call, request, encoding), encoding);
-Listing page = details.page().listing();
+        ListedDetails details = query.get("spillway-metadata").equals(Optional.of("true"))
+                ? ListedDetails.read(objects, call, request, encoding)
+                : ListedDetails.none(page(call, request, encoding), encoding);
+        Listing page = details.page().listing();
         XmlOutput xml = begin("ListBucketResult", call, encoding, request);
         xml.element("StartAfter", startAfter.map(encoding::apply)).element("ContinuationToken", token)
                 .element("KeyCount", page.objects().size() + page.prefixes().size())
@@ -173,9 +175,10 @@ Listing page = details.page().listing();
         return xml;
     }
 
-    private void contents(S3Call call, XmlOutput xml, ListedDetails details, boolean withOwners) throws ObjectStoreException {
-Listing page = details.page().listing();
-KeyEncoding encoding = details.encoding();
+    private void contents(S3Call call, XmlOutput xml, ListedDetails details, boolean withOwners)
+            throws ObjectStoreException {
+        Listing page = details.page().listing();
+        KeyEncoding encoding = details.encoding();
         for (ObjectStat stat : page.objects()) {
             xml.open("Contents").element("Key", encoding.apply(stat.ref().key().value()))
                     .element("LastModified", HttpDates.xml(stat.modified()))
@@ -187,14 +190,14 @@ KeyEncoding encoding = details.encoding();
             checksum(xml, stat);
             restoreStatus(call, xml, stat);
             xml.element("StorageClass", stat.storageClass());
-details.ofObject(xml, stat.ref().key().value());
-xml.close();
-}
-for (String prefix : page.prefixes()) {
-xml.open("CommonPrefixes").element("Prefix", encoding.apply(prefix));
-details.ofPrefix(xml, prefix);
-xml.close();
-}
+            details.ofObject(xml, stat.ref().key().value());
+            xml.close();
+        }
+        for (String prefix : page.prefixes()) {
+            xml.open("CommonPrefixes").element("Prefix", encoding.apply(prefix));
+            details.ofPrefix(xml, prefix);
+            xml.close();
+        }
     }
 
     private static void checksum(XmlOutput xml, ObjectStat stat) {

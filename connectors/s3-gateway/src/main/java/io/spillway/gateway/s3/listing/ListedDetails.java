@@ -1,20 +1,21 @@
 package io.spillway.gateway.s3.listing;
 
-import io.spillway.gateway.s3.object.ObjectHeaders;
-import java.util.Set;
-import java.util.Map;
-import io.spillway.gateway.s3.date.HttpDates;
-import java.util.Locale;
-import io.spillway.gateway.s3.xml.XmlOutput;
-import io.spillway.cluster.api.object.FileOperations.Details;
-import io.spillway.cluster.api.object.ObjectReader.Listing;
-import io.spillway.gateway.s3.operation.S3Call;
 import java.io.IOException;
-import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.cluster.api.object.ObjectReader.ListRequest;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
-import io.spillway.gateway.s3.error.S3Exception;
+
 import io.spillway.cluster.api.object.FileOperations;
+import io.spillway.cluster.api.object.FileOperations.Details;
+import io.spillway.cluster.api.object.ObjectReader.ListRequest;
+import io.spillway.cluster.api.object.ObjectReader.Listing;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.gateway.s3.date.HttpDates;
+import io.spillway.gateway.s3.error.S3Exception;
+import io.spillway.gateway.s3.object.ObjectHeaders;
+import io.spillway.gateway.s3.operation.S3Call;
+import io.spillway.gateway.s3.xml.XmlOutput;
 /** The elements that {@code spillway-metadata=true} adds to a page of a listing. */
 record ListedDetails(FileOperations.DetailedListing page, KeyEncoding encoding) {
     /** Stands for the markup around a metadata entry when a page is measured. */
@@ -25,12 +26,16 @@ record ListedDetails(FileOperations.DetailedListing page, KeyEncoding encoding) 
     }
 
     /** Reads a page, with fewer entries if their text would be too long. */
-    static ListedDetails read(FileOperations store, S3Call call, ListRequest request, KeyEncoding encoding) throws S3Exception, ObjectStoreException, IOException {
+    static ListedDetails read(FileOperations store, S3Call call, ListRequest request, KeyEncoding encoding)
+            throws S3Exception, ObjectStoreException, IOException {
         call.heap().hold(PageSize.HEAP);
         for (int limit = request.limit();; limit = Math.ceilDiv(limit, 4)) {
-            FileOperations.DetailedListing page = store.listDetails(call.context(), call.bucket(), new ListRequest(request.prefix(), request.delimiter(), request.after(), limit));
-            Stream<String> keys = Stream.concat(page.listing().prefixes().stream(), page.listing().objects().stream().map(stat -> stat.ref().key().value()));
-            Stream<String> metadata = page.details().values().stream().flatMap(details -> details.stat().attributes().metadata().entrySet().stream())
+            FileOperations.DetailedListing page = store.listDetails(call.context(), call.bucket(),
+                    new ListRequest(request.prefix(), request.delimiter(), request.after(), limit));
+            Stream<String> keys = Stream.concat(page.listing().prefixes().stream(),
+                    page.listing().objects().stream().map(stat -> stat.ref().key().value()));
+            Stream<String> metadata = page.details().values().stream()
+                    .flatMap(details -> details.stat().attributes().metadata().entrySet().stream())
                     .map(entry -> MARKUP + entry.getKey() + entry.getValue());
             if (limit <= 1 || !PageSize.isTooLong(Stream.concat(keys, metadata), encoding)) {
                 return new ListedDetails(page, encoding);
@@ -53,7 +58,8 @@ record ListedDetails(FileOperations.DetailedListing page, KeyEncoding encoding) 
             xml.open("Marker");
             Details marker = page.details().get(prefix);
             if (marker != null) {
-                xml.element("LastModified", HttpDates.xml(marker.stat().modified())).element("ETag", ObjectHeaders.quoted(marker.stat().etag()));
+                xml.element("LastModified", HttpDates.xml(marker.stat().modified())).element("ETag",
+                        ObjectHeaders.quoted(marker.stat().etag()));
                 ofObject(xml, prefix);
             }
             xml.close();

@@ -34,15 +34,15 @@ record ReadConditions(Headers headers, String prefix, S3ErrorCode notModified) {
     }
 
     boolean hold(ObjectStat stat) {
-try {
-require(stat);
-return true;
-} catch (S3Exception _) {
-return false;
-}
-}
+        try {
+            require(stat);
+            return true;
+        } catch (S3Exception _) {
+            return false;
+        }
+    }
 
-/** Returns if the object may be sent, and throws the answer if not. */
+    /** Returns if the object may be sent, and throws the answer if not. */
     void require(ObjectStat stat) throws S3Exception {
         Instant modified = stat.modified().truncatedTo(ChronoUnit.SECONDS);
         Optional<String> match = header("if-match");

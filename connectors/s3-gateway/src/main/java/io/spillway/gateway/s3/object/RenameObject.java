@@ -1,23 +1,24 @@
 package io.spillway.gateway.s3.object;
 
-import java.util.stream.Collectors;
-import io.spillway.gateway.s3.xml.XmlOutput;
-import io.spillway.cluster.api.object.ChecksumDigest;
-import java.util.Optional;
 import java.nio.charset.StandardCharsets;
-import io.spillway.gateway.s3.error.S3ErrorCode;
-import io.spillway.gateway.s3.operation.S3Response;
 import java.util.HexFormat;
-import io.spillway.cluster.api.object.Checksum.ChecksumAlgorithm;
-import io.spillway.gateway.s3.operation.S3Call;
-import io.spillway.gateway.s3.request.Headers;
-import io.spillway.cluster.api.object.ObjectWriter.WriteCondition;
-import io.spillway.cluster.api.object.ObjectStoreException;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
 import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.object.Checksum.ChecksumAlgorithm;
+import io.spillway.cluster.api.object.ChecksumDigest;
+import io.spillway.cluster.api.object.FileOperations;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.object.ObjectWriter.WriteCondition;
+import io.spillway.gateway.s3.error.S3ErrorCode;
+import io.spillway.gateway.s3.error.S3Exception;
+import io.spillway.gateway.s3.operation.S3Call;
+import io.spillway.gateway.s3.operation.S3Response;
+import io.spillway.gateway.s3.request.Headers;
 import io.spillway.gateway.s3.request.PercentCoding;
 import io.spillway.gateway.s3.request.ResourcePath;
-import io.spillway.gateway.s3.error.S3Exception;
-import io.spillway.cluster.api.object.FileOperations;
+import io.spillway.gateway.s3.xml.XmlOutput;
 /** RenameObject, and its extension to a prefix; see docs/formats/file-extensions.md. */
 public final class RenameObject {
     private static final String SOURCE = "x-amz-rename-source";
@@ -35,21 +36,25 @@ public final class RenameObject {
         var onDestination = new ReadConditions(headers, "", S3ErrorCode.PRECONDITION_FAILED);
         WriteCondition condition = RequestAttributes.condition(headers);
         boolean mayBeAbsent = condition.equals(WriteCondition.ALWAYS) || condition.equals(WriteCondition.IF_ABSENT);
-        store.rename(call.context(), new FileOperations.RenameRequest(call.bucket(), source(call), call.key(), onSource::hold,
-                destination -> destination.map(onDestination::hold).orElse(mayBeAbsent), token(call)));
+        store.rename(call.context(),
+                new FileOperations.RenameRequest(call.bucket(), source(call), call.key(), onSource::hold,
+                        destination -> destination.map(onDestination::hold).orElse(mayBeAbsent), token(call)));
         return S3Response.of(200);
     }
 
     public S3Response prefix(S3Call call) throws S3Exception, ObjectStoreException {
         FileOperations.RenamedPage page = store.renamePrefix(call.context(), prefixes(call));
-        return S3Response.xml(XmlOutput.result("RenamePrefixResult").element("Renamed", page.objects()).element("IsTruncated", page.truncated()));
+        return S3Response.xml(XmlOutput.result("RenamePrefixResult").element("Renamed", page.objects())
+                .element("IsTruncated", page.truncated()));
     }
 
     private static FileOperations.PrefixRename prefixes(S3Call call) throws S3Exception {
         ObjectKey source = source(call);
         try {
             return new FileOperations.PrefixRename(call.bucket(), source, call.key(),
-                    RequestAttributes.condition(call.headers()).equals(WriteCondition.IF_ABSENT) ? FileOperations.Existing.REFUSE : FileOperations.Existing.REPLACE);
+                    RequestAttributes.condition(call.headers()).equals(WriteCondition.IF_ABSENT)
+                            ? FileOperations.Existing.REFUSE
+                            : FileOperations.Existing.REPLACE);
         } catch (IllegalArgumentException e) {
             throw S3Exception.invalidArgument(SOURCE, source.value(), String.valueOf(e.getMessage()));
         }
@@ -72,13 +77,17 @@ public final class RenameObject {
         if (token.isPresent() && !token.get().matches("[!-~]{1,64}")) {
             throw S3Exception.invalidArgument(TOKEN, "", "A client token has 1 to 64 printable ASCII characters");
         }
-        String parameters = call.headers().names().stream().filter(name -> name.startsWith(SOURCE) || name.startsWith("if-"))
-                .map(name -> name + ":" + call.headers().get(name).orElseThrow()).collect(Collectors.joining("\n", "", "\n\n" + call.key()));
+        String parameters = call.headers().names().stream()
+                .filter(name -> name.startsWith(SOURCE) || name.startsWith("if-"))
+                .map(name -> name + ":" + call.headers().get(name).orElseThrow())
+                .collect(Collectors.joining("\n", "", "\n\n" + call.key()));
         // Scoped by account, since temporary credentials can change between retries.
-        return token.map(value -> new FileOperations.ClientToken(digest(call.account() + " " + value), digest(parameters)));
+        return token
+                .map(value -> new FileOperations.ClientToken(digest(call.account() + " " + value), digest(parameters)));
     }
 
     private static String digest(String text) {
-        return HexFormat.of().formatHex(ChecksumDigest.of(ChecksumAlgorithm.SHA256, text.getBytes(StandardCharsets.UTF_8)), 0, 16);
+        return HexFormat.of()
+                .formatHex(ChecksumDigest.of(ChecksumAlgorithm.SHA256, text.getBytes(StandardCharsets.UTF_8)), 0, 16);
     }
 }

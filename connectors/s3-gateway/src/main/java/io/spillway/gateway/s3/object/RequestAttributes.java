@@ -108,27 +108,27 @@ public final class RequestAttributes {
 
     static Map<String, String> metadata(Headers headers) throws S3Exception {
         Map<String, String> metadata = new TreeMap<>();
-        
+
         for (String header : headers.names().tailSet(METADATA)) {
             if (!header.startsWith(METADATA)) {
                 break;
             }
             metadata.put(header.substring(METADATA.length()), utf8(header, headers.get(header).orElse("")));
-}
-return withinLimit(metadata);
-}
+        }
+        return withinLimit(metadata);
+    }
 
-static Map<String, String> withinLimit(Map<String, String> metadata) throws S3Exception {
-int bytes = 0;
-for (Map.Entry<String, String> entry : metadata.entrySet()) {
-bytes += entry.getKey().length() + entry.getValue().getBytes(StandardCharsets.UTF_8).length;
-}
-if (bytes > MAX_METADATA_BYTES) {
-                throw new S3Exception(S3ErrorCode.METADATA_TOO_LARGE,
-                        "Your metadata headers exceed the maximum allowed metadata size")
-                        .detail("MaxSizeAllowed", Integer.toString(MAX_METADATA_BYTES));
-}
-return metadata;
+    static Map<String, String> withinLimit(Map<String, String> metadata) throws S3Exception {
+        int bytes = 0;
+        for (Map.Entry<String, String> entry : metadata.entrySet()) {
+            bytes += entry.getKey().length() + entry.getValue().getBytes(StandardCharsets.UTF_8).length;
+        }
+        if (bytes > MAX_METADATA_BYTES) {
+            throw new S3Exception(S3ErrorCode.METADATA_TOO_LARGE,
+                    "Your metadata headers exceed the maximum allowed metadata size")
+                    .detail("MaxSizeAllowed", Integer.toString(MAX_METADATA_BYTES));
+        }
+        return metadata;
     }
 
     /** The text of a header whose bytes are UTF-8; the answer writes it back as RFC 2047 says. */

@@ -1,17 +1,18 @@
 package io.spillway.gateway.s3.object;
 
 import java.util.HashMap;
-import java.util.Map;
-import java.util.Locale;
-import io.spillway.gateway.s3.operation.S3Response;
-import io.spillway.gateway.s3.operation.S3Call;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Stream;
+
+import io.spillway.cluster.api.object.FileOperations;
+import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
 import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.cluster.api.object.ObjectStat;
-import java.util.stream.Stream;
 import io.spillway.gateway.s3.error.S3Exception;
-import io.spillway.cluster.api.object.FileOperations;
+import io.spillway.gateway.s3.operation.S3Call;
+import io.spillway.gateway.s3.operation.S3Response;
 /** Changes an object's user metadata in place; see docs/formats/file-extensions.md. */
 public final class UpdateMetadata {
     private final FileOperations store;

@@ -35,7 +35,7 @@ public enum S3Operation {
     PUT_OBJECT_ACL("PUT", Level.KEY, "acl", "versionId", Parts.BODY + Parts.ACL), //
     GET_BUCKET_LOCATION("GET", Level.BUCKET, "location", "", ""), //
     GET_BUCKET_CAPACITY("GET", Level.BUCKET, "capacity", "", ""), //
-GET_BUCKET_VERSIONING("GET", Level.BUCKET, "versioning", "", ""), //
+    GET_BUCKET_VERSIONING("GET", Level.BUCKET, "versioning", "", ""), //
     GET_OBJECT_LOCK_CONFIGURATION("GET", Level.BUCKET, "object-lock", "", ""), //
     GET_BUCKET_NOTIFICATION_CONFIGURATION("GET", Level.BUCKET, "notification", "", ""), //
     GET_BUCKET_ENCRYPTION("GET", Level.BUCKET, "encryption", "", ""), //
@@ -66,7 +66,8 @@ GET_BUCKET_VERSIONING("GET", Level.BUCKET, "versioning", "", ""), //
     LIST_OBJECT_VERSIONS("GET", Level.BUCKET, "versions",
             Parts.LIST + "key-marker version-id-marker " + Parts.MINIO_LIST, Parts.LISTED), //
     LIST_OBJECTS_V2("GET", Level.BUCKET, "list-type",
-            Parts.LIST + "continuation-token start-after fetch-owner spillway-metadata " + Parts.MINIO_LIST, Parts.LISTED), //
+            Parts.LIST + "continuation-token start-after fetch-owner spillway-metadata " + Parts.MINIO_LIST,
+            Parts.LISTED), //
     LIST_OBJECTS("GET", Level.BUCKET, "", Parts.LIST + "marker fetch-owner", Parts.LISTED), //
     HEAD_BUCKET("HEAD", Level.BUCKET, "", "", ""), //
     PUT_BUCKET_VERSIONING("PUT", Level.BUCKET, "versioning", "", Parts.BODY), //
@@ -99,9 +100,10 @@ GET_BUCKET_VERSIONING("GET", Level.BUCKET, "versioning", "", ""), //
     PUT_OBJECT_LEGAL_HOLD("PUT", Level.KEY, "legal-hold", "versionId", Parts.BODY), //
     PUT_OBJECT_TAGGING("PUT", Level.KEY, "tagging", "versionId", Parts.BODY), //
     RENAME_OBJECT("PUT", Level.KEY, "renameObject", "", Parts.RENAME + Parts.WRITE_CONDITIONS), //
-RENAME_PREFIX("PUT", Level.KEY, "renamePrefix", "", "x-amz-rename-source if-none-match"), //
-UPDATE_METADATA("PUT", Level.KEY, "updateMetadata", "", "x-amz-meta- x-amz-metadata-directive x-spillway-remove-meta if-match"), //
-UPLOAD_PART_COPY("PUT", Level.KEY, Parts.COPY_SOURCE + " uploadId partNumber", "",
+    RENAME_PREFIX("PUT", Level.KEY, "renamePrefix", "", "x-amz-rename-source if-none-match"), //
+    UPDATE_METADATA("PUT", Level.KEY, "updateMetadata", "",
+            "x-amz-meta- x-amz-metadata-directive x-spillway-remove-meta if-match"), //
+    UPLOAD_PART_COPY("PUT", Level.KEY, Parts.COPY_SOURCE + " uploadId partNumber", "",
             Parts.PART_COPY + Parts.REPEATED + Parts.NEW_UPLOAD), //
     UPLOAD_PART("PUT", Level.KEY, "uploadId partNumber", "", Parts.BODY + Parts.REPEATED + Parts.NEW_UPLOAD), //
     COPY_OBJECT("PUT", Level.KEY, Parts.COPY_SOURCE, "", Parts.COPY + Parts.ATTRIBUTES + Parts.WRITE_CONDITIONS), //
@@ -176,10 +178,10 @@ UPLOAD_PART_COPY("PUT", Level.KEY, Parts.COPY_SOURCE + " uploadId partNumber", "
         static final String READ = SSE + "if-match if-none-match if-modified-since if-unmodified-since if-range range ";
         static final String DESCRIBE = SSE + "x-amz-object-attributes x-amz-max-parts x-amz-part-number-marker ";
         static final String RENAME = "x-amz-rename-source x-amz-client-token if-modified-since if-unmodified-since"
-+ " x-amz-rename-source-if-match x-amz-rename-source-if-none-match"
-+ " x-amz-rename-source-if-modified-since x-amz-rename-source-if-unmodified-since ";
+                + " x-amz-rename-source-if-match x-amz-rename-source-if-none-match"
+                + " x-amz-rename-source-if-modified-since x-amz-rename-source-if-unmodified-since ";
 
-static final String COPY_SOURCE = "x-amz-copy-source";
+        static final String COPY_SOURCE = "x-amz-copy-source";
         static final String SOURCE_CONDITIONS = "x-amz-copy-source-if-match x-amz-copy-source-if-none-match"
                 + " x-amz-copy-source-if-modified-since x-amz-copy-source-if-unmodified-since"
                 + " x-amz-source-expected-bucket-owner x-amz-copy-source-server-side-encryption-customer- ";

@@ -58,8 +58,8 @@ final class AccessLogRecord {
             case CREATE_MULTIPART_UPLOAD, LIST_MULTIPART_UPLOADS -> "REST." + method + ".UPLOADS";
             case COMPLETE_MULTIPART_UPLOAD, ABORT_MULTIPART_UPLOAD, LIST_PARTS -> "REST." + method + ".UPLOAD";
             case RENAME_OBJECT -> "REST.RENAME.OBJECT";
-case RENAME_PREFIX -> "REST.RENAME.PREFIX";
-case RESTORE_OBJECT -> "REST.POST.RESTORE";
+            case RENAME_PREFIX -> "REST.RENAME.PREFIX";
+            case RESTORE_OBJECT -> "REST.POST.RESTORE";
             default -> "REST." + method + "." + operation.name().replaceAll("^[A-Z]+_(BUCKET_)?|_CONFIGURATION$", "");
         };
     }

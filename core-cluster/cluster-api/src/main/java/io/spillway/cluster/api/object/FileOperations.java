@@ -1,12 +1,13 @@
 package io.spillway.cluster.api.object;
 
-import java.util.Set;
 import java.util.Map;
 import java.util.Optional;
-import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
-import io.spillway.cluster.api.name.ObjectKey;
-import io.spillway.cluster.api.name.ContainerName;
+import java.util.Set;
 import java.util.function.Predicate;
+
+import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
 /**
  * What a file system needs beyond plain objects. No method moves object data or calls a target. A change that cannot be made in
  * place, as in a bucket with versions, throws {@link ObjectStoreException.CopyRequired} and changes nothing.

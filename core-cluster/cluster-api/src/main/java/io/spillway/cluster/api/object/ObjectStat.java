@@ -124,7 +124,7 @@ public record ObjectStat(ObjectRef ref, Optional<VersionId> publicId, long size,
             return new ObjectAttributes(merged, other.metadata);
         }
 
-/** Leaves out the system metadata. */
+        /** Leaves out the system metadata. */
         public ObjectAttributes visible() {
             ObjectAttributes shown = this;
             for (String name : headers.keySet()) {

@@ -7,4 +7,11 @@ package io.spillway.cluster.api.object;
  *
  * <p>Container names are unique in a namespace, so a name alone finds its owner.
  */
-public interface ObjectStore extends Containers, ObjectReader, ObjectWriter, MultipartUploads, ArchivedObjects, FileOperations {}
+public interface ObjectStore
+        extends
+            Containers,
+            ObjectReader,
+            ObjectWriter,
+            MultipartUploads,
+            ArchivedObjects,
+            FileOperations {}

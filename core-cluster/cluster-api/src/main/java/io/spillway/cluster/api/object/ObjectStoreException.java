@@ -429,7 +429,8 @@ public abstract sealed class ObjectStoreException extends Exception {
 
     public static final class KeyTooLong extends ObjectStoreException {
         public KeyTooLong(ObjectKey source) {
-            super("the new key of " + source + " would exceed " + ObjectKey.MAX_BYTES + " bytes; choose a shorter prefix");
+            super("the new key of " + source + " would exceed " + ObjectKey.MAX_BYTES
+                    + " bytes; choose a shorter prefix");
         }
     }
 }

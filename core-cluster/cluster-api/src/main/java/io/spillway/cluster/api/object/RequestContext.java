@@ -1,7 +1,7 @@
 package io.spillway.cluster.api.object;
 
-import java.util.List;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -71,7 +71,10 @@ public record RequestContext(Principal principal, String requestId, Optional<Str
 
     /** The context for a step of the request that needs other permissions. */
     public RequestContext needing(String... permissions) {
-        return access.isOperator() ? this : new RequestContext(principal, requestId, client, deadline,
-                new AccessRequest(List.of(permissions), Optional.empty(), access.keys(), access.acl()), encryption);
+        return access.isOperator()
+                ? this
+                : new RequestContext(principal, requestId, client, deadline,
+                        new AccessRequest(List.of(permissions), Optional.empty(), access.keys(), access.acl()),
+                        encryption);
     }
 }

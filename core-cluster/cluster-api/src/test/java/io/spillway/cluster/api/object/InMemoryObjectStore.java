@@ -108,7 +108,7 @@ public final class InMemoryObjectStore implements ObjectStore {
     @Override
     public Capacity capacity(ContainerName name) {
         // It has no disks.
-return new Capacity(0, 0);
+        return new Capacity(0, 0);
     }
 
     @Override
@@ -602,23 +602,24 @@ return new Capacity(0, 0);
         return Optional.empty();
     }
 
-@Override
-public void rename(RequestContext context, RenameRequest request) throws ObjectStoreException {
-throw new ObjectStoreException.CopyRequired("this store changes nothing in place");
-}
+    @Override
+    public void rename(RequestContext context, RenameRequest request) throws ObjectStoreException {
+        throw new ObjectStoreException.CopyRequired("this store changes nothing in place");
+    }
 
-@Override
-public RenamedPage renamePrefix(RequestContext context, PrefixRename request) throws ObjectStoreException {
-throw new ObjectStoreException.CopyRequired("this store changes nothing in place");
-}
+    @Override
+    public RenamedPage renamePrefix(RequestContext context, PrefixRename request) throws ObjectStoreException {
+        throw new ObjectStoreException.CopyRequired("this store changes nothing in place");
+    }
 
-@Override
-public <E extends Exception> ObjectStat updateAttributes(RequestContext context, ContainerName container, ObjectKey key, AttributeEdit<E> edit) throws ObjectStoreException {
-throw new ObjectStoreException.CopyRequired("this store changes nothing in place");
-}
+    @Override
+    public <E extends Exception> ObjectStat updateAttributes(RequestContext context, ContainerName container,
+            ObjectKey key, AttributeEdit<E> edit) throws ObjectStoreException {
+        throw new ObjectStoreException.CopyRequired("this store changes nothing in place");
+    }
 
-@Override
-public DetailedListing listDetails(RequestContext context, ContainerName container, ListRequest request) {
-throw new UnsupportedOperationException("only the real store has file operations");
-}
+    @Override
+    public DetailedListing listDetails(RequestContext context, ContainerName container, ListRequest request) {
+        throw new UnsupportedOperationException("only the real store has file operations");
+    }
 }

@@ -54,8 +54,8 @@ final class ContainerApplier {
             case ContainerCommand.DeleteObject delete -> ObjectCommands.delete(tx, delete);
             case ContainerCommand.ReplaceAttributes replace -> ObjectCommands.replaceAttributes(tx, replace);
             case ContainerCommand.SetObjectAcl acl -> ObjectCommands.setAcl(tx, acl);
-case ContainerCommand.RenameObjects rename -> Renames.apply(tx, rename);
-case ContainerCommand.UpdateAttributes update -> ObjectCommands.updateAttributes(tx, update);
+            case ContainerCommand.RenameObjects rename -> Renames.apply(tx, rename);
+            case ContainerCommand.UpdateAttributes update -> ObjectCommands.updateAttributes(tx, update);
             case ContainerCommand.TagObject tag -> ObjectCommands.tag(tx, tag);
             case ContainerCommand.TagContainer(_, Tags tags) -> TagTable.store(tx, tags);
             case ContainerCommand.SetVersioning(_, Versioning versioning) -> VersionLock.setVersioning(tx, versioning);

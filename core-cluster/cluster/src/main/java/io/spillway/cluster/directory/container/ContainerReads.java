@@ -1,6 +1,5 @@
 package io.spillway.cluster.directory.container;
 
-import io.spillway.cluster.api.object.FileOperations;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -22,6 +21,7 @@ import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.Containers.StoredLifecycle;
 import io.spillway.cluster.api.object.Containers.Versioning;
+import io.spillway.cluster.api.object.FileOperations;
 import io.spillway.cluster.api.object.MultipartUploads.PartStat;
 import io.spillway.cluster.api.object.MultipartUploads.UploadId;
 import io.spillway.cluster.api.object.MultipartUploads.UploadListRequest;
@@ -146,10 +146,10 @@ public final class ContainerReads {
     }
 
     public FileOperations.DetailedListing listDetails(ListRequest request) {
-return Listings.details(file, request);
-}
+        return Listings.details(file, request);
+    }
 
-public VersionPage list(ListRequest request) {
+    public VersionPage list(ListRequest request) {
         return Listings.versions(file, request);
     }
 

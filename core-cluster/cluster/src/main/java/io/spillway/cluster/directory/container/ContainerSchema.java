@@ -162,19 +162,25 @@ final class ContainerSchema {
                     CREATE INDEX file_time_order ON file_time (time, key)""", """
                     CREATE TABLE fill (
                       name TEXT PRIMARY KEY, position BLOB NOT NULL) STRICT, WITHOUT ROWID""", """
-                    INSERT INTO fill SELECT 'file_time', x'' WHERE EXISTS (SELECT 1 FROM attributes)""", """
-                    CREATE TABLE renamed (
-                      version BLOB PRIMARY KEY, origin BLOB NOT NULL, key BLOB NOT NULL, crc INTEGER NOT NULL) STRICT, WITHOUT ROWID""", """
-                    CREATE INDEX change_renamed ON change (key) WHERE kind = 'DELETE' AND way = 'COPY'""", """
-                    CREATE TABLE token (
-                      id TEXT PRIMARY KEY, request TEXT NOT NULL, time INTEGER NOT NULL, crc INTEGER NOT NULL) STRICT, WITHOUT ROWID""", """
-                    CREATE INDEX token_time ON token (time)""", """
-                    CREATE TABLE holding (
-                      id INTEGER PRIMARY KEY, key BLOB NOT NULL UNIQUE, chunks INTEGER NOT NULL, bytes INTEGER NOT NULL,
-                      metachunks INTEGER NOT NULL, object_bytes INTEGER NOT NULL) STRICT""", """
-                    CREATE TABLE held (
-                      holding INTEGER NOT NULL, owner BLOB NOT NULL, idx INTEGER NOT NULL,
-                      PRIMARY KEY (holding, owner, idx)) STRICT, WITHOUT ROWID""",
+                    INSERT INTO fill SELECT 'file_time', x'' WHERE EXISTS (SELECT 1 FROM attributes)""",
+                    """
+                            CREATE TABLE renamed (
+                              version BLOB PRIMARY KEY, origin BLOB NOT NULL, key BLOB NOT NULL, crc INTEGER NOT NULL) STRICT, WITHOUT ROWID""",
+                    """
+                            CREATE INDEX change_renamed ON change (key) WHERE kind = 'DELETE' AND way = 'COPY'""",
+                    """
+                            CREATE TABLE token (
+                              id TEXT PRIMARY KEY, request TEXT NOT NULL, time INTEGER NOT NULL, crc INTEGER NOT NULL) STRICT, WITHOUT ROWID""",
+                    """
+                            CREATE INDEX token_time ON token (time)""",
+                    """
+                            CREATE TABLE holding (
+                              id INTEGER PRIMARY KEY, key BLOB NOT NULL UNIQUE, chunks INTEGER NOT NULL, bytes INTEGER NOT NULL,
+                              metachunks INTEGER NOT NULL, object_bytes INTEGER NOT NULL) STRICT""",
+                    """
+                            CREATE TABLE held (
+                              holding INTEGER NOT NULL, owner BLOB NOT NULL, idx INTEGER NOT NULL,
+                              PRIMARY KEY (holding, owner, idx)) STRICT, WITHOUT ROWID""",
                     HeldTable.NEEDS_FILL.formatted("main")))));
 
     private ContainerSchema() {}

@@ -75,7 +75,7 @@ final class DivergentTable {
             case ACL -> Optional.of(Kind.ACL);
             case MARKER -> Optional.of(Kind.MARKER);
             // A rename is rolled back whole. Replaying its delete alone would destroy the object.
-case DELETE -> Renames.isDeparture(change) ? Optional.empty() : Optional.of(Kind.DELETE);
+            case DELETE -> Renames.isDeparture(change) ? Optional.empty() : Optional.of(Kind.DELETE);
             case SETTINGS -> Optional.of(Kind.SETTINGS);
             case PUT, MISSED, TIERED, RELEASED, RECALLED, STORED -> Optional.empty();
         };

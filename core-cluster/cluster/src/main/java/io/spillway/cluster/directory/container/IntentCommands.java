@@ -57,7 +57,8 @@ final class IntentCommands {
         try (var intents = new IntentTable.Writer(tx)) {
             for (Plan plan : command.plans()) {
                 // A version that was renamed since it was selected has to be selected again.
-Optional<VersionRow> version = generation(tx, plan.generation()).filter(row -> row.key().equals(plan.generation().key()));
+                Optional<VersionRow> version = generation(tx, plan.generation())
+                        .filter(row -> row.key().equals(plan.generation().key()));
                 if (version.isPresent() && version.get().value().metachunks() > 0
                         && startsFrom(version.get(), command.movement())
                         && !IntentTable.hasOpen(tx.file(), plan.generation().version())) {
@@ -314,7 +315,8 @@ Optional<VersionRow> version = generation(tx, plan.generation()).filter(row -> r
             return new Advance.Superseded(reason);
         }
         Advance advance = apply(by(tx, believed), believed, version, next, graces);
-        if (advance instanceof Advance.Advanced && version.isPresent() && !version.get().key().equals(believed.generation().key())) {
+        if (advance instanceof Advance.Advanced && version.isPresent()
+                && !version.get().key().equals(believed.generation().key())) {
             IntentTable.rekey(tx, version.get());
             return new Advance.Advanced(IntentTable.find(tx.file(), believed.id()).orElseThrow());
         }

@@ -1,6 +1,5 @@
 package io.spillway.cluster.directory.container;
 
-import io.spillway.cluster.api.transition.Intent.Generation;
 import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
 import java.time.Instant;
@@ -10,6 +9,7 @@ import java.util.Optional;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.transition.Cohort.Course;
 import io.spillway.cluster.api.transition.Intent;
+import io.spillway.cluster.api.transition.Intent.Generation;
 import io.spillway.cluster.api.transition.Intent.IntentId;
 import io.spillway.cluster.api.transition.Intent.Movement;
 import io.spillway.cluster.api.transition.TransitionState;
@@ -200,15 +200,18 @@ final class IntentTable {
     static void rekey(Transaction tx, VersionRow version) {
         for (Stored stored : rows(tx.file(), new Cohorts(tx.file()), "WHERE version=?", version.raw())) {
             Intent intent = stored.intent;
-            if (!stored.isOpen() || intent.state() instanceof TransitionState.Planned || intent.state() instanceof TransitionState.Committed) {
-                tx.file().updateChecked("UPDATE intent SET body=?7, crc=?8 WHERE id=?1", Ids.raw(intent.id()), version.raw(),
+            if (!stored.isOpen() || intent.state() instanceof TransitionState.Planned
+                    || intent.state() instanceof TransitionState.Committed) {
+                tx.file().updateChecked("UPDATE intent SET body=?7, crc=?8 WHERE id=?1", Ids.raw(intent.id()),
+                        version.raw(),
                         stored.isOpen() ? 1 : 0, intent.planned().toEpochMilli(), stored.change, stored.cohort,
-                        IntentCodec.encode(new Generation(version.key(), version.version(), version.size(), version.digest())));
+                        IntentCodec.encode(
+                                new Generation(version.key(), version.version(), version.size(), version.digest())));
             }
         }
     }
 
-/** Stores a move that is over, and was another site's. */
+    /** Stores a move that is over, and was another site's. */
     static void arrive(Transaction tx, Intent intent) {
         try (Writer writer = new Writer(tx)) {
             writer.stored(intent.id()).ifPresent(writer::delete);

@@ -1,23 +1,23 @@
 package io.spillway.cluster.directory.container;
 
-import io.spillway.cluster.api.object.ObjectReader;
-import io.spillway.cluster.api.object.FileOperations.Details;
-import java.util.Set;
-import java.util.HashMap;
-import java.util.Map;
-import io.spillway.cluster.api.object.FileOperations;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 
 import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.object.FileOperations;
+import io.spillway.cluster.api.object.FileOperations.Details;
 import io.spillway.cluster.api.object.MultipartUploads.UploadId;
 import io.spillway.cluster.api.object.MultipartUploads.UploadListRequest;
 import io.spillway.cluster.api.object.MultipartUploads.UploadListing;
+import io.spillway.cluster.api.object.ObjectReader;
 import io.spillway.cluster.api.object.ObjectReader.ListRequest;
 import io.spillway.cluster.api.object.ObjectReader.VersionListRequest;
 import io.spillway.cluster.api.object.ObjectReader.VersionListing;
@@ -42,7 +42,8 @@ final class Listings {
 
     static FileOperations.DetailedListing details(Database file, ListRequest request) {
         Detailed objects = new Detailed(file, Header.load(file).name);
-        FoldedScan<Details> scan = new FoldedScan<>(objects, row -> row.stat().ref().key().utf8(), request.prefix(), request.delimiter());
+        FoldedScan<Details> scan = new FoldedScan<>(objects, row -> row.stat().ref().key().utf8(), request.prefix(),
+                request.delimiter());
         byte[] low = start(scan, Ids.utf8(request.prefix()), Ids.utf8(request.after()));
         scan.walk((source, high, limit) -> source.from(low, high, limit), request.limit());
         Map<String, Details> details = new HashMap<>();
@@ -53,11 +54,13 @@ final class Listings {
         Set<String> markers = Set.copyOf(details.keySet());
         scan.rows().forEach(row -> details.put(row.stat().ref().key().value(), row));
         Optional<String> last = scan.lastRow().map(row -> row.stat().ref().key().value()).or(scan::lastPrefix);
-        return new FileOperations.DetailedListing(new ObjectReader.Listing(scan.rows().stream().map(Details::stat).toList(), scan.prefixes(),
-                scan.more() ? last : Optional.empty()), markers, details);
+        return new FileOperations.DetailedListing(
+                new ObjectReader.Listing(scan.rows().stream().map(Details::stat).toList(), scan.prefixes(),
+                        scan.more() ? last : Optional.empty()),
+                markers, details);
     }
 
-static VersionListing allVersions(Database file, ContainerName container, VersionListRequest request) {
+    static VersionListing allVersions(Database file, ContainerName container, VersionListRequest request) {
         FoldedScan<VersionRow> scan = new FoldedScan<>(new AllVersions(file), VersionRow::utf8, request.prefix(),
                 request.delimiter());
         byte[] after = Ids.utf8(request.afterKey());
@@ -148,7 +151,7 @@ static VersionListing allVersions(Database file, ContainerName container, Versio
         }
     }
 
-private record Versions(Database file) implements FoldedScan.Source<ObjectVersion> {
+    private record Versions(Database file) implements FoldedScan.Source<ObjectVersion> {
         @Override
         public List<ObjectVersion> from(byte[] low, byte[] high, int limit) {
             return VersionTable.range(file, low, high, limit);

@@ -197,7 +197,7 @@ final class ObjectCommands {
         return new Outcome.Done();
     }
 
-/** Whatever moves the bytes goes on, since it is none of its business. */
+    /** Whatever moves the bytes goes on, since it is none of its business. */
     static Outcome tag(Transaction tx, TagObject command) {
         Optional<VersionRow> version = VersionTable.narrow(tx.file(), command.key(), command.version().orElse(null));
         if (version.filter(found -> !found.isMarker()).isEmpty()) {

@@ -1,19 +1,20 @@
 package io.spillway.cluster.directory.container;
 
-import io.spillway.cluster.directory.ContainerCommand.Graces;
-import java.util.Optional;
-import io.spillway.cluster.directory.Outcome;
-import io.spillway.cluster.directory.Refusal;
 import java.util.List;
+import java.util.Optional;
+
 import io.spillway.cluster.api.change.ChangeLog.Change;
-import io.spillway.cluster.api.name.ObjectKey;
-import io.spillway.cluster.directory.Section;
-import io.spillway.cluster.directory.sqlite.Database;
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.change.Origin;
-import io.spillway.cluster.directory.ContainerCommand;
+import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.Containers.Versioning;
+import io.spillway.cluster.directory.ContainerCommand;
+import io.spillway.cluster.directory.ContainerCommand.Graces;
+import io.spillway.cluster.directory.Outcome;
+import io.spillway.cluster.directory.Refusal;
+import io.spillway.cluster.directory.Section;
+import io.spillway.cluster.directory.sqlite.Database;
 /**
  * Renames versions, and finds them afterwards. A version keeps its id, so its metachunks, attributes and open readers are not
  * affected. Pack indexes, garbage notes and moves in flight still name an earlier key; the table {@code renamed} leads them to the
@@ -72,7 +73,8 @@ final class Renames {
 
     static void remember(Transaction tx, VersionId version, Keys keys) {
         if (tx.header().level.isAtLeast(FormatLevel.V24)) {
-            tx.file().updateChecked("REPLACE INTO renamed VALUES (?,?,?,?)", Ids.raw(version), keys.origin.utf8(), keys.present.utf8());
+            tx.file().updateChecked("REPLACE INTO renamed VALUES (?,?,?,?)", Ids.raw(version), keys.origin.utf8(),
+                    keys.present.utf8());
         }
     }
 
@@ -101,7 +103,9 @@ final class Renames {
 
     /** The row of a version that was renamed. */
     static Optional<VersionRow> follow(Database file, VersionId version) {
-        return any(file) ? find(file, version).flatMap(keys -> VersionTable.keptAt(file, keys.present, version)) : Optional.empty();
+        return any(file)
+                ? find(file, version).flatMap(keys -> VersionTable.keptAt(file, keys.present, version))
+                : Optional.empty();
     }
 
     /** Whether a change is the half of a rename that frees the old key. */
@@ -111,10 +115,12 @@ final class Renames {
 
     /** The present keys of the first versions that left a key after a position of the change log. */
     static List<Section.Renamed> departures(Database file, ObjectKey key, long position) {
-        return file.all("""
-                SELECT DISTINCT c.version FROM change c INDEXED BY change_renamed CROSS JOIN renamed r ON r.version=c.version
-                WHERE c.kind='DELETE' AND c.way='COPY' AND c.key=? AND c.position>? ORDER BY c.position LIMIT ?""",
-                row -> Ids.version(row.bytes(1)), key.utf8(), position, DEPARTURES).stream().flatMap(version -> {
+        return file
+                .all("""
+                        SELECT DISTINCT c.version FROM change c INDEXED BY change_renamed CROSS JOIN renamed r ON r.version=c.version
+                        WHERE c.kind='DELETE' AND c.way='COPY' AND c.key=? AND c.position>? ORDER BY c.position LIMIT ?""",
+                        row -> Ids.version(row.bytes(1)), key.utf8(), position, DEPARTURES)
+                .stream().flatMap(version -> {
                     Keys keys = find(file, version).orElseThrow();
                     return VersionTable.narrow(file, keys.present, version).stream()
                             .map(row -> new Section.Renamed(version, keys.origin, keys.present, row.value().stamp()));

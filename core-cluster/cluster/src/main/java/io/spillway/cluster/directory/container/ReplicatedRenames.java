@@ -1,13 +1,14 @@
 package io.spillway.cluster.directory.container;
 
-import io.spillway.cluster.directory.container.VersionRow.Shelf;
-import java.util.Optional;
 import java.util.ArrayList;
 import java.util.List;
-import io.spillway.cluster.api.name.ObjectKey;
+import java.util.Optional;
 import java.util.function.Consumer;
+
+import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.directory.Section;
 import io.spillway.cluster.directory.Section.Item;
+import io.spillway.cluster.directory.container.VersionRow.Shelf;
 /** Moves the versions that a secondary holds to the keys that they have at the primary, before a section's items are applied. */
 final class ReplicatedRenames {
     private ReplicatedRenames() {}
@@ -24,7 +25,8 @@ final class ReplicatedRenames {
         List<Moved> moved = new ArrayList<>();
         for (Section.Renamed wanted : wanted(tx, section)) {
             VersionTable.kept(tx.file(), wanted.origin(), wanted.version())
-                    .filter(row -> !row.key().equals(wanted.key()) || row.value().stamp() != wanted.stamp()).ifPresent(row -> {
+                    .filter(row -> !row.key().equals(wanted.key()) || row.value().stamp() != wanted.stamp())
+                    .ifPresent(row -> {
                         row.delete(tx);
                         changed.accept(row.key());
                         moved.add(new Moved(row.renamed(tx, wanted.key(), wanted.stamp()), wanted.origin()));
@@ -48,8 +50,12 @@ final class ReplicatedRenames {
         boolean renamedHere = Renames.any(tx.file());
         for (Item item : section.items()) {
             if (item instanceof Item.Version version) {
-                version.origin().or(() -> renamedHere ? Renames.find(tx.file(), version.version()).map(Renames.Keys::origin) : Optional.empty())
-                        .ifPresent(origin -> wanted.add(new Section.Renamed(version.version(), origin, version.key(), version.stamp())));
+                version.origin()
+                        .or(() -> renamedHere
+                                ? Renames.find(tx.file(), version.version()).map(Renames.Keys::origin)
+                                : Optional.empty())
+                        .ifPresent(origin -> wanted
+                                .add(new Section.Renamed(version.version(), origin, version.key(), version.stamp())));
             }
         }
         return wanted;

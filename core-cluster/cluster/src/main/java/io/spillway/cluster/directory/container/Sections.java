@@ -1,13 +1,13 @@
 package io.spillway.cluster.directory.container;
 
-import java.util.LinkedHashMap;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.nio.ByteBuffer;
 import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Deque;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -55,8 +55,8 @@ final class Sections {
     private final Ask ask;
     private final List<Item> items = new ArrayList<>();
     private final Set<Place> told = new HashSet<>();
-private final Map<VersionId, Section.Renamed> renamed = new LinkedHashMap<>();
-private final boolean hasRenames;
+    private final Map<VersionId, Section.Renamed> renamed = new LinkedHashMap<>();
+    private final boolean hasRenames;
     /** Whether some slots lack bytes here, too: this site was chosen before they came. */
     private final boolean late;
     /** Whether remote objects stay as long as the follower may point to them. Otherwise it gets no pointer. */
@@ -72,7 +72,7 @@ private final boolean hasRenames;
         this.file = file;
         this.header = Header.load(file);
         this.ask = ask;
-this.hasRenames = Renames.any(file);
+        this.hasRenames = Renames.any(file);
         this.late = StreamRow.countLate(file) > 0;
         this.points = !ask.readable().isEmpty() && ChangeTable.followers(file).stream()
                 .anyMatch(each -> each.name().equals(ask.follower()) && each.points() && !each.dropped());
@@ -167,7 +167,7 @@ this.hasRenames = Renames.any(file);
         boolean rejoins = !ask.there().epochs().equals(epochs) && DivergentTable.exists(file);
         return new Section(epochs, ask.there().position(), to, complete, stretch,
                 rejoins ? Optional.of(settings(file, header)) : settings, items,
-renamed.isEmpty() ? Optional.empty() : Optional.of(List.copyOf(renamed.values())));
+                renamed.isEmpty() ? Optional.empty() : Optional.of(List.copyOf(renamed.values())));
     }
 
     /** Lists slots behind a mark, as many as there is room for, and those that the other site is to keep as they are. */
@@ -220,9 +220,9 @@ renamed.isEmpty() ? Optional.empty() : Optional.of(List.copyOf(renamed.values())
                     : row.map(this::item).orElseGet(() -> new Item.Gone(key, slot));
             items.add(item);
             bytes += sizeOf(item);
-if (hasRenames) {
-tellDepartures(key);
-}
+            if (hasRenames) {
+                tellDepartures(key);
+            }
             if (item instanceof Item.Version version && version.body().isEmpty()) {
                 apart++;
                 apartBytes += version.pointer().isEmpty()
@@ -249,7 +249,7 @@ tellDepartures(key);
         }
     }
 
-/** Nothing of a section is there before all its bytes are, so it does not wait for many large objects. */
+    /** Nothing of a section is there before all its bytes are, so it does not wait for many large objects. */
     private boolean isFull() {
         return bytes >= ask.most() || apart >= APART && apartBytes >= ask.most();
     }
@@ -280,7 +280,8 @@ tellDepartures(key);
         ObjectVersion version = VersionTable.whole(file, row);
         return new Item.Version(version.head(), row.version(), row.value().named(), row.value().stamp(),
                 Instant.ofEpochMilli(row.created()), row.modified(), row.digest(), row.value().metachunks(), body,
-                pointer(row), hasRenames ? Renames.find(file, row.version()).map(Renames.Keys::origin) : Optional.empty());
+                pointer(row),
+                hasRenames ? Renames.find(file, row.version()).map(Renames.Keys::origin) : Optional.empty());
     }
 
     /** Where the bytes are, if they are in a target alone that the follower reads too. */

@@ -87,8 +87,10 @@ final class StreamCommands {
     /** This container was chosen before the bytes had come, and takes writes itself by now. The site that follows gets the slot again. */
     static Outcome takeLate(Transaction tx, TakeLate command) {
         Item.Version version = command.version();
-        boolean hasOtherKey = Renames.follow(tx.file(), version.version()).filter(row -> !row.key().equals(version.key())).isPresent();
-if (!hasOtherKey && tx.header().state == Header.State.OPEN && StreamRow.isLate(tx.file(), version.key(), version.slot())) {
+        boolean hasOtherKey = Renames.follow(tx.file(), version.version())
+                .filter(row -> !row.key().equals(version.key())).isPresent();
+        if (!hasOtherKey && tx.header().state == Header.State.OPEN
+                && StreamRow.isLate(tx.file(), version.key(), version.slot())) {
             StreamCommands commands = new StreamCommands(tx, command.arrived(), command.graces(),
                     StreamRow.load(tx.file()));
             commands.take(version);
@@ -107,9 +109,9 @@ if (!hasOtherKey && tx.header().state == Header.State.OPEN && StreamRow.isLate(t
         ChangeTable.replaceEpochs(tx.file(), section.epochs());
         section.settings().ifPresent(this::set);
         ReplicatedRenames.apply(tx, section, this::evict, changed::add);
-section.renamed().orElse(List.of()).forEach(renamed -> noteStamp(renamed.stamp()));
-settle();
-section.items().forEach(this::take);
+        section.renamed().orElse(List.of()).forEach(renamed -> noteStamp(renamed.stamp()));
+        settle();
+        section.items().forEach(this::take);
         settle();
         section.stretch().ifPresent(stretch -> removeOthers(section, stretch));
         settle();
@@ -165,10 +167,10 @@ section.items().forEach(this::take);
             case Item.Marker marker -> marker.stamp();
             case Item.Version version -> version.stamp();
             case Item.Gone _,Item.Late _ -> 0;
-});
-}
+        });
+    }
 
-private void noteStamp(long stamp) {
+    private void noteStamp(long stamp) {
         stream = new StreamRow(Math.max(stream.highest(), stamp), stream.whole(), stream.seeded(), stream.late(),
                 stream.complete());
     }
@@ -207,8 +209,9 @@ private void noteStamp(long stamp) {
             VersionTable.arrive(tx, version, same);
             changed.add(version.key());
         }
-        version.origin().ifPresent(origin -> Renames.remember(tx, version.version(), new Renames.Keys(origin, version.key())));
-return missing.isEmpty();
+        version.origin()
+                .ifPresent(origin -> Renames.remember(tx, version.version(), new Renames.Keys(origin, version.key())));
+        return missing.isEmpty();
     }
 
     /** As most are; then it takes its place at once. */
@@ -316,7 +319,7 @@ return missing.isEmpty();
         }
     }
 
-/** Answers false if the version has to stay. */
+    /** Answers false if the version has to stay. */
     private boolean remove(Optional<VersionRow> slot) {
         Optional<VersionRow> held = unlessRescued(slot);
         if (held.filter(this::isLocked).isPresent()) {

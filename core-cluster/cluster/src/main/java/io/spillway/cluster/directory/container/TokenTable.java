@@ -1,10 +1,11 @@
 package io.spillway.cluster.directory.container;
 
+import java.time.Duration;
 import java.util.Optional;
+
+import io.spillway.cluster.api.object.FileOperations;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.Refusal;
-import java.time.Duration;
-import io.spillway.cluster.api.object.FileOperations;
 /** The client tokens of successful renames. Without them, a retry could rename a newer object of the same key. */
 final class TokenTable {
     private static final Duration KEPT = Duration.ofHours(1);
@@ -22,7 +23,9 @@ final class TokenTable {
             String request = row.text(2);
             row.number(3);
             row.require("token", 4);
-            return request.equals(token.request()) ? new Outcome.Done() : new Outcome.Refused(new Refusal.TokenReused());
+            return request.equals(token.request())
+                    ? new Outcome.Done()
+                    : new Outcome.Refused(new Refusal.TokenReused());
         }, token.id());
     }
 

@@ -130,7 +130,7 @@ record VersionRow(byte[] utf8, byte[] raw, long size, long created, @Nullable Lo
         return new VersionRow(key.utf8(), raw, size, created, lastRead, stays, tx.now(), value.stamped(stamp), shelf);
     }
 
-/** The same row in another table. */
+    /** The same row in another table. */
     VersionRow on(Shelf other) {
         return new VersionRow(utf8, raw, size, created, lastRead, stays, touched, value, other);
     }
@@ -378,7 +378,7 @@ record VersionRow(byte[] utf8, byte[] raw, long size, long created, @Nullable Lo
                     placement, target, storageClass, lock, tags);
         }
 
-Value storedBy(StoragePolicyName other) {
+        Value storedBy(StoragePolicyName other) {
             return new Value(etag, other.value(), blocksDigest, metachunks, stamp, named, modifiedMillis, attributes,
                     placement, target, storageClass, lock, tags);
         }

@@ -1,9 +1,5 @@
 package io.spillway.cluster.directory.container;
 
-import io.spillway.cluster.api.name.ContainerName;
-import io.spillway.cluster.api.object.FileOperations;
-import java.util.function.UnaryOperator;
-import java.util.function.Function;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
@@ -12,15 +8,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 
 import io.spillway.cluster.api.access.Acl;
 import io.spillway.cluster.api.change.ChangeLog.Change;
+import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.StoragePolicyName;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.Checksum;
 import io.spillway.cluster.api.object.Containers.Versioning;
+import io.spillway.cluster.api.object.FileOperations;
 import io.spillway.cluster.api.object.ObjectLock;
 import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
@@ -132,7 +132,7 @@ final class VersionTable {
     /** As {@link #exact}, also of a version that has expired or was renamed: whoever reads or moves its bytes goes on. */
     static Optional<ObjectVersion> wholeKept(Database file, ObjectKey key, VersionId version) {
         return exact(file, key, version).or(() -> ExpiredTable.exact(file, key, version))
-.or(() -> Renames.follow(file, version).map(row -> whole(file, row)));
+                .or(() -> Renames.follow(file, version).map(row -> whole(file, row)));
     }
 
     private static <T> Optional<T> found(Database file, ObjectKey key, Optional<T> row) {
@@ -157,18 +157,21 @@ final class VersionTable {
 
     /** Versions with a key from {@code low} on and before {@code high}. None is left out for a damaged row beside it. */
     static List<ObjectVersion> range(Database file, byte[] low, byte[] high, int limit) {
-return range(file, low, high, limit, VersionTable::listed, ObjectVersion::key);
-}
+        return range(file, low, high, limit, VersionTable::listed, ObjectVersion::key);
+    }
 
-/** As {@link #range}, with tags and place. */
-static List<FileOperations.Details> details(Database file, ContainerName container, byte[] low, byte[] high, int limit) {
-return range(file, low, high, limit, row -> {
-VersionRow narrow = VersionRow.read(row);
-return new FileOperations.Details(whole(narrow, row, 10).stat(container), FileOperations.Place.valueOf(narrow.value().placement().name()));
-}, details -> details.stat().ref().key());
-}
+    /** As {@link #range}, with tags and place. */
+    static List<FileOperations.Details> details(Database file, ContainerName container, byte[] low, byte[] high,
+            int limit) {
+        return range(file, low, high, limit, row -> {
+            VersionRow narrow = VersionRow.read(row);
+            return new FileOperations.Details(whole(narrow, row, 10).stat(container),
+                    FileOperations.Place.valueOf(narrow.value().placement().name()));
+        }, details -> details.stat().ref().key());
+    }
 
-private static <T> List<T> range(Database file, byte[] low, byte[] high, int limit, Row.Reader<T> reader, Function<T, ObjectKey> key) {
+    private static <T> List<T> range(Database file, byte[] low, byte[] high, int limit, Row.Reader<T> reader,
+            Function<T, ObjectKey> key) {
         file.one(NARROW + "WHERE v.key<? ORDER BY v.key DESC, v.version DESC LIMIT 1", VersionRow::read, low);
         List<T> found = file.all(WHOLE + "WHERE v.key>=? AND v.key<? ORDER BY v.key LIMIT ?",
                 reader, low, high, limit);
@@ -192,7 +195,7 @@ private static <T> List<T> range(Database file, byte[] low, byte[] high, int lim
     }
 
     static Optional<VersionRow> keptAt(Database file, ObjectKey key, VersionId version) {
-return narrow(file, key, version).or(() -> ExpiredTable.find(file, key, version));
+        return narrow(file, key, version).or(() -> ExpiredTable.find(file, key, version));
     }
 
     /** Current versions with a key from {@code low} on and before {@code high}. */
@@ -340,7 +343,7 @@ return narrow(file, key, version).or(() -> ExpiredTable.find(file, key, version)
         }
         MetachunkTable.dropAll(tx, id);
         IntentTable.versionRemoved(tx, id, graces);
-Renames.forget(tx, id);
+        Renames.forget(tx, id);
         tx.file().update("DELETE FROM attributes WHERE version=?", id);
         version.delete(tx);
     }
@@ -369,7 +372,7 @@ Renames.forget(tx, id);
     static Outcome stay(Transaction tx, Stay command) {
         for (Generation version : command.versions()) {
             narrow(tx.file(), version.key(), version.version()).or(() -> Renames.follow(tx.file(), version.version()))
-.ifPresent(row -> row.staying(tx, command.until()).update(tx));
+                    .ifPresent(row -> row.staying(tx, command.until()).update(tx));
         }
         return new Outcome.Done();
     }

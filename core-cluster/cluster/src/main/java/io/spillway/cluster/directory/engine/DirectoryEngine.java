@@ -1,6 +1,5 @@
 package io.spillway.cluster.directory.engine;
 
-import io.spillway.cluster.api.object.FileOperations;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -39,6 +38,7 @@ import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.Containers;
 import io.spillway.cluster.api.object.Containers.StoredLifecycle;
 import io.spillway.cluster.api.object.Containers.Versioning;
+import io.spillway.cluster.api.object.FileOperations;
 import io.spillway.cluster.api.object.MultipartUploads.PartStat;
 import io.spillway.cluster.api.object.MultipartUploads.UploadId;
 import io.spillway.cluster.api.object.MultipartUploads.UploadListRequest;
@@ -710,12 +710,13 @@ public final class DirectoryEngine implements Directory, AutoCloseable {
     }
 
     @Override
-    public FileOperations.DetailedListing listDetails(ContainerRef container, ListRequest request) throws ObjectStoreException {
-return group.read(container, reads -> reads.listDetails(request));
-}
+    public FileOperations.DetailedListing listDetails(ContainerRef container, ListRequest request)
+            throws ObjectStoreException {
+        return group.read(container, reads -> reads.listDetails(request));
+    }
 
-@Override
-public VersionPage list(ContainerRef container, ListRequest request) throws ObjectStoreException {
+    @Override
+    public VersionPage list(ContainerRef container, ListRequest request) throws ObjectStoreException {
         return group.read(container, reads -> reads.list(request));
     }
 
