@@ -24,7 +24,8 @@ touch -d "@$(date +%s)" "$tree"/lib/*.jar
 # For the launcher: the directory order, in which the training JVM below expands lib/*.
 find "$tree/lib" -name '*.jar' -printf '%f\n' >"$tree/classpath"
 install -m 755 "$top/spillway" "$tree/spillway"
-install -m 644 "$sources/spillway.service" "$tree/spillway.service"
+install -m 755 "$sources/mount-helper.sh" "$tree/mount.spillway"
+install -m 644 "$sources"/{spillway,spillway-mount@}.service "$tree"
 install -m 644 "$top"/{README.md,CHANGELOG.md,SECURITY.md,LICENSE} "$tree/doc"
 cp -r "$top"/docs "$tree/doc"
 chmod -R u=rwX,go=rX "$tree/doc"
@@ -40,15 +41,16 @@ tar -C "$work" --owner=0 --group=0 --numeric-owner -czf "$target/spillway-$versi
 
 # The files that the .deb, the .rpm and the image have in common.
 root=$work/root
-mkdir -p "$root"/{etc/spillway,usr/bin,usr/lib/systemd/system,usr/share/doc}
+mkdir -p "$root"/{etc/spillway,usr/bin,usr/sbin,usr/lib/systemd/system,usr/share/doc}
 format=$("$tree/spillway" version | sed -n 's/^data format //p')
 sed "s/@FORMAT@/$format/" "$sources/check-format.sh" >"$work/check-format.sh"
 mv "$tree/doc" "$root/usr/share/doc/spillway"
 mv "$root/usr/share/doc/spillway/LICENSE" "$root/usr/share/doc/spillway/copyright"
 mv "$tree" "$root/usr/lib/spillway"
 ln -s ../lib/spillway/spillway "$root/usr/bin/spillway"
+ln -s ../lib/spillway/mount.spillway "$root/usr/sbin/mount.spillway"
 install -m 644 "$sources/spillway.yaml" "$root/etc/spillway/"
-install -m 644 "$sources/spillway.service" "$root/usr/lib/systemd/system/"
+install -m 644 "$sources"/{spillway,spillway-mount@}.service "$root/usr/lib/systemd/system/"
 
 if command -v dpkg-deb >/dev/null; then "$sources/debian/build.sh" "$version" "$work" "$target"; fi
 if tools=$("$sources/tools.sh"); then

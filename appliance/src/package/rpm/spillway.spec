@@ -14,6 +14,7 @@ License: Apache-2.0
 AutoReqProv: no
 Requires: bash, coreutils, gawk, glibc
 Requires(pre): /usr/sbin/useradd, sed
+Suggests: fuse3, fuse3-libs
 
 %description
 Spillway stores objects on local disks behind the S3 API. Policies move cold
@@ -51,5 +52,7 @@ fi
 /usr/bin/spillway
 /usr/lib/spillway
 /usr/lib/systemd/system/spillway.service
+/usr/lib/systemd/system/spillway-mount@.service
+/usr/sbin/mount.spillway
 /usr/share/doc/spillway
 %dir %attr(700,spillway,spillway) /var/lib/spillway

@@ -60,8 +60,8 @@ public final class Mount {
     }
 
     private void requireMountPoint() throws IOException {
-        try {
-            Files.newDirectoryStream(folder).close();
+        try (var _ = Files.newDirectoryStream(folder)) {
+// Unlike stat, opening is never answered from the kernel's cache.
         } catch (IOException e) {
             // A killed mount stays attached, and fails every call with ENOTCONN.
             if (!String.valueOf(e.getMessage()).contains("not connected") || !detach()) {

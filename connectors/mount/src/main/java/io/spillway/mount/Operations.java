@@ -5,7 +5,6 @@ import io.spillway.mount.file.OpenFiles;
 import io.spillway.mount.tree.Tree;
 import java.util.Map;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import java.time.Instant;
 import java.io.IOException;
 import java.util.Optional;
 import io.spillway.mount.s3.Errno;
@@ -42,7 +41,7 @@ final class Operations implements FuseOperations {
     private static final int O_APPEND = 02000;
     private static final int RENAME_NOREPLACE = 1;
     private static final int STATFS_BLOCK = 4096;
-    private static final int PATH_MAX = 4096;
+    
 
     private final Libfuse libfuse;
     private final Bucket bucket;
@@ -134,13 +133,13 @@ return run(path, key -> tree.create(key, AttributeChange.extra(Inode.DEVICE, Lon
 
     @Override
     public int symlink(String target, String path) {
-        return target.getBytes(UTF_8).length >= PATH_MAX ? Errno.ENAMETOOLONG.result()
-: run(path, key -> tree.create(key, prepare(key, FileStatus.LINK | 0777).written(target.length(), Instant.now()), target.getBytes(ISO_8859_1)));
+        return target.getBytes(UTF_8).length >= Tree.PATH_MAX ? Errno.ENAMETOOLONG.result()
+: run(path, key -> tree.createLink(key, prepare(key, FileStatus.LINK | 0777), target.getBytes(ISO_8859_1)));
     }
 
     @Override
     public int readlink(String path, ByteBuffer into, long length) {
-        return call(path, key -> Math.min(0, reply(into, (new String(bucket.get(key, PATH_MAX), ISO_8859_1) + "\0").getBytes(UTF_8))));
+        return call(path, key -> Math.min(0, reply(into, (new String(tree.readLink(key), ISO_8859_1) + "\0").getBytes(UTF_8))));
     }
 
     @Override

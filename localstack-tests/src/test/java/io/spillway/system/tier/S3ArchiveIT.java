@@ -1,5 +1,6 @@
 package io.spillway.system.tier;
 
+import io.spillway.system.mount.MountProcess;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -137,4 +138,18 @@ class S3ArchiveIT extends TierScenario {
         assertThat(run.code()).as(run.output()).isZero();
         return run.output().lines().toList();
     }
+
+@Test
+@Tag("faults")
+void aMountNamesTheCommandThatRestoresAFile() throws Exception {
+put("film.mov", random(MIB, 1));
+addTarget();
+tierAll();
+try (MountProcess mount = new MountProcess(BUCKET, folder.resolve("mount"), data, appliance.s3())) {
+assertThat(mount.sh("! cat film.mov")).contains("Input/output error");
+assertThat(mount.log()).contains("spillway recall " + BUCKET + "/film.mov");
+done(spillway("recall", BUCKET + "/film.mov", "--wait"));
+assertThat(mount.path("film.mov")).hasBinaryContent(random(MIB, 1));
+}
+}
 }

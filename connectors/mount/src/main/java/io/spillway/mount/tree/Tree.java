@@ -1,5 +1,7 @@
 package io.spillway.mount.tree;
 
+import java.util.Base64;
+import java.time.Duration;
 import java.util.UUID;
 import java.util.Map;
 import java.util.List;
@@ -27,7 +29,11 @@ public final class Tree {
     static final String RESERVED = ".spillway-mount";
     public static final int MAX_NAME_BYTES = 255;
     public static final int MAX_KEY_BYTES = 1024;
-    private static final int SET_GID = 02000;
+    public static final int PATH_MAX = 4096;
+private static final int SET_GID = 02000;
+private static final String LINK_TARGET = "link-target";
+/** Fits the user metadata in Base64. */
+private static final int MAX_LINK_TARGET_BYTES = 1024;
 
     private final Bucket bucket;
     private final String root;
@@ -141,11 +147,13 @@ public final class Tree {
     public Bucket.Page<String> list(String folder, String token) throws IOException {
         long start = System.nanoTime();
         Bucket.Page<StoredObject> page = bucket.list(prefix(folder), token, Bucket.PAGE);
-        Set<String> keys = new LinkedHashSet<>();
+        Duration lifetime = page.items().size() < InodeCache.LARGE_FOLDER ? InodeCache.LIFETIME : InodeCache.LARGE_FOLDER_LIFETIME;
+Set<String> keys = new LinkedHashSet<>();
         for (StoredObject object : page.items()) {
             String key = withoutSlash(object.key());
             if (key.length() > prefix(folder).length() && isValid(name(key)) && !key.equals(reserved) && keys.add(key)) {
-                seen(key, Optional.of(inode(object)), start);
+                cache.put(key, Optional.of(inode(object)), start, lifetime);
+negatives.exists(key);
             }
         }
         return new Bucket.Page<>(List.copyOf(keys), page.next());
@@ -157,7 +165,7 @@ public final class Tree {
     }
 
     private void seen(String key, Optional<Inode> inode, long time) {
-        cache.put(key, inode, time);
+        cache.put(key, inode, time, InodeCache.LIFETIME);
         if (inode.isPresent()) {
             negatives.exists(key);
         }
@@ -170,7 +178,7 @@ public final class Tree {
 
     /** Makes the next lookup ask the store. */
     public void forget(String key) {
-        cache.put(key, Optional.empty(), System.nanoTime());
+        seen(key, Optional.empty(), System.nanoTime());
         negatives.exists(key);
     }
 
@@ -212,7 +220,18 @@ public final class Tree {
         return inode.withEtag(etag);
     }
 
-    /** The ETag of the object, if the write with this id made it. */
+    /** Repeats the target in the metadata, so that ls -l reads no object, which might be tiered. */
+public void createLink(String key, Inode inode, byte[] target) throws IOException {
+String copy = target.length > MAX_LINK_TARGET_BYTES ? null : Base64.getEncoder().encodeToString(target);
+create(key, AttributeChange.extra(LINK_TARGET, copy).applyTo(inode).written(target.length, Instant.now()), target);
+}
+
+public byte[] readLink(String key) throws IOException {
+String copy = get(key).extra().get(LINK_TARGET);
+return copy == null ? bucket.get(key, PATH_MAX) : Base64.getDecoder().decode(copy);
+}
+
+/** The ETag of the object, if the write with this id made it. */
     public Optional<String> findWrite(String object, String writeId) throws IOException {
         return bucket.head(object).filter(found -> writeId.equals(found.metadata().get(Inode.WRITE_ID))).map(StoredObject::etag);
     }

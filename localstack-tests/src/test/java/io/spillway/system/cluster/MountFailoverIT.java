@@ -1,0 +1,39 @@
+package io.spillway.system.cluster;
+
+import java.util.Random;
+import java.nio.file.Path;
+import static org.assertj.core.api.Assertions.assertThat;
+import java.nio.file.Files;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import java.io.OutputStream;
+import org.junit.jupiter.api.io.TempDir;
+import io.spillway.system.appliance.Bucket;
+import io.spillway.system.mount.MountProcess;
+
+@Tag("faults")
+class MountFailoverIT {
+    @Test
+    void aFileIsWrittenAcrossTheLossOfTheLeader(@TempDir Path folder) throws Exception {
+        byte[] large = new byte[20 << 20];
+        new Random(1).nextBytes(large);
+        try (Nodes nodes = Nodes.start(folder, 3)) {
+            int leader = nodes.leader(0);
+            int other = (leader + 1) % 3;
+            try (Bucket bucket = nodes.bucket(other, "share")) {
+                bucket.create();
+                try (MountProcess mount = new MountProcess("share", folder.resolve("mount"), nodes.data(0), nodes.node(leader).s3(), nodes.node(other).s3())) {
+                    mount.sh("echo synced >before");
+                    try (OutputStream file = Files.newOutputStream(mount.path("large"))) {
+                        file.write(large, 0, large.length / 2);
+                        nodes.node(leader).kill();
+                        file.write(large, large.length / 2, large.length / 2);
+                    }
+                    assertThat(mount.sh("mv before after; cat after")).isEqualTo("synced");
+                }
+                assertThat(bucket.keys()).containsExactly("after", "large");
+                assertThat(bucket.read("large").orElseThrow()).isEqualTo(large);
+            }
+        }
+    }
+}

@@ -1,0 +1,65 @@
+package io.spillway.system.mount;
+
+import java.io.IOException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import java.net.Socket;
+import java.net.InetAddress;
+import java.util.function.Predicate;
+import java.util.concurrent.atomic.AtomicReference;
+import java.net.ServerSocket;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ExecutorService;
+import java.net.URI;
+import java.util.concurrent.atomic.AtomicLong;
+/** A TCP proxy that counts uploaded bytes, and can lose a response after the server has acted. */
+final class LossyProxy implements AutoCloseable {
+    final AtomicLong uploaded = new AtomicLong();
+    /** The response to the next request that contains this text is lost. Null again once that has happened. */
+    final AtomicReference<String> lose = new AtomicReference<>();
+    private final ServerSocket listener = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
+    private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+
+    LossyProxy(URI server) throws IOException {
+        var _ = threads.submit(() -> {
+            while (true) {
+                Socket client = listener.accept();
+                Socket upstream = new Socket(server.getHost(), server.getPort());
+                AtomicBoolean lost = new AtomicBoolean();
+                relay(client, upstream, request -> {
+                    uploaded.addAndGet(request.length());
+                    String marker = lose.get();
+                    if (marker != null && request.contains(marker)) {
+                        lose.set(null);
+                        lost.set(true);
+                    }
+                    return true;
+                });
+                relay(upstream, client, _ -> !lost.get());
+            }
+        });
+    }
+
+    private void relay(Socket from, Socket to, Predicate<String> passes) {
+        var _ = threads.submit(() -> {
+            try (from; to) {
+                byte[] buffer = new byte[1 << 16];
+                int count;
+                while ((count = from.getInputStream().read(buffer)) > 0 && passes.test(new String(buffer, 0, count, ISO_8859_1))) {
+                    to.getOutputStream().write(buffer, 0, count);
+                }
+                return count;
+            }
+        });
+    }
+
+    URI endpoint() {
+        return URI.create("http://127.0.0.1:" + listener.getLocalPort());
+    }
+
+    @Override
+    public void close() throws IOException {
+        listener.close();
+        threads.shutdownNow();
+    }
+}

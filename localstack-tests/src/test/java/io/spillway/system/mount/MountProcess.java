@@ -1,0 +1,106 @@
+package io.spillway.system.mount;
+
+import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import java.time.Duration;
+import io.spillway.system.command.CommandProcess;
+import java.util.concurrent.TimeUnit;
+import java.io.IOException;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import java.util.Map;
+import io.spillway.system.appliance.Poll;
+import static org.assertj.core.api.Assertions.assertThat;
+import java.nio.file.Files;
+import java.util.stream.Stream;
+/** A running {@code spillway mount} with the smallest cache. */
+public final class MountProcess implements AutoCloseable {
+    private static final Duration START = Duration.ofMinutes(1);
+    /** Killing the mount is the only way to free a test that hangs in a system call. */
+    private static final int LIFETIME_MINUTES = 15;
+
+    private final Path folder;
+    private final Path log;
+    private final Process process;
+
+    /** @param data the data directory whose root key is used */
+    public MountProcess(String source, Path folder, Path data, URI... endpoints) throws IOException {
+        assumeFuse();
+        this.folder = folder;
+        log = Path.of(folder + ".log");
+        if (Files.notExists(folder)) {
+            Files.createDirectory(folder);
+        }
+        process = CommandProcess.builder(Map.of(), "mount", source, folder, "--credentials", data.resolve("credentials"),
+                "--endpoint", Stream.of(endpoints).map(URI::toString).collect(Collectors.joining(",")), "--cache", folder.getParent(),
+                "--cache-size", 16).redirectErrorStream(true).redirectOutput(log.toFile()).start();
+        CompletableFuture.delayedExecutor(LIFETIME_MINUTES, TimeUnit.MINUTES).execute(process::destroyForcibly);
+        Poll.awaitThat("the mount starts", START, () -> log().contains("Mounted ") || !process.isAlive());
+        assertThat(log()).contains("Mounted ");
+    }
+
+    /** Installs fuse3 if it is missing and this user can. */
+    static void assumeFuse() throws IOException {
+        Process probe = new ProcessBuilder("timeout", "120", "bash", "-ec", """
+                : <>/dev/fuse
+                [[ $EUID != 0 ]] || unshare --mount true
+                command -v fusermount3 || apt-get -qq install fuse3 || { apt-get -qq update && apt-get -qq install fuse3; }
+                """).redirectErrorStream(true).start();
+        String output = new String(probe.getInputStream().readAllBytes(), UTF_8);
+        assumeTrue(probe.onExit().join().exitValue() == 0, "FUSE needs /dev/fuse, the permission to mount, and fuse3: " + output);
+    }
+
+    public Path path(String name) {
+        return folder.resolve(name);
+    }
+
+    public String log() {
+        try {
+            return Files.readString(log);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Runs a script in the mount, which must succeed, and returns its output. */
+    public String sh(String script) throws IOException {
+        Process shell = new ProcessBuilder("timeout", "600", "env", "LC_ALL=C", "bash", "-ec", "umask 022; " + script)
+                .directory(folder.toFile()).redirectErrorStream(true).start();
+        String output = new String(shell.getInputStream().readAllBytes(), UTF_8);
+        assertThat(shell.onExit().join().exitValue()).as("%s%n%s%n%s", script, output, log()).isZero();
+        return output.strip();
+    }
+
+    public String place(String name) throws IOException {
+        return new String((byte[]) Files.getAttribute(path(name), "user:spillway.place"), UTF_8);
+    }
+
+    void kill() {
+        process.destroyForcibly().onExit().join();
+    }
+
+    /** Sends SIGTERM, and returns the exit code. */
+    int stop() {
+        process.destroy();
+        return process.onExit().join().exitValue();
+    }
+
+    boolean isMounted() throws IOException {
+        return Files.readString(Path.of("/proc/self/mounts")).contains(" " + folder + " ");
+    }
+
+    @Override
+    public void close() throws IOException {
+        if (isMounted()) {
+            new ProcessBuilder("fusermount3", "-uz", folder.toString()).start().onExit().join();
+        }
+        try {
+            Poll.awaitThat("an unmount ends the process", START, () -> !process.isAlive());
+        } finally {
+            kill();
+        }
+    }
+}

@@ -1,0 +1,82 @@
+package io.spillway.system.mount;
+
+import java.io.IOException;
+import java.util.Random;
+import java.nio.file.Path;
+import static org.assertj.core.api.Assertions.assertThat;
+import java.nio.file.Files;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AfterAll;
+import io.spillway.system.appliance.ApplianceCredentials;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import io.spillway.system.appliance.ApplianceProcess;
+import java.io.OutputStream;
+import org.junit.jupiter.api.io.TempDir;
+import io.spillway.system.appliance.Bucket;
+
+/** An appliance with a mounted bucket, shared by the tests of a class. */
+abstract class MountScenario {
+    static final String BUCKET = "share";
+    static final int MIB = 1 << 20;
+
+    @TempDir
+    static Path folder;
+    static ApplianceProcess appliance;
+    static Bucket bucket;
+    static MountProcess mount;
+
+    @BeforeAll
+    static void start() throws Exception {
+        MountProcess.assumeFuse();
+        appliance = ApplianceProcess.start(ApplianceProcess.Launch.on(data()));
+        bucket = new Bucket(appliance.s3(), ApplianceCredentials.of(data()), BUCKET);
+        bucket.create();
+        mount = mount(BUCKET, "mount");
+    }
+
+    @AfterAll
+    static void stop() throws IOException {
+        try (var _ = appliance; var _ = bucket; var last = mount) {
+            assertThat(last == null ? "" : last.log()).doesNotContain("internal error");
+        }
+    }
+
+    static Path data() {
+        return folder.resolve("data");
+    }
+
+    static MountProcess mount(String source, String name) throws IOException {
+        return new MountProcess(source, folder.resolve(name), data(), appliance.s3());
+    }
+
+    static byte[] bytes(int length) {
+        byte[] bytes = new byte[length];
+        new Random(length).nextBytes(bytes);
+        return bytes;
+    }
+
+    static void compareWithLocal(MountProcess mounted, int seed, int steps, int span) throws IOException {
+        String name = "seed" + seed;
+        try (var expected = new RandomOperations(folder.resolve(name), seed, span);
+                var actual = new RandomOperations(mounted.path(name), seed, span)) {
+            for (int step = 0; step < steps; step++) {
+                assertThat(actual.next()).as("seed %d, step %d: %s", seed, step, mounted.log()).isEqualTo(expected.next());
+            }
+        }
+        String describe = "; find . ! -name '.fuse_hidden*' -printf '%p %y %m\\n' -type f -exec cksum {} + | sort";
+        assertThat(mounted.sh("cd " + name + describe)).isEqualTo(mounted.sh("cd " + folder.resolve(name) + describe));
+    }
+
+    static void loseConflict(int length) throws IOException {
+        String name = "contested" + length;
+        OutputStream loser = Files.newOutputStream(mount.path(name));
+        loser.write(bytes(length));
+        bucket.put(name, bytes(7));
+
+        assertThatThrownBy(loser::close).hasMessageContaining("Stale file handle");
+        assertThat(Files.readAllBytes(mount.path(name))).isEqualTo(bytes(7));
+        String copy = mount.sh("ls " + name + ".conflict-*");
+        assertThat(bucket.read(copy).orElseThrow()).isEqualTo(bytes(length));
+        assertThat(mount.log()).contains(copy);
+    }
+}

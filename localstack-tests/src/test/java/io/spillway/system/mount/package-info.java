@@ -1,0 +1,2 @@
+/** The file system, through the kernel and a real appliance. */
+package io.spillway.system.mount;
