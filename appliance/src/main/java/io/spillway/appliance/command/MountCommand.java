@@ -1,38 +1,40 @@
 package io.spillway.appliance.command;
 
-import java.nio.file.Files;
-import io.spillway.cloud.api.network.Route;
-import io.spillway.cloud.api.network.Network;
-import java.util.Map;
-import io.spillway.mount.Mount;
-import java.security.GeneralSecurityException;
 import java.io.IOException;
-import java.util.ArrayList;
-import io.spillway.cluster.api.account.CredentialsException;
-import java.util.Optional;
-import javax.net.ssl.SSLContext;
-import java.time.Duration;
-import io.spillway.admin.AdminClient.RefusedException;
-import java.net.SocketException;
-import picocli.CommandLine.Option;
-import io.spillway.mount.file.BlockCache;
-import picocli.CommandLine.ParameterException;
-import java.net.URI;
-import picocli.CommandLine.Parameters;
-import io.spillway.mount.s3.Signer;
-import java.nio.file.Path;
-import picocli.CommandLine.Spec;
-import java.util.List;
-import io.spillway.appliance.credentials.CredentialsFile;
-import java.util.concurrent.Callable;
 import java.io.PrintWriter;
+import java.net.SocketException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import javax.net.ssl.SSLContext;
+
+import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.admin.AdminClient.UnreachableException;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Command;
+import io.spillway.appliance.credentials.CredentialsFile;
+import io.spillway.cloud.api.network.Network;
+import io.spillway.cloud.api.network.Route;
+import io.spillway.cluster.api.account.CredentialsException;
+import io.spillway.mount.Mount;
+import io.spillway.mount.file.BlockCache;
 import io.spillway.mount.s3.Endpoints;
+import io.spillway.mount.s3.Signer;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 @Command(name = "mount", description = {"Mounts a bucket as a file system, on any Linux machine with fuse3.",
         "It stays in the foreground until the folder is unmounted, or until SIGTERM or Ctrl-C unmounts it."}, footer = {
-                "%nExample:", "  spillway mount archive/share /mnt/share --endpoint http://node1:9320 --credentials keys"})
+                "%nExample:",
+                "  spillway mount archive/share /mnt/share --endpoint http://node1:9320 --credentials keys"})
 final class MountCommand implements Callable<Integer> {
     /** Two parts of an upload. */
     private static final int MIN_CACHE_MIB = 16;
@@ -75,15 +77,19 @@ final class MountCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        require(!source.isEmpty() && !source.startsWith("/") && !source.contains("//"), "write the source as BUCKET or BUCKET/PREFIX");
-        require(endpoints.stream().allMatch(url -> url.getHost() != null && url.getPort() <= 65_535 && url.toString().matches("https?://[^/@?]+/?")),
+        require(!source.isEmpty() && !source.startsWith("/") && !source.contains("//"),
+                "write the source as BUCKET or BUCKET/PREFIX");
+        require(endpoints.stream()
+                .allMatch(url -> url.getHost() != null && url.getPort() <= 65_535
+                        && url.toString().matches("https?://[^/@?]+/?")),
                 "write each --endpoint as http://HOST:PORT or https://HOST:PORT");
         require(cacheMib >= MIN_CACHE_MIB, "--cache-size must be at least " + MIN_CACHE_MIB);
         require(timeoutSeconds >= 0, "--timeout must not be negative");
         require(!options.contains("hard_remove"), "the option hard_remove is not supported");
         Mount mount;
         try {
-            mount = new Mount(new Endpoints(endpoints, signer(), tls(), Duration.ofSeconds(timeoutSeconds)), source, folder,
+            mount = new Mount(new Endpoints(endpoints, signer(), tls(), Duration.ofSeconds(timeoutSeconds)), source,
+                    folder,
                     new BlockCache(cache, (long) cacheMib << 20), options);
         } catch (IOException e) {
             if (e.getCause() instanceof SocketException) {
@@ -91,7 +97,8 @@ final class MountCommand implements Callable<Integer> {
             }
             throw new RefusedException("cannot mount " + source + ": " + e.getMessage());
         }
-        Runtime.getRuntime().addShutdownHook(new Thread(() -> Runtime.getRuntime().halt(mount.stop() ? ExitCode.DONE : ExitCode.FAILED)));
+        Runtime.getRuntime().addShutdownHook(
+                new Thread(() -> Runtime.getRuntime().halt(mount.stop() ? ExitCode.DONE : ExitCode.FAILED)));
         out.println("Mounted " + source + " on " + folder);
         mount.awaitUnmount();
         return ExitCode.DONE;
@@ -102,25 +109,27 @@ final class MountCommand implements Callable<Integer> {
         String accessKey = values.get("aws_access_key_id");
         String secretKey = values.get("aws_secret_access_key");
         if (accessKey == null || secretKey == null) {
-            throw new RefusedException("the credentials file " + credentials + " needs aws_access_key_id and aws_secret_access_key");
+            throw new RefusedException(
+                    "the credentials file " + credentials + " needs aws_access_key_id and aws_secret_access_key");
         }
         return new Signer(accessKey, secretKey, values.getOrDefault("region", "us-east-1"));
     }
 
     private Optional<SSLContext> tls() throws RefusedException {
-if (certificate.isEmpty()) {
-return Optional.empty();
-}
-try {
-SSLContext tls = SSLContext.getInstance("TLS");
-tls.init(null, new Network(Route.SDK_DEFAULT, Network.certificates(Files.readString(certificate.get()))).trustManagers(), null);
-return Optional.of(tls);
-} catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
-throw new RefusedException("--certificate must name a PEM file with certificates: " + e);
-}
-}
+        if (certificate.isEmpty()) {
+            return Optional.empty();
+        }
+        try {
+            SSLContext tls = SSLContext.getInstance("TLS");
+            tls.init(null, new Network(Route.SDK_DEFAULT, Network.certificates(Files.readString(certificate.get())))
+                    .trustManagers(), null);
+            return Optional.of(tls);
+        } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
+            throw new RefusedException("--certificate must name a PEM file with certificates: " + e);
+        }
+    }
 
-private void require(boolean condition, String remedy) {
+    private void require(boolean condition, String remedy) {
         if (!condition) {
             throw new ParameterException(spec.commandLine(), remedy);
         }

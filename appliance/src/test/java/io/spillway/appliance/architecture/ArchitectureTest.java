@@ -85,6 +85,9 @@ class ArchitectureTest {
     static final ArchRule UNBOUNDID_STAYS_IN_SINGLE_SIGN_ON = only("com.unboundid..", "io.spillway.identity.sso..");
 
     @ArchTest
+    static final ArchRule JFUSE_STAYS_IN_THE_MOUNT = only("org.cryptomator..", "io.spillway.mount");
+
+    @ArchTest
     static final ArchRule CEL_STAYS_IN_THE_POLICIES = only("dev.cel..", "io.spillway.policy..");
 
     @ArchTest

@@ -1,15 +1,16 @@
 package io.spillway.mount;
 
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
+
+import io.spillway.mount.file.OpenFile;
 import io.spillway.mount.file.OpenFiles;
 import io.spillway.mount.s3.Bucket;
-import java.util.stream.Stream;
-import io.spillway.mount.tree.Tree;
-import io.spillway.mount.file.OpenFile;
-import java.util.List;
 import io.spillway.mount.tree.Inode;
-import java.io.IOException;
-import java.util.Optional;
+import io.spillway.mount.tree.Tree;
 import org.cryptomator.jfuse.api.DirFiller;
 /** An open folder. It holds one page of the listing, and hands the kernel the attributes with each name. */
 final class FolderStream {
@@ -43,7 +44,8 @@ final class FolderStream {
         for (long at = offset; at < first + keys.size(); at++) {
             String child = keys.get((int) (at - first));
             Optional<Inode> inode = files.find(child).map(OpenFile::inode).or(() -> tree.cached(child));
-            if (filler.fill(KernelNames.name(child), stat -> inode.ifPresent(known -> Libfuse.fill(stat, known)), at + 1,
+            if (filler.fill(KernelNames.name(child), stat -> inode.ifPresent(known -> Libfuse.fill(stat, known)),
+                    at + 1,
                     inode.isPresent() ? DirFiller.FUSE_FILL_DIR_PLUS : 0) != 0) {
                 return;
             }

@@ -1,11 +1,12 @@
 package io.spillway.mount;
 
 import io.spillway.mount.s3.Errno;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import io.spillway.mount.tree.Tree;
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.spillway.mount.s3.ErrnoException;
+import io.spillway.mount.tree.Tree;
 import io.spillway.transfer.folder.FileNames;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
 /**
  * Converts between the kernel's names and keys. jfuse decodes names as UTF-8, which loses invalid bytes. So libfuse's iconv module
  * reads them as ISO 8859-1 first, and each character that arrives here stands for one byte.

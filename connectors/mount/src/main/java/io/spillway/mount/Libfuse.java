@@ -1,31 +1,33 @@
 package io.spillway.mount;
 
-import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
-import java.nio.file.Path;
-import java.lang.invoke.MethodHandle;
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import java.util.concurrent.Executor;
-import java.lang.foreign.Arena;
-import static java.lang.foreign.ValueLayout.JAVA_LONG;
-import java.lang.foreign.FunctionDescriptor;
 import java.io.IOException;
-import org.cryptomator.jfuse.api.FuseBuilder;
-import java.lang.foreign.MemorySegment;
-import static java.lang.foreign.ValueLayout.ADDRESS;
-import java.lang.invoke.MethodHandleProxies;
-import java.lang.reflect.Field;
-import org.cryptomator.jfuse.api.Fuse;
-import io.spillway.mount.s3.Errno;
-import java.util.Objects;
+import java.lang.foreign.Arena;
+import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
-import io.spillway.transfer.folder.FileStatus;
-import java.nio.file.Files;
-import static java.lang.foreign.ValueLayout.JAVA_INT;
-import io.spillway.mount.tree.Inode;
+import java.lang.foreign.MemorySegment;
 import java.lang.foreign.SymbolLookup;
+import java.lang.invoke.MethodHandle;
+import java.lang.invoke.MethodHandleProxies;
 import java.lang.invoke.MethodHandles;
+import java.lang.reflect.Field;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.stream.Stream;
+
+import io.spillway.mount.s3.Errno;
+import io.spillway.mount.tree.Inode;
+import io.spillway.transfer.folder.FileStatus;
+import org.cryptomator.jfuse.api.Fuse;
+import org.cryptomator.jfuse.api.FuseBuilder;
 import org.cryptomator.jfuse.api.Stat;
+
+import static java.lang.foreign.ValueLayout.ADDRESS;
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static java.lang.foreign.ValueLayout.JAVA_LONG;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 /**
  * Loads libfuse 3, and supplies what jfuse's API lacks: the caller's ids, three fields of {@code stat}, invalidation, mknod, link, and the
  * end of the event loop. It reads private fields of jfuse, so MountIT must pass before that library is upgraded.
@@ -64,7 +66,9 @@ public final class Libfuse {
     }
 
     Libfuse() throws IOException {
-        Path library = Stream.of("/usr/lib/" + (ARM ? "aarch64" : "x86_64") + "-linux-gnu", "/usr/lib64", "/usr/lib", "/usr/local/lib")
+        Path library = Stream
+                .of("/usr/lib/" + (ARM ? "aarch64" : "x86_64") + "-linux-gnu", "/usr/lib64", "/usr/lib",
+                        "/usr/local/lib")
                 .flatMap(folder -> Stream.of(Path.of(folder, "libfuse3.so.3"), Path.of(folder, "libfuse3.so.4")))
                 .filter(Files::exists).findFirst()
                 .orElseThrow(() -> new IOException("a mount needs Linux and libfuse 3; install the package fuse3"));
@@ -72,9 +76,11 @@ public final class Libfuse {
         builder.setLibraryPath(library.toString());
         SymbolLookup symbols = SymbolLookup.libraryLookup(library, Arena.global());
         context = MethodHandleProxies.asInterfaceInstance(GetContext.class,
-                Linker.nativeLinker().downcallHandle(symbols.findOrThrow("fuse_get_context"), FunctionDescriptor.of(ADDRESS)));
+                Linker.nativeLinker().downcallHandle(symbols.findOrThrow("fuse_get_context"),
+                        FunctionDescriptor.of(ADDRESS)));
         invalidation = MethodHandleProxies.asInterfaceInstance(InvalidatePath.class, Linker.nativeLinker()
-                .downcallHandle(symbols.findOrThrow("fuse_invalidate_path"), FunctionDescriptor.of(JAVA_INT, ADDRESS, ADDRESS)));
+                .downcallHandle(symbols.findOrThrow("fuse_invalidate_path"),
+                        FunctionDescriptor.of(JAVA_INT, ADDRESS, ADDRESS)));
     }
 
     Fuse build(Operations operations) {

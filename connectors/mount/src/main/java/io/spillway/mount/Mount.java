@@ -1,20 +1,21 @@
 package io.spillway.mount;
 
-import io.spillway.mount.file.OpenFiles;
-import org.slf4j.LoggerFactory;
-import io.spillway.mount.tree.Tree;
-import java.nio.file.Path;
-import java.util.List;
 import java.io.IOException;
-import java.util.ArrayList;
-import org.cryptomator.jfuse.api.Fuse;
-import org.cryptomator.jfuse.api.FuseMountFailedException;
 import java.nio.file.Files;
-import io.spillway.mount.s3.Bucket;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
 import io.spillway.mount.file.BlockCache;
+import io.spillway.mount.file.OpenFiles;
+import io.spillway.mount.s3.Bucket;
 import io.spillway.mount.s3.Endpoints;
 import io.spillway.mount.tree.Inode;
+import io.spillway.mount.tree.Tree;
+import org.cryptomator.jfuse.api.Fuse;
+import org.cryptomator.jfuse.api.FuseMountFailedException;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 /** A mounted bucket. It lasts until it is unmounted, and its process ends with it. */
 public final class Mount {
     private static final Logger LOG = LoggerFactory.getLogger(Mount.class);
@@ -32,7 +33,8 @@ public final class Mount {
      * @param source BUCKET or BUCKET/PREFIX
      * @param options for libfuse, such as ro and allow_other
      */
-    public Mount(Endpoints endpoints, String source, Path folder, BlockCache cache, List<String> options) throws IOException {
+    public Mount(Endpoints endpoints, String source, Path folder, BlockCache cache, List<String> options)
+            throws IOException {
         this.folder = folder.toAbsolutePath();
         Libfuse libfuse = new Libfuse();
         requireMountPoint();
@@ -40,7 +42,8 @@ public final class Mount {
         Bucket bucket = new Bucket(endpoints, names[0]);
         Path self = Path.of("/proc/self");
         Tree tree = new Tree(bucket, names.length == 1 ? "" : names[1],
-                new Inode.Owner((int) Files.getAttribute(self, "unix:uid"), (int) Files.getAttribute(self, "unix:gid")));
+                new Inode.Owner((int) Files.getAttribute(self, "unix:uid"),
+                        (int) Files.getAttribute(self, "unix:gid")));
         // A wrong endpoint, key or bucket fails here, before anything is mounted.
         tree.get(tree.key("/"));
         if (!options.contains("ro")) {
@@ -54,14 +57,15 @@ public final class Mount {
         try {
             fuse.mount("spillway", this.folder, "-o", String.join(",", all));
         } catch (FuseMountFailedException | IllegalArgumentException e) {
-            throw new IOException("libfuse cannot mount " + folder + "; check the options, and the access to it and to /dev/fuse", e);
+            throw new IOException(
+                    "libfuse cannot mount " + folder + "; check the options, and the access to it and to /dev/fuse", e);
         }
         raiseReadAhead();
     }
 
     private void requireMountPoint() throws IOException {
         try (var _ = Files.newDirectoryStream(folder)) {
-// Unlike stat, opening is never answered from the kernel's cache.
+            // Unlike stat, opening is never answered from the kernel's cache.
         } catch (IOException e) {
             // A killed mount stays attached, and fails every call with ENOTCONN.
             if (!String.valueOf(e.getMessage()).contains("not connected") || !detach()) {
@@ -74,7 +78,8 @@ public final class Mount {
     private void raiseReadAhead() {
         try {
             long device = (long) Files.getAttribute(folder, "unix:dev");
-            Files.writeString(Path.of("/sys/class/bdi/0:" + (device & 0xff | device >> 12 & ~0xffL), "read_ahead_kb"), READ_AHEAD_KIB);
+            Files.writeString(Path.of("/sys/class/bdi/0:" + (device & 0xff | device >> 12 & ~0xffL), "read_ahead_kb"),
+                    READ_AHEAD_KIB);
         } catch (IOException e) {
             LOG.debug("The kernel's read-ahead stays at its default", e);
         }
@@ -94,7 +99,8 @@ public final class Mount {
     /** jfuse's own close would free the callbacks while open files still use them. */
     private boolean detach() {
         try {
-            return new ProcessBuilder("fusermount3", "-uz", folder.toString()).inheritIO().start().onExit().join().exitValue() == 0;
+            return new ProcessBuilder("fusermount3", "-uz", folder.toString()).inheritIO().start().onExit().join()
+                    .exitValue() == 0;
         } catch (IOException e) {
             LOG.error("Cannot unmount {}; install the package fuse3: {}", folder, e.getMessage());
             return false;

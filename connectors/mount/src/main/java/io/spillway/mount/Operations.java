@@ -1,37 +1,39 @@
 package io.spillway.mount;
 
-import org.cryptomator.jfuse.api.FileInfo;
-import io.spillway.mount.file.OpenFiles;
-import io.spillway.mount.tree.Tree;
-import java.util.Map;
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import java.io.IOException;
-import java.util.Optional;
-import io.spillway.mount.s3.Errno;
-import io.spillway.transfer.folder.FileStatus;
-import io.spillway.mount.tree.ExtendedAttributes;
-import org.jspecify.annotations.Nullable;
 import java.nio.ByteBuffer;
 import java.util.EnumSet;
-import org.cryptomator.jfuse.api.FuseConnInfo;
-import org.slf4j.Logger;
-import org.cryptomator.jfuse.api.Stat;
-import io.spillway.mount.s3.ErrnoException;
-import java.util.concurrent.atomic.AtomicLong;
-import org.slf4j.LoggerFactory;
-import org.cryptomator.jfuse.api.Statvfs;
-import org.cryptomator.jfuse.api.DirFiller;
-import org.cryptomator.jfuse.api.FuseOperations;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import io.spillway.mount.s3.Bucket;
-import io.spillway.mount.file.OpenFile;
 import java.util.concurrent.ConcurrentHashMap;
-import org.cryptomator.jfuse.api.TimeSpec;
-import io.spillway.mount.tree.Inode;
-import org.cryptomator.jfuse.api.FuseConfig;
-import io.spillway.mount.tree.AttributeChange;
+import java.util.concurrent.atomic.AtomicLong;
+
+import io.spillway.mount.file.OpenFile;
+import io.spillway.mount.file.OpenFiles;
 import io.spillway.mount.file.OpenFiles.Descriptor;
+import io.spillway.mount.s3.Bucket;
+import io.spillway.mount.s3.Errno;
+import io.spillway.mount.s3.ErrnoException;
+import io.spillway.mount.tree.AttributeChange;
+import io.spillway.mount.tree.ExtendedAttributes;
+import io.spillway.mount.tree.Inode;
+import io.spillway.mount.tree.Tree;
+import io.spillway.transfer.folder.FileStatus;
+import org.cryptomator.jfuse.api.DirFiller;
+import org.cryptomator.jfuse.api.FileInfo;
+import org.cryptomator.jfuse.api.FuseConfig;
+import org.cryptomator.jfuse.api.FuseConnInfo;
+import org.cryptomator.jfuse.api.FuseOperations;
+import org.cryptomator.jfuse.api.Stat;
+import org.cryptomator.jfuse.api.Statvfs;
+import org.cryptomator.jfuse.api.TimeSpec;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 /** The FUSE operations. The kernel has already checked permissions and file types, and keeps the locks. */
 final class Operations implements FuseOperations {
@@ -41,7 +43,6 @@ final class Operations implements FuseOperations {
     private static final int O_APPEND = 02000;
     private static final int RENAME_NOREPLACE = 1;
     private static final int STATFS_BLOCK = 4096;
-    
 
     private final Libfuse libfuse;
     private final Bucket bucket;
@@ -77,11 +78,11 @@ final class Operations implements FuseOperations {
     @Override
     public int getattr(String path, Stat stat, @Nullable FileInfo info) {
         return call(path, key -> {
-Optional<OpenFile> file = opened(key, info);
-Optional<Inode> inode = file.isPresent() ? file.map(OpenFile::inode) : tree.find(key);
-inode.ifPresent(found -> Libfuse.fill(stat, found));
-return inode.isPresent() ? 0 : Errno.ENOENT.result();
-});
+            Optional<OpenFile> file = opened(key, info);
+            Optional<Inode> inode = file.isPresent() ? file.map(OpenFile::inode) : tree.find(key);
+            inode.ifPresent(found -> Libfuse.fill(stat, found));
+            return inode.isPresent() ? 0 : Errno.ENOENT.result();
+        });
     }
 
     @Override
@@ -102,9 +103,13 @@ return inode.isPresent() ? 0 : Errno.ENOENT.result();
     @Override
     public int getxattr(String path, String name, ByteBuffer value) {
         if (!name.startsWith(ExtendedAttributes.NAMESPACE)) {
-return Errno.EOPNOTSUPP.result();
-}
-return call(path, key -> reply(value, name.equals(ExtendedAttributes.PLACE) ? tree.place(key).getBytes(UTF_8) : ExtendedAttributes.get(inode(key), name)));
+            return Errno.EOPNOTSUPP.result();
+        }
+        return call(path,
+                key -> reply(value,
+                        name.equals(ExtendedAttributes.PLACE)
+                                ? tree.place(key).getBytes(UTF_8)
+                                : ExtendedAttributes.get(inode(key), name)));
     }
 
     @Override
@@ -127,19 +132,23 @@ return call(path, key -> reply(value, name.equals(ExtendedAttributes.PLACE) ? tr
         return run(path, key -> tree.create(key, prepare(key, FileStatus.FOLDER | mode), new byte[0]));
     }
 
-int createSpecial(String path, int mode, long device) {
-return run(path, key -> tree.create(key, AttributeChange.extra(Inode.DEVICE, Long.toString(device)).applyTo(prepare(key, mode)), new byte[0]));
-}
+    int createSpecial(String path, int mode, long device) {
+        return run(path, key -> tree.create(key,
+                AttributeChange.extra(Inode.DEVICE, Long.toString(device)).applyTo(prepare(key, mode)), new byte[0]));
+    }
 
     @Override
     public int symlink(String target, String path) {
-        return target.getBytes(UTF_8).length >= Tree.PATH_MAX ? Errno.ENAMETOOLONG.result()
-: run(path, key -> tree.createLink(key, prepare(key, FileStatus.LINK | 0777), target.getBytes(ISO_8859_1)));
+        return target.getBytes(UTF_8).length >= Tree.PATH_MAX
+                ? Errno.ENAMETOOLONG.result()
+                : run(path,
+                        key -> tree.createLink(key, prepare(key, FileStatus.LINK | 0777), target.getBytes(ISO_8859_1)));
     }
 
     @Override
     public int readlink(String path, ByteBuffer into, long length) {
-        return call(path, key -> Math.min(0, reply(into, (new String(tree.readLink(key), ISO_8859_1) + "\0").getBytes(UTF_8))));
+        return call(path,
+                key -> Math.min(0, reply(into, (new String(tree.readLink(key), ISO_8859_1) + "\0").getBytes(UTF_8))));
     }
 
     @Override
@@ -150,15 +159,17 @@ return run(path, key -> tree.create(key, AttributeChange.extra(Inode.DEVICE, Lon
     @Override
     public int rmdir(String path) {
         return run(path, key -> {
-files.requireNoneIn(key);
-tree.removeFolder(key);
-});
+            files.requireNoneIn(key);
+            tree.removeFolder(key);
+        });
     }
 
     @Override
     public int rename(String from, String to, int flags) {
-        return (flags & ~RENAME_NOREPLACE) != 0 ? Errno.EINVAL.result()
-: run(from, key -> files.rename(key, KernelNames.key(tree, to), flags == 0 ? Bucket.ANY : Bucket.ABSENT));
+        return (flags & ~RENAME_NOREPLACE) != 0
+                ? Errno.EINVAL.result()
+                : run(from,
+                        key -> files.rename(key, KernelNames.key(tree, to), flags == 0 ? Bucket.ANY : Bucket.ABSENT));
     }
 
     @Override
@@ -168,31 +179,32 @@ tree.removeFolder(key);
 
     @Override
     public int open(String path, FileInfo info) {
-        return run(path, key -> info.setFh(((info.getFlags() & O_TRUNC) != 0 ? openTruncated(key, 0)
-: files.open(key, (info.getFlags() & O_ACCMODE) != 0, () -> libfuse.invalidate(path))).id()));
+        return run(path, key -> info.setFh(((info.getFlags() & O_TRUNC) != 0
+                ? openTruncated(key, 0)
+                : files.open(key, (info.getFlags() & O_ACCMODE) != 0, () -> libfuse.invalidate(path))).id()));
     }
 
     @Override
     public int truncate(String path, long size, @Nullable FileInfo info) {
         return run(path, key -> {
-if (info == null) {
-files.release(openTruncated(key, size));
-} else {
-files.get(info.getFh()).file().truncate(size);
-}
-});
+            if (info == null) {
+                files.release(openTruncated(key, size));
+            } else {
+                files.get(info.getFh()).file().truncate(size);
+            }
+        });
     }
 
-private Descriptor openTruncated(String key, long size) throws IOException {
-Descriptor descriptor = files.open(key, true, () -> {});
-try {
-descriptor.file().truncate(size);
-return descriptor;
-} catch (IOException e) {
-files.release(descriptor);
-throw e;
-}
-}
+    private Descriptor openTruncated(String key, long size) throws IOException {
+        Descriptor descriptor = files.open(key, true, () -> {});
+        try {
+            descriptor.file().truncate(size);
+            return descriptor;
+        } catch (IOException e) {
+            files.release(descriptor);
+            throw e;
+        }
+    }
 
     @Override
     public int read(String path, ByteBuffer into, long count, long offset, FileInfo info) {
@@ -202,11 +214,11 @@ throw e;
     @Override
     public int write(String path, ByteBuffer bytes, long count, long offset, FileInfo info) {
         return call(path, _ -> {
-OpenFile file = files.get(info.getFh()).file();
-// The kernel appends at the size that it knew before the open.
-files.write(file, (info.getFlags() & O_APPEND) == 0 ? offset : file.inode().size(), bytes);
-return (int) count;
-});
+            OpenFile file = files.get(info.getFh()).file();
+            // The kernel appends at the size that it knew before the open.
+            files.write(file, (info.getFlags() & O_APPEND) == 0 ? offset : file.inode().size(), bytes);
+            return (int) count;
+        });
     }
 
     @Override
@@ -227,34 +239,34 @@ return (int) count;
     @Override
     public int opendir(String path, FileInfo info) {
         info.setFh(lastFolder.incrementAndGet());
-return 0;
+        return 0;
     }
 
     @Override
     public int readdir(String path, DirFiller filler, long offset, FileInfo info, int flags) {
-        return run(path, key -> folders.computeIfAbsent(info.getFh(), _ -> new FolderStream(tree, files)).read(key, offset, filler));
+        return run(path, key -> folders.computeIfAbsent(info.getFh(), _ -> new FolderStream(tree, files)).read(key,
+                offset, filler));
     }
 
     @Override
     public int releasedir(@Nullable String path, FileInfo info) {
         folders.remove(info.getFh());
-return 0;
+        return 0;
     }
 
     @Override
     public int statfs(String path, Statvfs result) {
         return run(path, _ -> {
-Bucket.Capacity capacity = bucket.capacity();
-long free = capacity.available() / STATFS_BLOCK;
-result.setBsize(STATFS_BLOCK);
-result.setFrsize(STATFS_BLOCK);
-result.setBlocks(Math.ceilDiv(capacity.used(), STATFS_BLOCK) + free);
-result.setBfree(free);
-result.setBavail(free);
-result.setNameMax(Tree.MAX_NAME_BYTES);
-});
+            Bucket.Capacity capacity = bucket.capacity();
+            long free = capacity.available() / STATFS_BLOCK;
+            result.setBsize(STATFS_BLOCK);
+            result.setFrsize(STATFS_BLOCK);
+            result.setBlocks(Math.ceilDiv(capacity.used(), STATFS_BLOCK) + free);
+            result.setBfree(free);
+            result.setBavail(free);
+            result.setNameMax(Tree.MAX_NAME_BYTES);
+        });
     }
-
 
     private Inode prepare(String key, int mode) throws IOException {
         return tree.prepare(key, mode, libfuse.caller());

@@ -1,15 +1,17 @@
 package io.spillway.system.cluster;
 
-import java.util.Random;
-import java.nio.file.Path;
-import static org.assertj.core.api.Assertions.assertThat;
-import java.nio.file.Files;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import java.io.OutputStream;
-import org.junit.jupiter.api.io.TempDir;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Random;
+
 import io.spillway.system.appliance.Bucket;
 import io.spillway.system.mount.MountProcess;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import static org.assertj.core.api.Assertions.assertThat;
 
 @Tag("faults")
 class MountFailoverIT {
@@ -22,7 +24,8 @@ class MountFailoverIT {
             int other = (leader + 1) % 3;
             try (Bucket bucket = nodes.bucket(other, "share")) {
                 bucket.create();
-                try (MountProcess mount = new MountProcess("share", folder.resolve("mount"), nodes.data(0), nodes.node(leader).s3(), nodes.node(other).s3())) {
+                try (MountProcess mount = new MountProcess("share", folder.resolve("mount"), nodes.data(0),
+                        nodes.node(leader).s3(), nodes.node(other).s3())) {
                     mount.sh("echo synced >before");
                     try (OutputStream file = Files.newOutputStream(mount.path("large"))) {
                         file.write(large, 0, large.length / 2);

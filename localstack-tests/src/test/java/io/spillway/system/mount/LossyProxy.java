@@ -1,17 +1,18 @@
 package io.spillway.system.mount;
 
 import java.io.IOException;
-import java.util.concurrent.atomic.AtomicBoolean;
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import java.net.Socket;
 import java.net.InetAddress;
-import java.util.function.Predicate;
-import java.util.concurrent.atomic.AtomicReference;
 import java.net.ServerSocket;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ExecutorService;
+import java.net.Socket;
 import java.net.URI;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 /** A TCP proxy that counts uploaded bytes, and can lose a response after the server has acted. */
 final class LossyProxy implements AutoCloseable {
     final AtomicLong uploaded = new AtomicLong();
@@ -45,7 +46,8 @@ final class LossyProxy implements AutoCloseable {
             try (from; to) {
                 byte[] buffer = new byte[1 << 16];
                 int count;
-                while ((count = from.getInputStream().read(buffer)) > 0 && passes.test(new String(buffer, 0, count, ISO_8859_1))) {
+                while ((count = from.getInputStream().read(buffer)) > 0
+                        && passes.test(new String(buffer, 0, count, ISO_8859_1))) {
                     to.getOutputStream().write(buffer, 0, count);
                 }
                 return count;

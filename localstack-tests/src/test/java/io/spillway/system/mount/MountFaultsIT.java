@@ -1,21 +1,23 @@
 package io.spillway.system.mount;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.util.Map;
-import static org.assertj.core.api.Assertions.assertThat;
-import java.nio.file.Files;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import io.spillway.system.appliance.ApplianceCredentials;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import java.nio.channels.FileChannel;
-import org.junit.jupiter.api.Tag;
-import java.util.List;
-import org.junit.jupiter.api.Test;
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.Map;
+
+import io.spillway.system.appliance.ApplianceCredentials;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 @Tag("faults")
 class MountFaultsIT extends MountScenario {
@@ -27,9 +29,12 @@ class MountFaultsIT extends MountScenario {
     @Test
     void aVersionedBucketBehavesTheSame() throws IOException {
         bucket.createAnother("versioned");
-        try (S3Client s3 = S3Client.builder().endpointOverride(appliance.s3()).region(Region.US_EAST_1).forcePathStyle(true)
-                .credentialsProvider(ApplianceCredentials.of(data())).build(); MountProcess versioned = mount("versioned/a/prefix", "versioned")) {
-            s3.putBucketVersioning(put -> put.bucket("versioned").versioningConfiguration(versioning -> versioning.status("Enabled")));
+        try (S3Client s3 = S3Client.builder().endpointOverride(appliance.s3()).region(Region.US_EAST_1)
+                .forcePathStyle(true)
+                .credentialsProvider(ApplianceCredentials.of(data())).build();
+                MountProcess versioned = mount("versioned/a/prefix", "versioned")) {
+            s3.putBucketVersioning(
+                    put -> put.bucket("versioned").versioningConfiguration(versioning -> versioning.status("Enabled")));
             compareWithLocal(versioned, 3, 600, 20_000);
         }
     }
@@ -42,7 +47,8 @@ class MountFaultsIT extends MountScenario {
     @Test
     void aKillLosesNothingSyncedAndSigtermStoresTheRest() throws IOException {
         try (MountProcess killed = mount(BUCKET, "restarted")) {
-            FileChannel file = FileChannel.open(killed.path("synced"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+            FileChannel file = FileChannel.open(killed.path("synced"), StandardOpenOption.CREATE,
+                    StandardOpenOption.WRITE);
             file.write(ByteBuffer.wrap(bytes(5000)));
             file.force(true);
             file.write(ByteBuffer.wrap(bytes(9 * MIB)));
@@ -55,7 +61,8 @@ class MountFaultsIT extends MountScenario {
 
             try (MountProcess again = mount(BUCKET, "restarted")) {
                 assertThat(again.path("synced")).hasBinaryContent(bytes(5000));
-                assertThat(bucket.keys()).contains("new/1", "new/2").doesNotContain("old/2", ".spillway-mount/rename-1");
+                assertThat(bucket.keys()).contains("new/1", "new/2").doesNotContain("old/2",
+                        ".spillway-mount/rename-1");
                 OutputStream open = Files.newOutputStream(again.path("open"));
                 open.write(bytes(9));
                 assertThat(again.stop()).isZero();
@@ -77,7 +84,8 @@ class MountFaultsIT extends MountScenario {
     void aLostResponseIsNoConflictAndASmallChangeUploadsOnePart() throws IOException {
         Files.write(folder.resolve("large"), bytes(25 * MIB));
         try (LossyProxy proxy = new LossyProxy(appliance.s3());
-                MountProcess lossy = new MountProcess(BUCKET + "/lossy", folder.resolve("lossy"), data(), proxy.endpoint())) {
+                MountProcess lossy = new MountProcess(BUCKET + "/lossy", folder.resolve("lossy"), data(),
+                        proxy.endpoint())) {
             for (var step : List.of(Map.entry("PUT ", "mkdir d"), Map.entry("PUT ", "echo 1 | tee d/a"),
                     Map.entry("PUT ", "echo 2 | tee -a d/a"), Map.entry("renameObject", "mv d/a d/b"),
                     Map.entry("renamePrefix", "mv d e"), Map.entry("<CompleteMultipartUpload>", "cp ../large e"),

@@ -1,14 +1,16 @@
 package io.spillway.system.mount;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.UserDefinedFileAttributeView;
-import static org.assertj.core.api.Assertions.assertThat;
-import java.nio.file.Files;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.util.List;
-import org.junit.jupiter.api.Test;
+
 import io.spillway.system.command.CommandProcess;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 class MountIT extends MountScenario {
     @Test
     void randomOperationsMatchALocalFileSystem() throws IOException {
@@ -51,7 +53,8 @@ class MountIT extends MountScenario {
                 echo text >$'latin\\xe9'; chmod 640 latin*; ln -s $'caf\\xc3\\xa9' link
                 touch -h -d 2015-03-04T05:06:07.123456Z *
                 """);
-        CommandProcess export = CommandProcess.within("export", BUCKET + "/tree", folder.resolve("exported"), "--wait", "--data", data());
+        CommandProcess export = CommandProcess.within("export", BUCKET + "/tree", folder.resolve("exported"), "--wait",
+                "--data", data());
 
         assertThat(export.code()).as(export.toString()).isZero();
         assertThat(bucket.keys()).contains("tree/latin\u201BE9");

@@ -1,21 +1,23 @@
 package io.spillway.system.mount;
 
-import java.nio.file.Path;
-import java.util.concurrent.CompletableFuture;
-import java.util.stream.Collectors;
+import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import java.time.Duration;
-import io.spillway.system.command.CommandProcess;
-import java.util.concurrent.TimeUnit;
-import java.io.IOException;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-import java.util.Map;
-import io.spillway.system.appliance.Poll;
-import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+
+import io.spillway.system.appliance.Poll;
+import io.spillway.system.command.CommandProcess;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 /** A running {@code spillway mount} with the smallest cache. */
 public final class MountProcess implements AutoCloseable {
     private static final Duration START = Duration.ofMinutes(1);
@@ -34,9 +36,12 @@ public final class MountProcess implements AutoCloseable {
         if (Files.notExists(folder)) {
             Files.createDirectory(folder);
         }
-        process = CommandProcess.builder(Map.of(), "mount", source, folder, "--credentials", data.resolve("credentials"),
-                "--endpoint", Stream.of(endpoints).map(URI::toString).collect(Collectors.joining(",")), "--cache", folder.getParent(),
-                "--cache-size", 16).redirectErrorStream(true).redirectOutput(log.toFile()).start();
+        process = CommandProcess
+                .builder(Map.of(), "mount", source, folder, "--credentials", data.resolve("credentials"),
+                        "--endpoint", Stream.of(endpoints).map(URI::toString).collect(Collectors.joining(",")),
+                        "--cache", folder.getParent(),
+                        "--cache-size", 16)
+                .redirectErrorStream(true).redirectOutput(log.toFile()).start();
         CompletableFuture.delayedExecutor(LIFETIME_MINUTES, TimeUnit.MINUTES).execute(process::destroyForcibly);
         Poll.awaitThat("the mount starts", START, () -> log().contains("Mounted ") || !process.isAlive());
         assertThat(log()).contains("Mounted ");
@@ -44,13 +49,16 @@ public final class MountProcess implements AutoCloseable {
 
     /** Installs fuse3 if it is missing and this user can. */
     static void assumeFuse() throws IOException {
-        Process probe = new ProcessBuilder("timeout", "120", "bash", "-ec", """
-                : <>/dev/fuse
-                [[ $EUID != 0 ]] || unshare --mount true
-                command -v fusermount3 || apt-get -qq install fuse3 || { apt-get -qq update && apt-get -qq install fuse3; }
-                """).redirectErrorStream(true).start();
+        Process probe = new ProcessBuilder("timeout", "120", "bash", "-ec",
+                """
+                        : <>/dev/fuse
+                        [[ $EUID != 0 ]] || unshare --mount true
+                        command -v fusermount3 || apt-get -qq install fuse3 || { apt-get -qq update && apt-get -qq install fuse3; }
+                        """)
+                .redirectErrorStream(true).start();
         String output = new String(probe.getInputStream().readAllBytes(), UTF_8);
-        assumeTrue(probe.onExit().join().exitValue() == 0, "FUSE needs /dev/fuse, the permission to mount, and fuse3: " + output);
+        assumeTrue(probe.onExit().join().exitValue() == 0,
+                "FUSE needs /dev/fuse, the permission to mount, and fuse3: " + output);
     }
 
     public Path path(String name) {

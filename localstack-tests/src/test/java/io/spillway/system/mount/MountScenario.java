@@ -1,18 +1,20 @@
 package io.spillway.system.mount;
 
 import java.io.IOException;
-import java.util.Random;
-import java.nio.file.Path;
-import static org.assertj.core.api.Assertions.assertThat;
-import java.nio.file.Files;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.AfterAll;
-import io.spillway.system.appliance.ApplianceCredentials;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import io.spillway.system.appliance.ApplianceProcess;
 import java.io.OutputStream;
-import org.junit.jupiter.api.io.TempDir;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Random;
+
+import io.spillway.system.appliance.ApplianceCredentials;
+import io.spillway.system.appliance.ApplianceProcess;
 import io.spillway.system.appliance.Bucket;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.io.TempDir;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** An appliance with a mounted bucket, shared by the tests of a class. */
 abstract class MountScenario {
@@ -60,7 +62,8 @@ abstract class MountScenario {
         try (var expected = new RandomOperations(folder.resolve(name), seed, span);
                 var actual = new RandomOperations(mounted.path(name), seed, span)) {
             for (int step = 0; step < steps; step++) {
-                assertThat(actual.next()).as("seed %d, step %d: %s", seed, step, mounted.log()).isEqualTo(expected.next());
+                assertThat(actual.next()).as("seed %d, step %d: %s", seed, step, mounted.log())
+                        .isEqualTo(expected.next());
             }
         }
         String describe = "; find . ! -name '.fuse_hidden*' -printf '%p %y %m\\n' -type f -exec cksum {} + | sort";

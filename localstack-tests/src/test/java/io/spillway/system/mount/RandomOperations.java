@@ -1,15 +1,15 @@
 package io.spillway.system.mount;
 
 import java.io.IOException;
-import java.util.Random;
-import java.nio.file.Path;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
-import java.nio.file.StandardCopyOption;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.List;
-import java.nio.file.StandardOpenOption;
+import java.util.Random;
 /** Seeded file operations in a folder. Two file systems that agree return the same results for the same seed. */
 final class RandomOperations implements AutoCloseable {
     private static final List<String> FOLDERS = List.of("", "", "", "d/", "d/", "d.e/", "d/d/");

@@ -1,14 +1,16 @@
 package io.spillway.system.tier;
 
 import java.io.IOException;
-import java.nio.file.Path;
-import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Files;
-import org.junit.jupiter.api.Tag;
+import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.Test;
 import java.util.stream.Stream;
+
 import io.spillway.system.mount.MountProcess;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
 
 @Tag("faults")
 class MountedTierIT extends TierScenario {
@@ -33,7 +35,9 @@ class MountedTierIT extends TierScenario {
             tierAll();
 
             Files.move(folder.resolve("target"), folder.resolve("away"));
-            assertThat(mount.sh("ls -lR; find .; du; chmod 600 2026/film.mov; mv 2026 old; mv old/film.mov old/cut.mov")).contains("link -> film.mov");
+            assertThat(
+                    mount.sh("ls -lR; find .; du; chmod 600 2026/film.mov; mv 2026 old; mv old/film.mov old/cut.mov"))
+                    .contains("link -> film.mov");
             Files.move(folder.resolve("away"), folder.resolve("target"));
 
             assertThat(mount.path("old/cut.mov")).hasBinaryContent(random(3 * MIB, 1));

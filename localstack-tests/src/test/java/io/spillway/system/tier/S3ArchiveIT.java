@@ -1,6 +1,5 @@
 package io.spillway.system.tier;
 
-import io.spillway.system.mount.MountProcess;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,6 +10,7 @@ import java.util.UUID;
 import io.spillway.system.command.CommandProcess;
 import io.spillway.system.localstack.LocalStack;
 import io.spillway.system.localstack.WithLocalStack;
+import io.spillway.system.mount.MountProcess;
 import io.spillway.system.python.PythonTool;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -139,17 +139,17 @@ class S3ArchiveIT extends TierScenario {
         return run.output().lines().toList();
     }
 
-@Test
-@Tag("faults")
-void aMountNamesTheCommandThatRestoresAFile() throws Exception {
-put("film.mov", random(MIB, 1));
-addTarget();
-tierAll();
-try (MountProcess mount = new MountProcess(BUCKET, folder.resolve("mount"), data, appliance.s3())) {
-assertThat(mount.sh("! cat film.mov")).contains("Input/output error");
-assertThat(mount.log()).contains("spillway recall " + BUCKET + "/film.mov");
-done(spillway("recall", BUCKET + "/film.mov", "--wait"));
-assertThat(mount.path("film.mov")).hasBinaryContent(random(MIB, 1));
-}
-}
+    @Test
+    @Tag("faults")
+    void aMountNamesTheCommandThatRestoresAFile() throws Exception {
+        put("film.mov", random(MIB, 1));
+        addTarget();
+        tierAll();
+        try (MountProcess mount = new MountProcess(BUCKET, folder.resolve("mount"), data, appliance.s3())) {
+            assertThat(mount.sh("! cat film.mov")).contains("Input/output error");
+            assertThat(mount.log()).contains("spillway recall " + BUCKET + "/film.mov");
+            done(spillway("recall", BUCKET + "/film.mov", "--wait"));
+            assertThat(mount.path("film.mov")).hasBinaryContent(random(MIB, 1));
+        }
+    }
 }

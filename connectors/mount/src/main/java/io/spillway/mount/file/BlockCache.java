@@ -1,14 +1,15 @@
 package io.spillway.mount.file;
 
-import io.spillway.mount.s3.Errno;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.BitSet;
-import java.nio.ByteBuffer;
-import java.nio.file.StandardOpenOption;
-import java.nio.channels.FileChannel;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.BitSet;
+
+import io.spillway.mount.s3.Errno;
 import io.spillway.mount.s3.ErrnoException;
 /**
  * The write cache: a fixed number of slots in one unlinked file, so a killed mount leaves nothing behind. The lowest free slot is used
@@ -26,7 +27,8 @@ public final class BlockCache {
             file = FileChannel.open(Files.createTempFile(Files.createDirectories(folder), "spillway-mount", ".cache"),
                     StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.DELETE_ON_CLOSE);
         } catch (IOException e) {
-            throw new IOException("cannot create the cache in " + folder + "; choose another folder with --cache: " + e, e);
+            throw new IOException("cannot create the cache in " + folder + "; choose another folder with --cache: " + e,
+                    e);
         }
         slots = Math.clamp(bytes / BLOCK, 1, Integer.MAX_VALUE);
     }
@@ -76,7 +78,8 @@ public final class BlockCache {
                     file.write(bytes, (long) slot * BLOCK + end - bytes.remaining());
                 }
             } catch (IOException e) {
-                throw new ErrnoException(Errno.ENOSPC, "cannot write to the cache; check its disk, or lower --cache-size: " + e.getMessage());
+                throw new ErrnoException(Errno.ENOSPC,
+                        "cannot write to the cache; check its disk, or lower --cache-size: " + e.getMessage());
             }
             length = Math.max(length, end);
         }

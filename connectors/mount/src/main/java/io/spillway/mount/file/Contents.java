@@ -1,16 +1,18 @@
 package io.spillway.mount.file;
 
-import java.util.Map;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Map;
 import java.util.NavigableMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+
+import io.spillway.mount.file.BlockCache.Block;
 import io.spillway.mount.s3.Body;
 import io.spillway.mount.s3.Bucket;
-import java.nio.ByteBuffer;
 import io.spillway.mount.s3.RangeReader;
-import java.util.concurrent.ConcurrentSkipListMap;
-import static io.spillway.mount.file.BlockCache.BLOCK;
-import io.spillway.mount.file.BlockCache.Block;
 import io.spillway.mount.s3.RangeReader.Source;
+
+import static io.spillway.mount.file.BlockCache.BLOCK;
 
 /**
  * The bytes of an open file: cached blocks, over the stored object (the base), over zeros. The file's lock guards all changes. Uploads

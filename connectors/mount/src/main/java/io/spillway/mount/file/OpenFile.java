@@ -1,16 +1,17 @@
 package io.spillway.mount.file;
 
-import io.spillway.mount.tree.Tree;
-import java.time.Instant;
 import java.io.IOException;
-import io.spillway.mount.s3.Errno;
-import io.spillway.mount.s3.Bucket;
 import java.nio.ByteBuffer;
-import io.spillway.mount.s3.RangeReader;
+import java.time.Instant;
 import java.util.regex.Pattern;
-import io.spillway.mount.tree.Inode;
-import io.spillway.mount.tree.AttributeChange;
+
+import io.spillway.mount.s3.Bucket;
+import io.spillway.mount.s3.Errno;
 import io.spillway.mount.s3.ErrnoException;
+import io.spillway.mount.s3.RangeReader;
+import io.spillway.mount.tree.AttributeChange;
+import io.spillway.mount.tree.Inode;
+import io.spillway.mount.tree.Tree;
 /** The state that all descriptors of one file share. Changes stay local until a commit stores the file as a whole. */
 public final class OpenFile {
     /** libfuse renames a file to this when it is unlinked while open, and unlinks that name after the last close. */

@@ -1,25 +1,26 @@
 package io.spillway.mount.file;
 
-import org.slf4j.LoggerFactory;
-import java.util.stream.Stream;
-import io.spillway.mount.tree.Tree;
-import java.util.Map;
-import java.util.List;
-import java.util.Comparator;
 import java.io.IOException;
-import java.util.Optional;
-import io.spillway.mount.s3.Errno;
-import java.util.Objects;
-import java.util.Set;
-import java.util.stream.Collectors;
-import io.spillway.mount.s3.Bucket;
 import java.nio.ByteBuffer;
-import io.spillway.mount.s3.RangeReader;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import io.spillway.mount.tree.Inode;
-import org.slf4j.Logger;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+import io.spillway.mount.s3.Bucket;
+import io.spillway.mount.s3.Errno;
 import io.spillway.mount.s3.ErrnoException;
+import io.spillway.mount.s3.RangeReader;
+import io.spillway.mount.tree.Inode;
+import io.spillway.mount.tree.Tree;
 import io.spillway.transfer.folder.FileMetadata;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 /**
  * The open files of a mount, by descriptor and by key. libfuse runs no operation on a path while that path or a parent is being renamed
  * or removed. This object's lock guards only the tables, and is never held during a request.
@@ -56,7 +57,8 @@ public final class OpenFiles {
 
     /** Sends no request: the first commit creates the object. */
     public Descriptor create(String key, Inode inode) {
-        return register(key, new Tree.Head(inode, Map.of("content-type", FileMetadata.contentType(key, inode.status()))), true);
+        return register(key,
+                new Tree.Head(inode, Map.of("content-type", FileMetadata.contentType(key, inode.status()))), true);
     }
 
     /** @param invalidate runs if the kernel's attributes of the file may be outdated */
@@ -160,7 +162,8 @@ public final class OpenFiles {
 
     /** Renames a file or folder, and the open files with it. */
     public void rename(String from, String to, String expected) throws IOException {
-        List<OpenFile> affected = all().filter(file -> file.key().equals(from) || file.key().startsWith(Tree.prefix(from))).toList();
+        List<OpenFile> affected = all()
+                .filter(file -> file.key().equals(from) || file.key().startsWith(Tree.prefix(from))).toList();
         Optional<OpenFile> open = find(from);
         if (open.isPresent()) {
             open.get().rename(to, expected);

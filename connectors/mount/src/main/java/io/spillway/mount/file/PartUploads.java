@@ -1,20 +1,21 @@
 package io.spillway.mount.file;
 
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executors;
-import java.util.Arrays;
-import java.util.Map;
-import java.util.concurrent.Future;
-import java.util.List;
 import java.io.IOException;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
-import java.util.concurrent.ExecutorService;
 import java.util.Optional;
 import java.util.TreeMap;
-import io.spillway.mount.s3.MultipartUpload;
-import java.util.BitSet;
-import io.spillway.mount.s3.RangeReader;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.stream.LongStream;
+
+import io.spillway.mount.s3.MultipartUpload;
+import io.spillway.mount.s3.RangeReader;
 /**
  * Uploads a large file in parallel parts, and has the server copy those that did not change. A part that has been sent ahead of the
  * commit leaves the cache, so it can be neither read nor changed until the upload is complete. The file's lock guards this object.
@@ -25,7 +26,8 @@ final class PartUploads {
     static final long MAX_FILE = 5L << 40;
     /** The final size is unknown, so parts grow with their offset, just fast enough for 10,000 to hold the largest file. */
     private static final long[] STARTS = LongStream.iterate(0,
-            start -> start + Math.max(MIN_PART, start / 1200 / BlockCache.BLOCK * BlockCache.BLOCK)).limit(10_001).toArray();
+            start -> start + Math.max(MIN_PART, start / 1200 / BlockCache.BLOCK * BlockCache.BLOCK)).limit(10_001)
+            .toArray();
     private static final int MAX_IN_FLIGHT = 4;
     private static final ExecutorService THREADS = Executors.newFixedThreadPool(2 * MAX_IN_FLIGHT,
             Thread.ofPlatform().name("upload-", 0).daemon().factory());
@@ -70,7 +72,8 @@ final class PartUploads {
         }
         RangeReader.Source base = contents.base();
         boolean unchanged = contents.equalsBase(start(part), end);
-        inFlight.put(part, THREADS.submit(() -> unchanged ? upload.copy(part, base.key(), base.etag(), start(part), end)
+        inFlight.put(part, THREADS.submit(() -> unchanged
+                ? upload.copy(part, base.key(), base.etag(), start(part), end)
                 : upload.put(part, contents.body(start(part), end))));
     }
 

@@ -1,24 +1,26 @@
 package io.spillway.mount.file;
 
-import org.slf4j.LoggerFactory;
-import java.util.UUID;
-import io.spillway.mount.tree.Tree;
-import java.util.Map;
-import java.util.List;
-import java.util.HashSet;
 import java.io.IOException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import io.spillway.mount.s3.MultipartUpload;
 import java.util.Set;
+import java.util.UUID;
 import java.util.stream.Collectors;
-import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.spillway.mount.s3.Bucket;
-import org.jspecify.annotations.Nullable;
+import io.spillway.mount.s3.ErrnoException;
+import io.spillway.mount.s3.MultipartUpload;
 import io.spillway.mount.s3.RangeReader;
 import io.spillway.mount.s3.StoredObject;
 import io.spillway.mount.tree.Inode;
+import io.spillway.mount.tree.Tree;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import io.spillway.mount.s3.ErrnoException;
+import org.slf4j.LoggerFactory;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
 /** Turns the contents of one open file into its object, on the condition that no other client has replaced the base. */
 final class Publisher {
     private static final Logger LOG = LoggerFactory.getLogger(Publisher.class);
@@ -69,7 +71,8 @@ final class Publisher {
 
     private PartUploads parts(Inode inode) throws IOException {
         if (parts == null) {
-            parts = new PartUploads(new MultipartUpload(bucket, contents.base().key(), requestHeaders(inode)), inode.metadata(), contents);
+            parts = new PartUploads(new MultipartUpload(bucket, contents.base().key(), requestHeaders(inode)),
+                    inode.metadata(), contents);
         }
         return parts;
     }
@@ -143,7 +146,8 @@ final class Publisher {
         Set<String> removed = new HashSet<>(stored.keySet());
         removed.removeAll(inode.metadata().keySet());
         try {
-            contents.rebase(base.key(), bucket.updateMetadata(base.key(), base.etag(), inode.metadata(), removed), base.length());
+            contents.rebase(base.key(), bucket.updateMetadata(base.key(), base.etag(), inode.metadata(), removed),
+                    base.length());
         } catch (ErrnoException e) {
             // The write is complete, and another client has already replaced it.
             if (!e.isConflict()) {
@@ -155,7 +159,8 @@ final class Publisher {
     private String storeConflictCopy(Inode inode) throws IOException {
         RangeReader.Source base = contents.base();
         String copy = conflictKey(base.key());
-        LOG.error("Conflict: another client changed {} while it was open here. Saving this mount's version as {}{}", base.key(), copy,
+        LOG.error("Conflict: another client changed {} while it was open here. Saving this mount's version as {}{}",
+                base.key(), copy,
                 contents.needsBase() ? ", with zeros in place of the blocks that it did not write" : "");
         if (parts == null || !parts.holds(0, Long.MAX_VALUE)) {
             abort();

@@ -1,7 +1,8 @@
 package io.spillway.mount.s3;
 
-import org.apache.hc.core5.io.IOCallback;
 import java.io.OutputStream;
+
+import org.apache.hc.core5.io.IOCallback;
 /** The body of a request. A retry writes it again. */
 public record Body(long length, IOCallback<OutputStream> writer) {
     public static final Body EMPTY = of(new byte[0]);

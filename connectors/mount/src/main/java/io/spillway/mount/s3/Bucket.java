@@ -1,14 +1,14 @@
 package io.spillway.mount.s3;
 
-import java.util.UUID;
-import java.util.Map;
-import java.util.List;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.function.UnaryOperator;
-import java.util.HashMap;
 /** The objects of one bucket. A failed condition is an {@link ErrnoException#isConflict() conflict}. */
 public final class Bucket {
     /** In place of an expected ETag: the object must not exist. */
@@ -54,7 +54,8 @@ public final class Bucket {
 
     /** Reads up to so many bytes of a small object. */
     public byte[] get(String key, int limit) throws IOException {
-        return endpoints.call(request("GET", key).header("range", "bytes=0-" + (limit - 1)), response -> response.body.readNBytes(limit));
+        return endpoints.call(request("GET", key).header("range", "bytes=0-" + (limit - 1)),
+                response -> response.body.readNBytes(limit));
     }
 
     /** Returns the new ETag. */
@@ -73,7 +74,8 @@ public final class Bucket {
 
     /** Lists one level with metadata: first the page's objects, then its common prefixes. */
     public Page<StoredObject> list(String prefix, String token, int limit) throws IOException {
-        Xml page = endpoints.document(listing(prefix, token, limit).parameter("delimiter", "/").parameter("spillway-metadata", true));
+        Xml page = endpoints.document(
+                listing(prefix, token, limit).parameter("delimiter", "/").parameter("spillway-metadata", true));
         List<StoredObject> objects = new ArrayList<>();
         List<StoredObject> prefixes = new ArrayList<>();
         for (Xml item : page.children()) {
@@ -115,11 +117,13 @@ public final class Bucket {
     }
 
     /** Sets and removes entries of user metadata. Returns the ETag, which only a copy can change. */
-    public String updateMetadata(String key, String expected, Map<String, String> set, Set<String> removed) throws IOException {
+    public String updateMetadata(String key, String expected, Map<String, String> set, Set<String> removed)
+            throws IOException {
         Request request = request("PUT", key).parameter("updateMetadata", "").expecting(expected)
                 .headers(StoredObject.requestHeaders(Map.of(), set));
         try {
-            return endpoints.send(removed.isEmpty() ? request : request.header("x-spillway-remove-meta", String.join(",", removed)));
+            return endpoints.send(
+                    removed.isEmpty() ? request : request.header("x-spillway-remove-meta", String.join(",", removed)));
         } catch (ErrnoException e) {
             StoredObject object = sourceOfCopy(key, e);
             Map<String, String> metadata = new HashMap<>(object.metadata());
@@ -138,7 +142,8 @@ public final class Bucket {
     public UnaryOperator<String> rename(String from, String to, String expected) throws IOException {
         try {
             endpoints.send(request("PUT", to).parameter("renameObject", "").expecting(expected)
-                    .header("x-amz-rename-source", path(from)).header("x-amz-client-token", UUID.randomUUID().toString()));
+                    .header("x-amz-rename-source", path(from))
+                    .header("x-amz-client-token", UUID.randomUUID().toString()));
             return UnaryOperator.identity();
         } catch (ErrnoException e) {
             StoredObject source = sourceOfCopy(from, e);
@@ -149,7 +154,8 @@ public final class Bucket {
 
     /** Renames all objects under a prefix, and replaces only folder markers. A repeat continues an interrupted call. */
     public void renamePrefix(String from, String to) throws IOException {
-        Request request = request("PUT", to).parameter("renamePrefix", "").expecting(ABSENT).header("x-amz-rename-source", path(from));
+        Request request = request("PUT", to).parameter("renamePrefix", "").expecting(ABSENT)
+                .header("x-amz-rename-source", path(from));
         for (boolean more = true; more;) {
             try {
                 more = endpoints.document(request).text("IsTruncated").equals("true");
@@ -193,7 +199,8 @@ public final class Bucket {
         return etag;
     }
 
-    private String copy(StoredObject source, String to, String expected, Map<String, String> metadata) throws IOException {
+    private String copy(StoredObject source, String to, String expected, Map<String, String> metadata)
+            throws IOException {
         Map<String, String> headers = StoredObject.requestHeaders(source.headers(), metadata);
         if (source.size() <= MAX_COPY_BYTES) {
             return endpoints.document(request("PUT", to).expecting(expected).headers(headers)
@@ -204,7 +211,8 @@ public final class Bucket {
         try {
             List<String> parts = new ArrayList<>();
             for (long at = 0; at < source.size(); at += COPY_PART_BYTES) {
-                parts.add(upload.copy(parts.size(), source.key(), source.etag(), at, Math.min(source.size(), at + COPY_PART_BYTES)));
+                parts.add(upload.copy(parts.size(), source.key(), source.etag(), at,
+                        Math.min(source.size(), at + COPY_PART_BYTES)));
             }
             return upload.complete(parts, expected);
         } catch (ErrnoException e) {

@@ -1,30 +1,31 @@
 package io.spillway.mount.s3;
 
-import org.apache.hc.core5.http.config.Http1Config;
-import java.util.Map;
-import org.apache.hc.core5.http.message.BasicClassicHttpRequest;
-import java.util.concurrent.Future;
-import org.apache.hc.core5.http.impl.io.DefaultBHttpClientConnection;
-import java.security.GeneralSecurityException;
 import java.io.IOException;
-import javax.net.ssl.SSLParameters;
-import java.util.Optional;
-import javax.net.ssl.SSLContext;
-import java.net.SocketException;
-import org.apache.hc.core5.http.Header;
-import java.util.Locale;
-import org.apache.hc.core5.http.io.entity.EntityTemplate;
-import org.apache.hc.core5.io.Closer;
-import java.net.InetSocketAddress;
-import java.util.concurrent.ForkJoinPool;
-import org.apache.hc.core5.http.ClassicHttpResponse;
-import java.net.URI;
-import java.net.Socket;
-import org.apache.hc.core5.http.HttpException;
-import javax.net.ssl.SSLSocket;
-import java.util.HashMap;
-import java.util.concurrent.TimeUnit;
 import java.io.InputStream;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.SocketException;
+import java.net.URI;
+import java.security.GeneralSecurityException;
+import java.util.HashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocket;
+
+import org.apache.hc.core5.http.ClassicHttpResponse;
+import org.apache.hc.core5.http.Header;
+import org.apache.hc.core5.http.HttpException;
+import org.apache.hc.core5.http.config.Http1Config;
+import org.apache.hc.core5.http.impl.io.DefaultBHttpClientConnection;
+import org.apache.hc.core5.http.io.entity.EntityTemplate;
+import org.apache.hc.core5.http.message.BasicClassicHttpRequest;
+import org.apache.hc.core5.io.Closer;
 /** A persistent HTTP connection, and the response that it currently carries. One thread uses it at a time. */
 final class Connection {
     private static final int CONNECT_MILLIS = 5_000;
@@ -59,7 +60,8 @@ final class Connection {
     }
 
     private Socket handshake(SSLContext tls) throws IOException {
-        SSLSocket secured = (SSLSocket) tls.getSocketFactory().createSocket(socket, endpoint.getHost(), socket.getPort(), true);
+        SSLSocket secured = (SSLSocket) tls.getSocketFactory().createSocket(socket, endpoint.getHost(),
+                socket.getPort(), true);
         SSLParameters parameters = secured.getSSLParameters();
         parameters.setEndpointIdentificationAlgorithm("HTTPS");
         secured.setSSLParameters(parameters);
@@ -91,8 +93,10 @@ final class Connection {
 
     private void send(BasicClassicHttpRequest request, long length) throws IOException, HttpException {
         // Sockets have no write timeout.
-        Future<?> watchdog = length <= BUFFER_BYTES ? null
-                : ForkJoinPool.commonPool().schedule(this::close, SILENCE_SECONDS + length / MIN_BYTES_PER_SECOND, TimeUnit.SECONDS);
+        Future<?> watchdog = length <= BUFFER_BYTES
+                ? null
+                : ForkJoinPool.commonPool().schedule(this::close, SILENCE_SECONDS + length / MIN_BYTES_PER_SECOND,
+                        TimeUnit.SECONDS);
         try {
             http.sendRequestHeader(request);
             http.sendRequestEntity(request);

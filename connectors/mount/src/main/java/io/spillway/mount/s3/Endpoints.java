@@ -1,16 +1,16 @@
 package io.spillway.mount.s3;
 
-import java.util.List;
 import java.io.IOException;
-import java.util.concurrent.LinkedBlockingDeque;
-import java.util.Optional;
-import javax.net.ssl.SSLContext;
-import java.util.concurrent.BlockingDeque;
-import java.time.Duration;
-import java.util.concurrent.locks.LockSupport;
-import java.util.Set;
 import java.net.URI;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.BlockingDeque;
+import java.util.concurrent.LinkedBlockingDeque;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import javax.net.ssl.SSLContext;
 /**
  * The nodes of a store. Requests go to one node until it fails, then to the next. This is where requests are retried, so a request may
  * take effect although its final response reports a failed condition.
@@ -90,7 +90,8 @@ public final class Endpoints {
                 for (Connection stale = idle.poll(); stale != null; stale = idle.poll()) {
                     stale.close();
                 }
-                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(Math.min(MAX_BACKOFF_MILLIS, 20L * attempt * attempt)));
+                LockSupport.parkNanos(
+                        TimeUnit.MILLISECONDS.toNanos(Math.min(MAX_BACKOFF_MILLIS, 20L * attempt * attempt)));
             }
         }
     }
@@ -118,7 +119,8 @@ public final class Endpoints {
     private static IOException failure(Request request, int status, Xml error) {
         ErrnoException refusal = ErrnoException.of(status, error.text("Code"), error.text("Message"), request.object);
         return TRANSIENT.contains(status) || TRANSIENT_CODES.contains(error.text("Code"))
-                ? new IOException(refusal.getMessage()) : refusal;
+                ? new IOException(refusal.getMessage())
+                : refusal;
     }
 
     void release(Connection connection) throws IOException {

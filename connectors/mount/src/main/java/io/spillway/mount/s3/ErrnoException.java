@@ -1,7 +1,8 @@
 package io.spillway.mount.s3;
 
-import org.jspecify.annotations.Nullable;
 import java.io.IOException;
+
+import org.jspecify.annotations.Nullable;
 /** A failure with the error number that the calling program gets. It has a message only if the operator should see it. */
 public final class ErrnoException extends IOException {
     private static final long serialVersionUID = 1;
@@ -43,7 +44,8 @@ public final class ErrnoException extends IOException {
                 default -> Errno.EIO;
             };
         };
-        return new ErrnoException(errno, code, "the store answered " + status + " " + code + " for " + object + ": " + message);
+        return new ErrnoException(errno, code,
+                "the store answered " + status + " " + code + " for " + object + ": " + message);
     }
 
     public Errno errno() {

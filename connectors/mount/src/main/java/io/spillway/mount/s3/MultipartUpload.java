@@ -1,13 +1,15 @@
 package io.spillway.mount.s3;
 
-import java.util.stream.Collectors;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import org.slf4j.LoggerFactory;
-import java.util.Map;
-import java.util.stream.IntStream;
-import java.util.List;
 import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
 /** The requests of one multipart upload. Parts count from 0, and each request returns an ETag. */
 public final class MultipartUpload {
     private static final Logger LOG = LoggerFactory.getLogger(MultipartUpload.class);
@@ -19,7 +21,8 @@ public final class MultipartUpload {
     public MultipartUpload(Bucket bucket, String key, Map<String, String> headers) throws IOException {
         this.bucket = bucket;
         this.key = key;
-        id = bucket.endpoints.document(bucket.request("POST", key).parameter("uploads", "").headers(headers)).text("UploadId");
+        id = bucket.endpoints.document(bucket.request("POST", key).parameter("uploads", "").headers(headers))
+                .text("UploadId");
     }
 
     public String put(int part, Body body) throws IOException {
@@ -36,7 +39,8 @@ public final class MultipartUpload {
         String document = IntStream.range(0, parts.size())
                 .mapToObj(i -> "<Part><PartNumber>" + (i + 1) + "</PartNumber><ETag>" + parts.get(i) + "</ETag></Part>")
                 .collect(Collectors.joining("", "<CompleteMultipartUpload>", "</CompleteMultipartUpload>"));
-        return bucket.endpoints.document(request("POST").expecting(expected).body(Body.of(document.getBytes(UTF_8)))).text("ETag");
+        return bucket.endpoints.document(request("POST").expecting(expected).body(Body.of(document.getBytes(UTF_8))))
+                .text("ETag");
     }
 
     public void abort() {

@@ -1,9 +1,10 @@
 package io.spillway.mount.s3;
 
-import java.io.IOException;
 import java.io.EOFException;
-import org.jspecify.annotations.Nullable;
+import java.io.IOException;
 import java.nio.ByteBuffer;
+
+import org.jspecify.annotations.Nullable;
 /**
  * Reads an object with read-ahead. While reads are sequential, each GET asks for a longer range, which the server streams ahead of the
  * reader into the socket's buffer. A random read fetches only its own bytes.
@@ -78,7 +79,9 @@ public final class RangeReader implements AutoCloseable {
             return response;
         } catch (ErrnoException e) {
             throw e.isConflict()
-                    ? new ErrnoException(Errno.ESTALE, "another client replaced or deleted the open file; open it again") : e;
+                    ? new ErrnoException(Errno.ESTALE,
+                            "another client replaced or deleted the open file; open it again")
+                    : e;
         }
     }
 

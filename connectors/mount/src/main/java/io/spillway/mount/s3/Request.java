@@ -1,10 +1,11 @@
 package io.spillway.mount.s3;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-import java.util.Map;
 import java.net.URLEncoder;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
 /** An unsigned request, with its query and headers in the order that the signature needs. */
 final class Request {
     final String method;

@@ -1,18 +1,21 @@
 package io.spillway.mount.s3;
 
-import javax.crypto.spec.SecretKeySpec;
-import javax.crypto.Mac;
+import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
-import static java.nio.charset.StandardCharsets.UTF_8;
+import java.time.Instant;
+import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.HexFormat;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
+
 import org.apache.hc.core5.http.message.BasicClassicHttpRequest;
-import java.time.ZoneOffset;
-import java.time.Instant;
-import java.security.GeneralSecurityException;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
 /** Signature Version 4 with an unsigned payload. */
 public final class Signer {
-    private static final DateTimeFormatter STAMP = DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'").withZone(ZoneOffset.UTC);
+    private static final DateTimeFormatter STAMP = DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'")
+            .withZone(ZoneOffset.UTC);
     private static final String PAYLOAD = "UNSIGNED-PAYLOAD";
     private static final String HMAC = "HmacSHA256";
 
@@ -38,11 +41,13 @@ public final class Signer {
         request.header("host", host).header("x-amz-date", stamp).header("x-amz-content-sha256", PAYLOAD);
         String path = Request.path(request.object);
         String query = request.query();
-        var signed = new BasicClassicHttpRequest(request.method, null, null, query.isEmpty() ? path : path + "?" + query);
+        var signed = new BasicClassicHttpRequest(request.method, null, null,
+                query.isEmpty() ? path : path + "?" + query);
         StringBuilder canonical = new StringBuilder(request.method + "\n" + path + "\n" + query + "\n");
         request.headers.forEach((name, value) -> {
             signed.addHeader(name, value);
-            canonical.append(name).append(':').append(value.contains("  ") ? value.replaceAll(" +", " ") : value).append('\n');
+            canonical.append(name).append(':').append(value.contains("  ") ? value.replaceAll(" +", " ") : value)
+                    .append('\n');
         });
         String names = String.join(";", request.headers.keySet());
         canonical.append('\n').append(names).append('\n').append(PAYLOAD);

@@ -1,11 +1,11 @@
 package io.spillway.mount.s3;
 
-import java.util.Set;
-import java.time.format.DateTimeFormatter;
-import java.util.Map;
 import java.time.Instant;
+import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
 /**
  * An object as HEAD or a listing describes it.
  *
@@ -30,16 +30,20 @@ public record StoredObject(String key, long size, String etag, Instant modified,
                 headers.put(name, value);
             }
         });
-        return new StoredObject(key, Long.parseLong(head.headers.getOrDefault("content-length", "0")), head.header("etag"),
-                DateTimeFormatter.RFC_1123_DATE_TIME.parse(head.header("last-modified"), Instant::from), metadata, headers, "");
+        return new StoredObject(key, Long.parseLong(head.headers.getOrDefault("content-length", "0")),
+                head.header("etag"),
+                DateTimeFormatter.RFC_1123_DATE_TIME.parse(head.header("last-modified"), Instant::from), metadata,
+                headers, "");
     }
 
     static StoredObject of(String key, Xml listed) {
         Map<String, String> metadata = new HashMap<>();
-        listed.child("Metadata").children().forEach(entry -> metadata.put(entry.decoded("Name"), entry.decoded("Value")));
+        listed.child("Metadata").children()
+                .forEach(entry -> metadata.put(entry.decoded("Name"), entry.decoded("Value")));
         // HEAD has whole seconds, and a file's time must not depend on which request found it.
         Instant modified = listed.has("LastModified")
-                ? Instant.parse(listed.text("LastModified")).truncatedTo(ChronoUnit.SECONDS) : Instant.EPOCH;
+                ? Instant.parse(listed.text("LastModified")).truncatedTo(ChronoUnit.SECONDS)
+                : Instant.EPOCH;
         return new StoredObject(key, listed.has("Size") ? Long.parseLong(listed.text("Size")) : 0, listed.text("ETag"),
                 modified, metadata, Map.of(), listed.text("Place"));
     }

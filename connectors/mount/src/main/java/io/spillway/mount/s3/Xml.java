@@ -1,16 +1,17 @@
 package io.spillway.mount.s3;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-import javax.xml.stream.XMLInputFactory;
 import java.io.ByteArrayInputStream;
-import java.util.List;
 import java.io.IOException;
-import java.util.ArrayList;
-import javax.xml.stream.XMLStreamConstants;
-import java.net.URLDecoder;
 import java.io.InputStream;
+import java.net.URLDecoder;
+import java.util.ArrayList;
+import java.util.List;
+import javax.xml.stream.XMLInputFactory;
+import javax.xml.stream.XMLStreamConstants;
 import javax.xml.stream.XMLStreamException;
 import javax.xml.stream.XMLStreamReader;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
 /** An element of a response. */
 record Xml(String name, String text, List<Xml> children) {
     static final Xml EMPTY = new Xml("", "", List.of());

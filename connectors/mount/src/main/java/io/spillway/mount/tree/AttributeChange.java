@@ -1,12 +1,13 @@
 package io.spillway.mount.tree;
 
-import java.util.Set;
-import org.jspecify.annotations.Nullable;
-import java.util.Map;
 import java.time.Instant;
-import java.util.function.UnaryOperator;
-import java.util.Optional;
 import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+
+import org.jspecify.annotations.Nullable;
 /**
  * A change of attributes.
  *
@@ -20,13 +21,15 @@ public record AttributeChange(Set<String> entries, UnaryOperator<Inode> edit) {
 
     /** An id of -1 stays as it is. */
     public static AttributeChange owner(int uid, int gid) {
-        return new AttributeChange(Set.of("uid", "file-owner", "gid", "file-group"), old -> old.withAccess(old.status().mode(),
-                uid == -1 ? old.status().uid() : uid, gid == -1 ? old.status().gid() : gid));
+        return new AttributeChange(Set.of("uid", "file-owner", "gid", "file-group"),
+                old -> old.withAccess(old.status().mode(),
+                        uid == -1 ? old.status().uid() : uid, gid == -1 ? old.status().gid() : gid));
     }
 
     public static AttributeChange times(Optional<Instant> modified, Optional<Instant> accessed) {
         return new AttributeChange(Set.of("mtime", "file-mtime", "atime", "file-atime"), old -> old.withTimes(
-                modified.orElse(old.status().modified()), accessed.orElse(old.status().accessed()), old.status().changed()));
+                modified.orElse(old.status().modified()), accessed.orElse(old.status().accessed()),
+                old.status().changed()));
     }
 
     /** Sets an entry of {@link Inode#extra}, or removes it if the value is null. */

@@ -1,13 +1,15 @@
 package io.spillway.mount.tree;
 
-import io.spillway.mount.s3.Errno;
-import java.util.stream.Collectors;
-import static java.nio.charset.StandardCharsets.UTF_8;
+import java.nio.ByteBuffer;
 import java.util.Base64;
 import java.util.HexFormat;
-import java.nio.ByteBuffer;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+import io.spillway.mount.s3.Errno;
 import io.spillway.mount.s3.ErrnoException;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
 /**
  * Extended attributes as user metadata. Metadata is text with case-insensitive names, so a name is stored in hex and a value in Base64,
  * after the {@code 0s} by which getfattr marks that encoding.
@@ -37,7 +39,8 @@ public final class ExtendedAttributes {
     /** The names, each followed by a zero byte. */
     public static byte[] list(Inode inode) {
         return inode.extra().keySet().stream().filter(ENTRY.asMatchPredicate()).sorted()
-                .map(entry -> NAMESPACE + new String(HexFormat.of().parseHex(entry, PREFIX.length(), entry.length()), UTF_8) + "\0")
+                .map(entry -> NAMESPACE
+                        + new String(HexFormat.of().parseHex(entry, PREFIX.length(), entry.length()), UTF_8) + "\0")
                 .collect(Collectors.joining()).getBytes(UTF_8);
     }
 
@@ -46,7 +49,8 @@ public final class ExtendedAttributes {
         if ((flags & (exists ? XATTR_CREATE : XATTR_REPLACE)) != 0) {
             throw new ErrnoException(exists ? Errno.EEXIST : Errno.ENODATA);
         }
-        AttributeChange change = AttributeChange.extra(entry(name), BASE64 + UTF_8.decode(Base64.getEncoder().encode(value)));
+        AttributeChange change = AttributeChange.extra(entry(name),
+                BASE64 + UTF_8.decode(Base64.getEncoder().encode(value)));
         if (change.applyTo(inode).extra().entrySet().stream()
                 .mapToInt(entry -> entry.getKey().length() + entry.getValue().length()).sum() > MAX_BYTES) {
             throw new ErrnoException(Errno.ENOSPC);

@@ -1,15 +1,17 @@
 package io.spillway.mount.tree;
 
-import io.spillway.mount.s3.Errno;
-import io.spillway.mount.s3.Body;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import org.slf4j.LoggerFactory;
-import io.spillway.mount.s3.Bucket;
-import java.util.UUID;
-import java.util.Map;
 import java.io.IOException;
-import org.slf4j.Logger;
+import java.util.Map;
+import java.util.UUID;
+
+import io.spillway.mount.s3.Body;
+import io.spillway.mount.s3.Bucket;
+import io.spillway.mount.s3.Errno;
 import io.spillway.mount.s3.ErrnoException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
 /** Renames folders under a journal object, from which the next mount finishes an interrupted rename. */
 final class FolderRenames {
     private static final Logger LOG = LoggerFactory.getLogger(FolderRenames.class);

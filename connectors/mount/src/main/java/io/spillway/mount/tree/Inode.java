@@ -1,13 +1,14 @@
 package io.spillway.mount.tree;
 
-import java.util.Set;
-import io.spillway.transfer.folder.FileStatus;
-import io.spillway.mount.s3.Bucket;
-import java.util.Map;
-import io.spillway.mount.s3.StoredObject;
 import java.time.Instant;
-import io.spillway.transfer.folder.FileMetadata;
 import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+
+import io.spillway.mount.s3.Bucket;
+import io.spillway.mount.s3.StoredObject;
+import io.spillway.transfer.folder.FileMetadata;
+import io.spillway.transfer.folder.FileStatus;
 /**
  * The attributes of a file, folder or link.
  *
@@ -35,13 +36,17 @@ public record Inode(FileStatus status, String etag, Map<String, String> extra) {
         boolean folder = object.key().endsWith("/");
         FileMetadata stored = FileMetadata.read(object.metadata(), folder);
         int mode = stored.mode().orElse(folder ? 0755 : 0644);
-        int type = folder ? FileStatus.FOLDER : SPECIAL.contains(mode & FileStatus.TYPE) ? mode & FileStatus.TYPE : FileStatus.FILE;
+        int type = folder
+                ? FileStatus.FOLDER
+                : SPECIAL.contains(mode & FileStatus.TYPE) ? mode & FileStatus.TYPE : FileStatus.FILE;
         Instant modified = stored.modified().orElse(object.modified());
         Map<String, String> extra = new HashMap<>(object.metadata());
         extra.keySet().removeAll(COVERED);
-        return new Inode(new FileStatus(type | mode & 07777, stored.uid().orElse(owner.uid), stored.gid().orElse(owner.gid),
-                object.size(), modified, stored.accessed().orElse(modified),
-                FileMetadata.time(object.metadata(), CTIME).orElse(object.modified())), object.etag(), Map.copyOf(extra));
+        return new Inode(
+                new FileStatus(type | mode & 07777, stored.uid().orElse(owner.uid), stored.gid().orElse(owner.gid),
+                        object.size(), modified, stored.accessed().orElse(modified),
+                        FileMetadata.time(object.metadata(), CTIME).orElse(object.modified())),
+                object.etag(), Map.copyOf(extra));
     }
 
     public Map<String, String> metadata() {
@@ -69,15 +74,18 @@ public record Inode(FileStatus status, String etag, Map<String, String> extra) {
 
     /** After a change of contents. */
     public Inode written(long size, Instant time) {
-        return new Inode(new FileStatus(status.mode(), status.uid(), status.gid(), size, time, status.accessed(), time), etag, extra);
+        return new Inode(new FileStatus(status.mode(), status.uid(), status.gid(), size, time, status.accessed(), time),
+                etag, extra);
     }
 
     Inode withAccess(int mode, int uid, int gid) {
-        return new Inode(new FileStatus(mode, uid, gid, size(), status.modified(), status.accessed(), status.changed()), etag, extra);
+        return new Inode(new FileStatus(mode, uid, gid, size(), status.modified(), status.accessed(), status.changed()),
+                etag, extra);
     }
 
     Inode withTimes(Instant modified, Instant accessed, Instant changed) {
-        return new Inode(new FileStatus(status.mode(), status.uid(), status.gid(), size(), modified, accessed, changed), etag, extra);
+        return new Inode(new FileStatus(status.mode(), status.uid(), status.gid(), size(), modified, accessed, changed),
+                etag, extra);
     }
 
     Inode changedAt(Instant time) {

@@ -1,12 +1,13 @@
 package io.spillway.mount.tree;
 
-import java.util.Set;
-import java.util.Collections;
-import io.spillway.mount.s3.Bucket;
-import java.util.Map;
-import java.util.HashSet;
 import java.io.IOException;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
+
+import io.spillway.mount.s3.Bucket;
 /**
  * Saves the lookup that precedes each create. While a program fills a folder, one listing tells which names are free. In other folders
  * the store is asked about every unknown name, so another client's new file is found at once.

@@ -1,25 +1,26 @@
 package io.spillway.mount.tree;
 
-import java.util.Base64;
+import java.io.IOException;
 import java.time.Duration;
-import java.util.UUID;
-import java.util.Map;
-import java.util.List;
 import java.time.Instant;
+import java.util.Base64;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
-import java.io.IOException;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import io.spillway.transfer.folder.FileNames;
-import io.spillway.mount.s3.Errno;
 import java.util.Set;
-import io.spillway.transfer.folder.FileStatus;
+import java.util.UUID;
+import java.util.function.UnaryOperator;
+
 import io.spillway.mount.s3.Body;
 import io.spillway.mount.s3.Bucket;
-import io.spillway.mount.s3.StoredObject;
-import java.util.function.UnaryOperator;
-import io.spillway.transfer.folder.FileMetadata;
+import io.spillway.mount.s3.Errno;
 import io.spillway.mount.s3.ErrnoException;
+import io.spillway.mount.s3.StoredObject;
+import io.spillway.transfer.folder.FileMetadata;
+import io.spillway.transfer.folder.FileNames;
+import io.spillway.transfer.folder.FileStatus;
 /**
  * The stored files and folders under a prefix. Keys here have no final slash, though a folder's marker object does. Where an object and
  * a prefix share a name, the object hides the prefix.
@@ -30,10 +31,10 @@ public final class Tree {
     public static final int MAX_NAME_BYTES = 255;
     public static final int MAX_KEY_BYTES = 1024;
     public static final int PATH_MAX = 4096;
-private static final int SET_GID = 02000;
-private static final String LINK_TARGET = "link-target";
-/** Fits the user metadata in Base64. */
-private static final int MAX_LINK_TARGET_BYTES = 1024;
+    private static final int SET_GID = 02000;
+    private static final String LINK_TARGET = "link-target";
+    /** Fits the user metadata in Base64. */
+    private static final int MAX_LINK_TARGET_BYTES = 1024;
 
     private final Bucket bucket;
     private final String root;
@@ -95,7 +96,8 @@ private static final int MAX_LINK_TARGET_BYTES = 1024;
         }
         long start = System.nanoTime();
         Optional<Inode> found = key.equals(root)
-                ? Optional.of(findFolder(marker(root)).orElse(implicitFolder)) : lookUp(key);
+                ? Optional.of(findFolder(marker(root)).orElse(implicitFolder))
+                : lookUp(key);
         seen(key, found, start);
         return found.map(inode -> cache.withLocalTimes(key, inode));
     }
@@ -133,13 +135,16 @@ private static final int MAX_LINK_TARGET_BYTES = 1024;
     /** Bypasses the cache. If the file is gone, ESTALE makes the kernel look its name up again. */
     public Head revalidate(String key) throws IOException {
         long start = System.nanoTime();
-        Optional<Head> head = bucket.head(key).map(object -> new Head(cache.withLocalTimes(key, inode(object)), object.headers()));
+        Optional<Head> head = bucket.head(key)
+                .map(object -> new Head(cache.withLocalTimes(key, inode(object)), object.headers()));
         seen(key, head.map(Head::inode), start);
-        return head.filter(found -> found.inode.status().type() == FileStatus.FILE).orElseThrow(() -> new ErrnoException(Errno.ESTALE));
+        return head.filter(found -> found.inode.status().type() == FileStatus.FILE)
+                .orElseThrow(() -> new ErrnoException(Errno.ESTALE));
     }
 
     public String place(String key) throws IOException {
-        return bucket.list(key, "", 1).items().stream().filter(object -> object.key().equals(key) && !object.place().isEmpty())
+        return bucket.list(key, "", 1).items().stream()
+                .filter(object -> object.key().equals(key) && !object.place().isEmpty())
                 .findFirst().orElseThrow(() -> new ErrnoException(Errno.ENODATA)).place();
     }
 
@@ -147,13 +152,16 @@ private static final int MAX_LINK_TARGET_BYTES = 1024;
     public Bucket.Page<String> list(String folder, String token) throws IOException {
         long start = System.nanoTime();
         Bucket.Page<StoredObject> page = bucket.list(prefix(folder), token, Bucket.PAGE);
-        Duration lifetime = page.items().size() < InodeCache.LARGE_FOLDER ? InodeCache.LIFETIME : InodeCache.LARGE_FOLDER_LIFETIME;
-Set<String> keys = new LinkedHashSet<>();
+        Duration lifetime = page.items().size() < InodeCache.LARGE_FOLDER
+                ? InodeCache.LIFETIME
+                : InodeCache.LARGE_FOLDER_LIFETIME;
+        Set<String> keys = new LinkedHashSet<>();
         for (StoredObject object : page.items()) {
             String key = withoutSlash(object.key());
-            if (key.length() > prefix(folder).length() && isValid(name(key)) && !key.equals(reserved) && keys.add(key)) {
+            if (key.length() > prefix(folder).length() && isValid(name(key)) && !key.equals(reserved)
+                    && keys.add(key)) {
                 cache.put(key, Optional.of(inode(object)), start, lifetime);
-negatives.exists(key);
+                negatives.exists(key);
             }
         }
         return new Bucket.Page<>(List.copyOf(keys), page.next());
@@ -186,7 +194,8 @@ negatives.exists(key);
     public Inode prepare(String key, int mode, Inode.Owner creator) throws IOException {
         claim(key);
         FileStatus folder = get(parent(key)).status();
-        return (folder.mode() & SET_GID) == 0 ? Inode.fresh(mode, creator, Instant.now())
+        return (folder.mode() & SET_GID) == 0
+                ? Inode.fresh(mode, creator, Instant.now())
                 : Inode.fresh((mode & FileStatus.TYPE) == FileStatus.FOLDER ? mode | SET_GID : mode,
                         new Inode.Owner(creator.uid(), folder.gid()), Instant.now());
     }
@@ -221,19 +230,21 @@ negatives.exists(key);
     }
 
     /** Repeats the target in the metadata, so that ls -l reads no object, which might be tiered. */
-public void createLink(String key, Inode inode, byte[] target) throws IOException {
-String copy = target.length > MAX_LINK_TARGET_BYTES ? null : Base64.getEncoder().encodeToString(target);
-create(key, AttributeChange.extra(LINK_TARGET, copy).applyTo(inode).written(target.length, Instant.now()), target);
-}
+    public void createLink(String key, Inode inode, byte[] target) throws IOException {
+        String copy = target.length > MAX_LINK_TARGET_BYTES ? null : Base64.getEncoder().encodeToString(target);
+        create(key, AttributeChange.extra(LINK_TARGET, copy).applyTo(inode).written(target.length, Instant.now()),
+                target);
+    }
 
-public byte[] readLink(String key) throws IOException {
-String copy = get(key).extra().get(LINK_TARGET);
-return copy == null ? bucket.get(key, PATH_MAX) : Base64.getDecoder().decode(copy);
-}
+    public byte[] readLink(String key) throws IOException {
+        String copy = get(key).extra().get(LINK_TARGET);
+        return copy == null ? bucket.get(key, PATH_MAX) : Base64.getDecoder().decode(copy);
+    }
 
-/** The ETag of the object, if the write with this id made it. */
+    /** The ETag of the object, if the write with this id made it. */
     public Optional<String> findWrite(String object, String writeId) throws IOException {
-        return bucket.head(object).filter(found -> writeId.equals(found.metadata().get(Inode.WRITE_ID))).map(StoredObject::etag);
+        return bucket.head(object).filter(found -> writeId.equals(found.metadata().get(Inode.WRITE_ID)))
+                .map(StoredObject::etag);
     }
 
     /** Fails with ESTALE if the object no longer has the ETag of {@code old}. */
@@ -249,7 +260,8 @@ return copy == null ? bucket.get(key, PATH_MAX) : Base64.getDecoder().decode(cop
         Set<String> removed = new HashSet<>(change.entries());
         removed.removeAll(set.keySet());
         forget(key);
-        Inode stored = inode.withEtag(bucket.updateMetadata(old.isFolder() ? marker(key) : key, old.etag(), set, removed));
+        Inode stored = inode
+                .withEtag(bucket.updateMetadata(old.isFolder() ? marker(key) : key, old.etag(), set, removed));
         remember(key, stored);
         return stored;
     }

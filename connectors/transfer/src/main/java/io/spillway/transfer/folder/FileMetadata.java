@@ -1,8 +1,8 @@
 package io.spillway.transfer.folder;
 
-import java.net.URLConnection;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
+import java.net.URLConnection;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.OffsetDateTime;
@@ -17,7 +17,8 @@ import java.util.regex.Pattern;
  * Owner, group, mode and times of a file as an object's user metadata. It is written under the names of rclone and of AWS DataSync,
  * and read from those and from the names of s3fs and s3cmd. A value that cannot be parsed counts as absent.
  */
-public record FileMetadata(Optional<Integer> mode, Optional<Integer> uid, Optional<Integer> gid, Optional<Instant> modified,
+public record FileMetadata(Optional<Integer> mode, Optional<Integer> uid, Optional<Integer> gid,
+        Optional<Instant> modified,
         Optional<Instant> accessed) {
     private static final Pattern NUMBER = Pattern.compile("-?\\d{1,21}(\\.\\d{1,12})?");
     private static final Set<Integer> TYPES = Set.of(FileStatus.FILE, FileStatus.FOLDER, FileStatus.LINK);
@@ -36,15 +37,16 @@ public record FileMetadata(Optional<Integer> mode, Optional<Integer> uid, Option
     }
 
     public static String contentType(String name, FileStatus file) {
-String type = switch (file.type()) {
-case FileStatus.FOLDER -> "application/x-directory";
-case FileStatus.FILE -> URLConnection.guessContentTypeFromName(name.substring(Math.max(0, name.lastIndexOf('.'))));
-default -> null;
-};
-return type == null ? "application/octet-stream" : type;
-}
+        String type = switch (file.type()) {
+            case FileStatus.FOLDER -> "application/x-directory";
+            case FileStatus.FILE ->
+                URLConnection.guessContentTypeFromName(name.substring(Math.max(0, name.lastIndexOf('.'))));
+            default -> null;
+        };
+        return type == null ? "application/octet-stream" : type;
+    }
 
-public static BigDecimal seconds(Instant time) {
+    public static BigDecimal seconds(Instant time) {
         return BigDecimal.valueOf(time.getEpochSecond()).add(BigDecimal.valueOf(time.getNano(), NANO_DIGITS));
     }
 
