@@ -74,12 +74,16 @@ final class Contents {
         block.write((int) (offset - start), bytes);
     }
 
-    /** Caches all of the base, as far as there is space. */
-    void load() throws IOException {
-        for (long start = 0; start < base.length() && !cache.isFull(); start += BLOCK) {
-            if (!blocks.containsKey(start)) {
-                add(start, fetch(start));
+    /** Caches the blocks of a range of the base, as far as there is space. */
+    void load(long from, long to) throws IOException {
+        try {
+            for (long at = from - from % BLOCK; at < Math.min(to, base.length()) && !cache.isFull(); at += BLOCK) {
+                if (!blocks.containsKey(at)) {
+                    add(at, fetch(at));
+                }
             }
+        } catch (BlockCache.FullException _) {
+            // Another file took the last slot.
         }
     }
 

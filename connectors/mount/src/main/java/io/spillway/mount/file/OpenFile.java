@@ -31,6 +31,7 @@ public final class OpenFile {
     /** The current run of sequential writes. */
     private long runStart;
     private long runEnd;
+    private long readEnd;
 
     OpenFile(Bucket bucket, Tree tree, BlockCache cache, String key, Tree.Head head) {
         this.tree = tree;
@@ -78,6 +79,11 @@ public final class OpenFile {
     synchronized int read(RangeReader reader, long offset, ByteBuffer into) throws IOException {
         int count = Math.clamp(inode.size() - offset, 0, into.remaining());
         reclaim(offset, offset + count);
+        if (offset != readEnd && offset / BlockCache.BLOCK == readEnd / BlockCache.BLOCK) {
+            // A program that seeks within a block, as a database does, would otherwise cost a request for each page.
+            contents.load(offset, offset + count);
+        }
+        readEnd = offset + count;
         contents.read(reader, offset, into.slice(0, count));
         return count;
     }
@@ -90,7 +96,7 @@ public final class OpenFile {
         reclaim(offset, end);
         if (!dirty && inode.size() <= PartUploads.MIN_PART) {
             // The commit sends a small file whole, and a conflict copy needs bytes that the store no longer has.
-            contents.load();
+            contents.load(0, inode.size());
         }
         contents.write(offset, bytes.slice(bytes.position(), count));
         dirty = true;
