@@ -46,6 +46,7 @@ public final class Mount {
                         (int) Files.getAttribute(self, "unix:gid")));
         // A wrong endpoint, key or bucket fails here, before anything is mounted.
         tree.get(tree.key("/"));
+        bucket.requireSpillway();
         if (!options.contains("ro")) {
             tree.resumeRenames();
         }

@@ -273,7 +273,7 @@ final class Operations implements FuseOperations {
     }
 
     private Optional<OpenFile> opened(String key, @Nullable FileInfo info) {
-        return info == null ? files.find(key) : Optional.of(files.get(info.getFh()).file());
+        return files.find(key).or(() -> Optional.ofNullable(info).map(open -> files.get(open.getFh()).file()));
     }
 
     private Inode inode(String key) throws IOException {

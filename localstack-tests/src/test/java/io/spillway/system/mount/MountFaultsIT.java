@@ -29,13 +29,26 @@ class MountFaultsIT extends MountScenario {
     @Test
     void aVersionedBucketBehavesTheSame() throws IOException {
         bucket.createAnother("versioned");
-        try (S3Client s3 = S3Client.builder().endpointOverride(appliance.s3()).region(Region.US_EAST_1)
-                .forcePathStyle(true)
-                .credentialsProvider(ApplianceCredentials.of(data())).build();
+        try (S3Client s3 = s3();
                 MountProcess versioned = mount("versioned/a/prefix", "versioned")) {
             s3.putBucketVersioning(
                     put -> put.bucket("versioned").versioningConfiguration(versioning -> versioning.status("Enabled")));
             compareWithLocal(versioned, 3, 600, 20_000);
+        }
+    }
+
+    @Test
+    void aBucketWithDefaultRetentionTakesWrites() throws IOException {
+        try (S3Client s3 = s3()) {
+            s3.createBucket(create -> create.bucket("locked").objectLockEnabledForBucket(true));
+            s3.putObjectLockConfiguration(
+                    put -> put.bucket("locked").objectLockConfiguration(lock -> lock.objectLockEnabled("Enabled")
+                            .rule(rule -> rule.defaultRetention(retention -> retention.mode("GOVERNANCE").days(1)))));
+        }
+        try (MountProcess locked = mount("locked", "locked")) {
+            for (int length : List.of(9 * MIB, 10)) {
+                assertThat(Files.write(locked.path("file"), bytes(length))).hasBinaryContent(bytes(length));
+            }
         }
     }
 
@@ -57,7 +70,7 @@ class MountFaultsIT extends MountScenario {
             // What a kill between two pages of a folder's rename leaves.
             bucket.put("new/1", bytes(1));
             bucket.put("old/2", bytes(2));
-            bucket.put(".spillway-mount/rename-1", "old/\0new/".getBytes(UTF_8));
+            bucket.put(".spillway-mount/rename-1", "old/\0new/\0".getBytes(UTF_8));
 
             try (MountProcess again = mount(BUCKET, "restarted")) {
                 assertThat(again.path("synced")).hasBinaryContent(bytes(5000));
@@ -98,5 +111,10 @@ class MountFaultsIT extends MountScenario {
             assertThat(proxy.uploaded).hasValueLessThan(2 * MIB);
             assertThat(lossy.sh("cmp ../large e/large; ls e; cat e/b").lines()).containsExactly("b", "large", "1", "2");
         }
+    }
+
+    private static S3Client s3() throws IOException {
+        return S3Client.builder().endpointOverride(appliance.s3()).region(Region.US_EAST_1).forcePathStyle(true)
+                .credentialsProvider(ApplianceCredentials.of(data())).build();
     }
 }

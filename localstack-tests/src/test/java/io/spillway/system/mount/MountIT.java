@@ -1,8 +1,11 @@
 package io.spillway.system.mount;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.UserDefinedFileAttributeView;
 import java.util.List;
 
@@ -84,5 +87,16 @@ class MountIT extends MountScenario {
         assertThat(mount.sh("! ln full/file hard")).contains("not permitted");
         assertThat(mount.sh("! truncate -s 6T full/file")).contains("too large");
         assertThat(mount.sh("! touch " + "n".repeat(256))).contains("too long");
+    }
+
+    @Test
+    void aSecondOpenDoesNotHideAConflict() throws IOException {
+        bucket.put("replaced", bytes(10));
+        try (FileChannel old = FileChannel.open(mount.path("replaced"), StandardOpenOption.WRITE)) {
+            bucket.put("replaced", bytes(20));
+            assertThat(mount.path("replaced")).hasBinaryContent(bytes(20));
+            assertThatThrownBy(() -> old.write(ByteBuffer.allocate(1))).hasMessageContaining("Stale file handle");
+        }
+        assertThat(bucket.read("replaced").orElseThrow()).isEqualTo(bytes(20));
     }
 }

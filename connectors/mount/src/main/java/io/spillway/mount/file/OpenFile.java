@@ -62,18 +62,18 @@ public final class OpenFile {
         return contents.cachedBlocks();
     }
 
-    /** Adopts what other clients have stored, unless there are local changes. Returns whether the contents changed. */
-    synchronized boolean revalidate() throws IOException {
+    /** Refreshes the attributes of a clean file. Fails with ESTALE if another client has replaced or deleted it. */
+    synchronized void revalidate() throws IOException {
         if (dirty || conflicted) {
-            return false;
+            return;
         }
-        inode = tree.revalidate(key).inode();
-        if (inode.etag().equals(contents.base().etag())) {
-            return false;
+        Inode stored = tree.revalidate(key).inode();
+        if (!stored.etag().equals(contents.base().etag())) {
+            // Old blocks must not reach the kernel's page cache, which the new version shares.
+            contents.evict(0, Long.MAX_VALUE);
+            throw new ErrnoException(Errno.ESTALE);
         }
-        contents.evict(0, Long.MAX_VALUE);
-        contents.rebase(key, inode.etag(), inode.size());
-        return true;
+        inode = stored;
     }
 
     synchronized int read(RangeReader reader, long offset, ByteBuffer into) throws IOException {

@@ -2,6 +2,8 @@ package io.spillway.mount.file;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -71,15 +73,15 @@ public final class OpenFiles {
         }
         OpenFile file = shared.get().file;
         try {
-            if (file.revalidate()) {
-                invalidate.run();
-            }
+            file.revalidate();
             return shared.get();
         } catch (IOException e) {
-            if (e instanceof ErrnoException gone && gone.isConflict()) {
-                byKey.remove(key, file);
-            }
             release(shared.get());
+            if (e instanceof ErrnoException stale && stale.isConflict()) {
+                // Earlier descriptors keep the old ETag, so that their writes cannot overwrite the new version.
+                byKey.remove(key, file);
+                return open(key, writable, invalidate);
+            }
             throw e;
         }
     }
@@ -128,18 +130,32 @@ public final class OpenFiles {
             try {
                 bytes.position(bytes.position() + file.write(offset + bytes.position(), bytes));
             } catch (BlockCache.FullException _) {
-                freeCache();
+                freeCache(file);
             }
         }
     }
 
     /** Commits the file with the most blocks early, if nothing else frees one. The caller must hold no file's lock. */
-    private void freeCache() throws IOException {
+    private void freeCache(OpenFile writer) throws IOException {
         all().forEach(OpenFile::trim);
-        Optional<OpenFile> largest = all().max(Comparator.comparingInt(OpenFile::cachedBlocks));
-        if (cache.isFull() && largest.isPresent()) {
-            largest.get().commit();
-            largest.get().trim();
+        List<OpenFile> candidates = new ArrayList<>(all().toList());
+        IOException failure = null;
+        while (cache.isFull() && !candidates.isEmpty()) {
+            OpenFile largest = Collections.max(candidates, Comparator.comparingInt(OpenFile::cachedBlocks));
+            candidates.remove(largest);
+            try {
+                largest.commit();
+                largest.trim();
+            } catch (IOException e) {
+                // Another file's error recurs at its own close.
+                if (largest.equals(writer)) {
+                    throw e;
+                }
+                failure = e;
+            }
+        }
+        if (failure != null && cache.isFull()) {
+            throw failure;
         }
     }
 

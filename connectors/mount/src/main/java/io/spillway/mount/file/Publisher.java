@@ -170,7 +170,12 @@ final class Publisher {
         // Parts that have left the cache can be completed only under the contested key, so its object steps aside meanwhile.
         PartUploads upload = parts;
         contents.rebase(base.key(), base.etag(), 0);
-        List<String> etags = upload.sendRest(inode.size());
+        List<String> etags;
+        try {
+            etags = upload.sendRest(inode.size());
+        } finally {
+            contents.rebase(base.key(), base.etag(), base.length());
+        }
         Optional<String> aside = bucket.head(base.key()).map(_ -> conflictKey(base.key()));
         if (aside.isPresent()) {
             var _ = bucket.rename(base.key(), aside.get(), Bucket.ABSENT);

@@ -22,6 +22,7 @@ public final class Bucket {
 
     final Endpoints endpoints;
     private final String name;
+    private volatile boolean digestRequired;
 
     public Bucket(Endpoints endpoints, String name) {
         this.endpoints = endpoints;
@@ -60,7 +61,37 @@ public final class Bucket {
 
     /** Returns the new ETag. */
     public String put(String key, String expected, Map<String, String> headers, Body body) throws IOException {
-        return endpoints.send(request("PUT", key).expecting(expected).headers(headers).body(body));
+        return upload(request("PUT", key).expecting(expected).headers(headers).body(body));
+    }
+
+    /** A digest costs a second pass over the body, so it is sent only once the bucket has demanded one, as object lock does. */
+    String upload(Request request) throws IOException {
+        if (!digestRequired) {
+            try {
+                return endpoints.send(request);
+            } catch (ErrnoException e) {
+                if (!e.isInvalidRequest()) {
+                    throw e;
+                }
+            }
+        }
+        String etag = endpoints.send(request.header("content-md5", request.body.md5()));
+        digestRequired = true;
+        return etag;
+    }
+
+    /** A server that ignores unknown parameters would take a rename or a metadata update for the PUT of an empty object. */
+    public void requireSpillway() throws IOException {
+        try {
+            if (!endpoints.document(request("GET", "").parameter("capacity", "")).name().equals("BucketCapacity")) {
+                throw new IOException("the endpoint is not a Spillway node; check --endpoint");
+            }
+        } catch (ErrnoException e) {
+            // A key may be confined to its prefix.
+            if (e.errno() != Errno.EACCES) {
+                throw e;
+            }
+        }
     }
 
     public void delete(String key) throws IOException {

@@ -65,4 +65,8 @@ public final class ErrnoException extends IOException {
     boolean requiresCopy() {
         return code.equals("CopyRequired") || code.equals("NotImplemented");
     }
+
+    boolean isInvalidRequest() {
+        return code.equals("InvalidRequest");
+    }
 }

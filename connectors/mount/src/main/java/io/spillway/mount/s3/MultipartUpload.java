@@ -26,7 +26,7 @@ public final class MultipartUpload {
     }
 
     public String put(int part, Body body) throws IOException {
-        return bucket.endpoints.send(request("PUT").parameter("partNumber", part + 1).body(body));
+        return bucket.upload(request("PUT").parameter("partNumber", part + 1).body(body));
     }
 
     public String copy(int part, String source, String etag, long start, long end) throws IOException {

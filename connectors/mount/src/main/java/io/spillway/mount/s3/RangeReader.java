@@ -3,6 +3,7 @@ package io.spillway.mount.s3;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.concurrent.Semaphore;
 
 import org.jspecify.annotations.Nullable;
 /**
@@ -18,7 +19,11 @@ public final class RangeReader implements AutoCloseable {
     private static final int MAX_RESUMES = 3;
     private static final ThreadLocal<byte[]> BUFFER = ThreadLocal.withInitial(() -> new byte[128 << 10]);
 
+    /** Bounds the responses that idle descriptors keep open on the server. */
+    private static final Semaphore READ_AHEADS = new Semaphore(16);
+
     private final Bucket bucket;
+    private boolean readsAhead;
     private @Nullable Connection response;
     private String etag = "";
     private long runStart;
@@ -55,6 +60,7 @@ public final class RangeReader implements AutoCloseable {
                 if (position == end) {
                     bucket.endpoints.release(current);
                     response = null;
+                    close();
                 }
             } catch (IOException e) {
                 close();
@@ -67,7 +73,8 @@ public final class RangeReader implements AutoCloseable {
 
     private Connection request(Source source, long at, long last) throws IOException {
         position = at;
-        end = Math.min(source.length, last + Math.min(MAX_RANGE, (at - runStart) * GROWTH));
+        readsAhead = readsAhead || READ_AHEADS.tryAcquire();
+        end = readsAhead ? Math.min(source.length, last + Math.min(MAX_RANGE, (at - runStart) * GROWTH)) : last;
         try {
             response = bucket.endpoints.open(bucket.request("GET", source.key).expecting(etag)
                     .header("range", "bytes=" + at + "-" + (end - 1)), opened -> {
@@ -87,6 +94,10 @@ public final class RangeReader implements AutoCloseable {
 
     @Override
     public synchronized void close() {
+        if (readsAhead) {
+            READ_AHEADS.release();
+            readsAhead = false;
+        }
         if (response != null) {
             response.close();
             response = null;

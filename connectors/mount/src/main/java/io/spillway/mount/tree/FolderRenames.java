@@ -28,26 +28,8 @@ final class FolderRenames {
     }
 
     void rename(String from, String to) throws IOException {
-        String journal = journals + UUID.randomUUID();
-        bucket.put(journal, Bucket.ANY, Map.of(), Body.of((from + "\0" + to).getBytes(UTF_8)));
-        finish(journal, from, to);
-    }
-
-    void resume() throws IOException {
-        for (String journal : bucket.keys(journals, "", Bucket.PAGE).items()) {
-            try {
-                String[] prefixes = new String(bucket.get(journal, MAX_JOURNAL_BYTES), UTF_8).split("\0");
-                if (prefixes.length == 2 && prefixes[0].startsWith(root) && prefixes[1].startsWith(root)) {
-                    finish(journal, prefixes[0], prefixes[1]);
-                    LOG.info("Finished the interrupted rename of {} to {}", prefixes[0], prefixes[1]);
-                }
-            } catch (ErrnoException e) {
-                LOG.warn("Cannot finish the rename in {}: {}", journal, e.getMessage());
-            }
-        }
-    }
-
-    private void finish(String journal, String from, String to) throws IOException {
+        String journal = journals + UUID.nameUUIDFromBytes(from.getBytes(UTF_8));
+        bucket.put(journal, Bucket.ANY, Map.of(), Body.of((from + "\0" + to + "\0" + markerId(from)).getBytes(UTF_8)));
         try {
             bucket.renamePrefix(from, to);
         } catch (ErrnoException e) {
@@ -57,5 +39,28 @@ final class FolderRenames {
                     "the rename stopped, and files may be in both " + from + " and " + to + ": " + e.getMessage());
         }
         bucket.delete(journal);
+    }
+
+    private String markerId(String prefix) throws IOException {
+        return bucket.head(prefix).map(marker -> marker.metadata().get(Inode.WRITE_ID)).orElse("");
+    }
+
+    void resume() throws IOException {
+        for (String journal : bucket.keys(journals, "", Bucket.PAGE).items()) {
+            try {
+                String[] fields = new String(bucket.get(journal, MAX_JOURNAL_BYTES), UTF_8).split("\0", -1);
+                if (fields.length == 3 && fields[0].startsWith(root) && fields[1].startsWith(root)) {
+                    // A different marker means that the source is a new folder of the same name.
+                    String marker = markerId(fields[0]);
+                    if (marker.isEmpty() || marker.equals(fields[2])) {
+                        bucket.renamePrefix(fields[0], fields[1]);
+                        LOG.info("Finished the interrupted rename of {} to {}", fields[0], fields[1]);
+                    }
+                    bucket.delete(journal);
+                }
+            } catch (ErrnoException e) {
+                LOG.warn("Cannot finish the rename in {}: {}", journal, e.getMessage());
+            }
+        }
     }
 }

@@ -201,7 +201,7 @@ public final class Tree {
     }
 
     private void claim(String key) throws ErrnoException {
-        if (key.equals(reserved)) {
+        if (name(key).equals(RESERVED) || key.contains("/" + RESERVED + "/")) {
             throw new ErrnoException(Errno.EPERM);
         }
         negatives.created(key);
