@@ -136,7 +136,7 @@ class RenameTest extends EngineScenario {
                 assertThat(node.read(object.getKey())).as("step %d", i).isEqualTo(object.getValue());
             }
         }
-        node.engine().auditor().ask("cold").orElseThrow();
+        assertThat(node.engine().auditor().ask("cold")).isPresent();
         node.engine().auditor().look();
         assertThat(node.engine().auditor().reports().getFirst().troubles()).isEmpty();
         for (String key : model.keySet()) {
