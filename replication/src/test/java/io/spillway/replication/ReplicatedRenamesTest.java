@@ -46,8 +46,8 @@ class ReplicatedRenamesTest extends TwoSites {
         ContainerRef bucket = a.node().directory().findContainer(new ContainerName(BUCKET)).orElseThrow().ref();
         Random random = new Random(1);
         for (int round = 0;; round++) {
-            for (int i = 0; i < 8 && round < 20; i++) {
-                String to = "k" + random.nextInt(2 * OBJECTS);
+            for (int i = 0; i < 60 && round < 3; i++) {
+                String to = "k" + random.nextInt(5 * OBJECTS);
                 if (!keys(a).contains(to)) {
                     a.rename(BUCKET, keys(a).get(random.nextInt(OBJECTS)), to);
                 }
@@ -57,7 +57,7 @@ class ReplicatedRenamesTest extends TwoSites {
             if (next.isPresent()) {
                 assertThat(b.node().directory().stream().take(bucket, next.get(), List.of()).late()).isZero();
                 assertThat(keys(b)).hasSize(OBJECTS);
-            } else if (round >= 20) {
+            } else if (round >= 3) {
                 break;
             }
         }
