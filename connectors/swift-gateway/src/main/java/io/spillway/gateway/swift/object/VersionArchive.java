@@ -1,0 +1,122 @@
+package io.spillway.gateway.swift.object;
+
+import io.spillway.gateway.swift.request.SwiftCall;
+import io.spillway.gateway.swift.container.StoredHeaders;
+import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.gateway.swift.container.ContainerOperations;
+import io.spillway.gateway.swift.request.Metadata;
+import java.util.List;
+import io.spillway.cluster.api.object.ObjectStore;
+import io.spillway.gateway.swift.container.SwiftDirectory;
+import java.io.IOException;
+import io.spillway.gateway.swift.request.SwiftException;
+import io.spillway.cluster.api.object.ObjectReader.ListRequest;
+import java.time.Instant;
+import io.spillway.gateway.swift.manifest.SwiftFilters;
+import io.spillway.gateway.swift.container.ContainerNames;
+import java.util.Optional;
+import io.spillway.gateway.swift.request.SwiftPath;
+import io.spillway.cluster.api.object.ObjectWriter.WriteCondition;
+import io.spillway.cluster.api.object.ObjectStat;
+import io.spillway.cluster.api.object.ObjectWriter.CopyRequest;
+import io.spillway.gateway.swift.manifest.Expirer;
+import io.spillway.cluster.api.object.Authoriser.Action;
+import java.util.Set;
+import io.spillway.cluster.api.object.ObjectWriter.PutRequest;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.object.ObjectReader.Listing;
+import io.spillway.cluster.api.object.ObjectRef;
+/** Swift's older versioning, which copies replaced objects to another container. The caller needs permissions on both. */
+record VersionArchive(ObjectStore store, ContainerNames names, SwiftDirectory directory, Expirer expirer) {
+    void beforeWrite(SwiftCall call, SwiftPath path, ObjectRef ref) throws SwiftException, ObjectStoreException {
+        Optional<ContainerName> archive = location(path, StoredHeaders.of(store, ref.container()));
+        if (archive.isPresent()) {
+            directory.authorise(call.needing("s3:PutObject"), Action.WRITE_OBJECT, ref);
+            keep(call, ref, archive.get());
+        }
+    }
+
+    /** Returns true if the previous version has replaced the object, so that nothing is left to delete. */
+    boolean restoreOnDelete(SwiftCall call, SwiftPath path, ObjectRef ref) throws SwiftException, ObjectStoreException, IOException {
+        StoredHeaders settings = StoredHeaders.of(store, ref.container());
+        Optional<ContainerName> archive = location(path, settings);
+        if (archive.isEmpty()) {
+            return false;
+        }
+        directory.authorise(call.needing("s3:DeleteObject"), Action.DELETE_OBJECT, ref);
+        if (settings.get(ContainerOperations.HISTORY_LOCATION).isEmpty()) {
+            return restore(call, ref, archive.get());
+        }
+        keep(call, ref, archive.get());
+        // The offset sorts the marker after a version of the same millisecond.
+        store.put(call.needing("s3:PutObject"), new PutRequest(archive.get(), key(ref, call.time().plusNanos(10_000)),
+                ObjectMetadata.onlyType(ObjectMetadata.DELETE_MARKER), Set.of(), Optional.empty(), WriteCondition.ALWAYS), Upload.of(""));
+        return false;
+    }
+
+    private boolean restore(SwiftCall call, ObjectRef ref, ContainerName archive) throws ObjectStoreException {
+        ObjectStat previous = null;
+        ObjectStat marker = null;
+        for (Optional<String> after = Optional.of(""); after.isPresent();) {
+            Listing page = store.list(call.listing(prefix(ref)), archive, new ListRequest(prefix(ref), "", after.get(), ListRequest.MAX_LIMIT));
+            for (ObjectStat version : page.objects()) {
+                marker = ObjectMetadata.type(version).equals(ObjectMetadata.DELETE_MARKER) ? version : null;
+                previous = marker == null && !Expirer.isExpired(version, call::time) ? version : previous;
+            }
+            after = page.next();
+        }
+        if (previous == null || marker != null && find(call, ref).isPresent()) {
+            return false;
+        }
+        copy(call, ObjectRef.current(archive, previous.ref().key()), ref);
+        for (ObjectStat used : marker == null ? List.of(previous) : List.of(previous, marker)) {
+            store.delete(call.needing("s3:DeleteObject"), ObjectRef.current(archive, used.ref().key()), WriteCondition.ALWAYS);
+        }
+        return true;
+    }
+
+    private Optional<ContainerName> location(SwiftPath path, StoredHeaders settings) throws SwiftException, ObjectStoreException {
+        String name = settings.get(ContainerOperations.VERSIONS_LOCATION) + settings.get(ContainerOperations.HISTORY_LOCATION);
+        return name.isEmpty() ? Optional.empty() : Optional.of(names.find(SwiftPath.in(path.account(), SwiftPath.decode(Metadata.wire(name))))
+                .orElseThrow(() -> new SwiftException(412, "The container for old versions does not exist; create it, or remove the container's versions location")));
+    }
+
+    private void keep(SwiftCall call, ObjectRef ref, ContainerName archive) throws SwiftException, ObjectStoreException {
+        Optional<ObjectStat> current = find(call, ref).filter(old -> !Expirer.isExpired(old, call::time));
+        if (current.isPresent()) {
+            copy(call, ref, ObjectRef.current(archive, key(ref, current.get().modified())));
+        }
+    }
+
+    /** Copies an object as it is stored, with its manifest and expiry. */
+    ObjectStat copy(SwiftCall call, ObjectRef from, ObjectRef to) throws ObjectStoreException {
+        ObjectStat copy = SwiftFilters.unjoined(() -> store.copy(call.copying(from),
+                new CopyRequest(from, to.container(), to.key(), Optional.empty(), Set.of(), Optional.empty(), WriteCondition.ALWAYS)));
+        if (copy.attributes().headers().containsKey(Expirer.DELETE_AT)) {
+            expirer.watch(to.container());
+        }
+        return copy;
+    }
+
+    /** Looks an object up without authorising the caller. */
+    Optional<ObjectStat> find(SwiftCall call, ObjectRef ref) throws ObjectStoreException {
+        try {
+            return Optional.of(store.stat(call.internal(), ref));
+        } catch (ObjectStoreException.NoSuchKey | ObjectStoreException.NoSuchVersion | ObjectStoreException.IsDeleteMarker _) {
+            return Optional.empty();
+        }
+    }
+
+    private static String prefix(ObjectRef ref) {
+        return "%03x%s/".formatted(ref.key().value().codePoints().count(), ref.key());
+    }
+
+    private static ObjectKey key(ObjectRef ref, Instant time) throws SwiftException {
+        try {
+            return new ObjectKey(prefix(ref) + Metadata.timestamp(time));
+        } catch (IllegalArgumentException _) {
+            throw new SwiftException(400, "The name is too long for an archived version; use X-Versions-Enabled instead");
+        }
+    }
+}

@@ -1,0 +1,5 @@
+/** Operations on objects. */
+@NullMarked
+package io.spillway.gateway.swift.object;
+
+import org.jspecify.annotations.NullMarked;

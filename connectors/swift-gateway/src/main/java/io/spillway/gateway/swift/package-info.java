@@ -1,0 +1,5 @@
+/** The OpenStack Swift API, served by the S3 gateway's HTTP server on a second port. See docs/swift.md. */
+@NullMarked
+package io.spillway.gateway.swift;
+
+import org.jspecify.annotations.NullMarked;
