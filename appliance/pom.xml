@@ -30,6 +30,7 @@
     <dependency><groupId>io.spillway</groupId><artifactId>cluster</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>format1-migration</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>s3-gateway</artifactId></dependency>
+    <dependency><groupId>io.spillway</groupId><artifactId>swift-gateway</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>transfer</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>policies</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>tiering-engine</artifactId></dependency>

@@ -17,6 +17,7 @@
     <module>cloud-b2</module>
     <module>cloud-ec2</module>
     <module>s3-gateway</module>
+    <module>swift-gateway</module>
     <module>transfer</module>
   </modules>
 </project>

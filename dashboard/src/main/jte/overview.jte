@@ -23,6 +23,9 @@
 @for(var paused : overview.status().paused())
 <p class="notice warn"><strong>Paused:</strong> ${paused.what()} has moved and expired nothing since @template.part.time(at = paused.since())</p>
 @endfor
+@if(overview.status().swift() != null)
+<p class="muted">Swift clients log in at <code>${overview.status().swift()}</code> with an access key.</p>
+@endif
 @if(!overview.steps().isEmpty())
 <section>
 <h2>Set up tiering</h2>

@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * How the appliance stands.
  *
+ * @param swift the URL at which Swift clients log in; null while Swift is off
  * @param bytesHere of objects that are here, whether or not a target has them too
  * @param counted when the objects of the targets were counted; null while the first count takes long
  * @param recalling objects on their way back
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param redundancy null on a single volume, while no object has chunk files, and until repair has counted
  */
 @Serdeable
-public record StatusAnswer(String version, String cluster, String node, String s3, String dataDirectory,
+public record StatusAnswer(String version, String cluster, String node, String s3, @Nullable String swift, String dataDirectory,
         String defaultStoragePolicy, long bytesHere, List<Volume> volumes, List<Account> accounts,
         @Nullable Instant counted, List<Target> targets, long recalling, long recalledToday,
         @Nullable RedundancyAnswer redundancy,

@@ -27,7 +27,9 @@ final class MeasureCommand implements Callable<Integer> {
         PAGES,
         /** The first call, the overhead and the event rate of functions. */
         FUNCTIONS,
-        /** Many objects in one container. */
+        /** PUT and GET through Swift and S3, by turns. */
+SWIFT,
+/** Many objects in one container. */
         MANY,
         /** One large object through a small heap. */
         LARGE,
@@ -75,9 +77,9 @@ final class MeasureCommand implements Callable<Integer> {
     private String command = "";
     @Option(names = "--label", defaultValue = "unknown", description = "what is measured, such as a commit")
     private String label = "";
-    @Option(names = "--only", split = ",", description = "some of: ${COMPLETION-CANDIDATES}; default: all but POLICY, SITES, NODES, MINIO, REPAIR, REVERSE, WAITING, IMPORT, IMPORT_MEMORY, PAGES, FUNCTIONS and EARLIER")
+    @Option(names = "--only", split = ",", description = "some of: ${COMPLETION-CANDIDATES}; default: all but POLICY, SITES, SWIFT, NODES, MINIO, REPAIR, REVERSE, WAITING, IMPORT, IMPORT_MEMORY, PAGES, FUNCTIONS and EARLIER")
     private Set<Part> parts = EnumSet
-            .complementOf(EnumSet.of(Part.POLICY, Part.SITES, Part.NODES, Part.MINIO, Part.REPAIR, Part.REVERSE,
+            .complementOf(EnumSet.of(Part.POLICY, Part.SITES, Part.SWIFT, Part.NODES, Part.MINIO, Part.REPAIR, Part.REVERSE,
                     Part.WAITING, Part.IMPORT, Part.IMPORT_MEMORY, Part.PAGES, Part.FUNCTIONS, Part.EARLIER));
     @Option(names = "--earlier", description = "for the part EARLIER: ./spillway of a checkout that was built")
     private Optional<Path> earlier = Optional.empty();
@@ -148,7 +150,8 @@ final class MeasureCommand implements Callable<Integer> {
         return switch (part) {
             case SIZES -> new Sizes(bed, Duration.ofSeconds(seconds));
             case EARLIER -> new EarlierBuild(bed, Launcher.normal(earlier.orElseThrow(), javaOptions));
-            case FUNCTIONS -> new FunctionRuns(bed);
+            case SWIFT -> new SwiftBesideS3(bed);
+case FUNCTIONS -> new FunctionRuns(bed);
             case PAGES -> new DashboardPages(bed, objects.orElse(1_000_000L));
             case MANY -> new OneContainer(bed, objects.orElse(100_000L));
             case LARGE -> new LargeObject(bed, large);

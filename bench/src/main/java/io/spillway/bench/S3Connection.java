@@ -24,7 +24,7 @@ final class S3Connection implements AutoCloseable {
     private static final int MOST_OF_AN_ERROR = 500;
 
     private final InetSocketAddress address;
-    private final RequestSigner signer;
+    private final Heads signer;
     private final ByteBuffer in = ByteBuffer.allocateDirect(BUFFER).limit(0);
     private Optional<SocketChannel> channel = Optional.empty();
 
@@ -45,9 +45,18 @@ final class S3Connection implements AutoCloseable {
         ByteBuffer at(long offset);
     }
 
-    S3Connection(URI endpoint, Credentials credentials) {
+    /** Writes the authenticated head of a request. */
+interface Heads {
+byte[] head(String method, String path, String query, long contentLength, String more);
+}
+
+S3Connection(URI endpoint, Credentials credentials) {
+this(endpoint, new RequestSigner(credentials, endpoint.getAuthority(), Clock.systemUTC())::head);
+}
+
+S3Connection(URI endpoint, Heads signer) {
         address = new InetSocketAddress(endpoint.getHost(), endpoint.getPort());
-        signer = new RequestSigner(credentials, endpoint.getAuthority(), Clock.systemUTC());
+        this.signer = signer;
     }
 
     Answer put(String path, long length, Pieces body) throws IOException {

@@ -20,7 +20,7 @@ import io.spillway.identity.sso.SsoSettings;
  */
 public record Configuration(NodeConfiguration node, StoreConfiguration store, EncryptionConfiguration encryption,
         TierConfiguration tier,
-        S3Configuration s3, AdminConfiguration admin, SsoSettings sso, LogConfiguration log,
+        S3Configuration s3, SwiftConfiguration swift, AdminConfiguration admin, SsoSettings sso, LogConfiguration log,
         TransferConfiguration transfer,
         BootstrapConfiguration bootstrap, Duration rpo, List<String> functionHosts, List<Setting> settings) {
     public Configuration {
@@ -109,7 +109,7 @@ public record Configuration(NodeConfiguration node, StoreConfiguration store, En
             try {
                 return new Configuration(NodeConfiguration.from(all), StoreConfiguration.from(all),
                         EncryptionConfiguration.from(all),
-                        TierConfiguration.from(all), S3Configuration.from(all), AdminConfiguration.from(all),
+                        TierConfiguration.from(all), S3Configuration.from(all), SwiftConfiguration.from(all), AdminConfiguration.from(all),
                         SsoKeys.read(all),
                         LogConfiguration.from(all), TransferConfiguration.from(all), BootstrapConfiguration.from(all),
                         all.get(Keys.SITE_RPO), all.list(Keys.FUNCTION_HOSTS),

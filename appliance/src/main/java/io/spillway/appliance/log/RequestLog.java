@@ -13,16 +13,24 @@ public final class RequestLog implements RequestObserver {
     static final String NAME = "spillway.requests";
     private static final Logger LOG = LoggerFactory.getLogger(NAME);
 
+private final Map<String, String> common;
+
+/** @param common fields of every line */
+public RequestLog(Map<String, String> common) {
+this.common = common;
+}
+
     @Override
     public void ended(Request request) {
-        LOG.info("request", new Ended(request));
+        LOG.info("request", new Ended(request, common));
     }
 
-    private record Ended(Request request) implements Line {
+    private record Ended(Request request, Map<String, String> common) implements Line {
         @Override
         public Map<String, Object> values() {
             Map<String, Object> values = new LinkedHashMap<>();
             values.put("id", request.id());
+values.putAll(common);
             request.caller().ifPresent(caller -> values.put("account", caller.account().value()));
             request.operation().ifPresent(operation -> values.put("operation", operation.toString()));
             request.bucket().ifPresent(bucket -> values.put("bucket", bucket.value()));

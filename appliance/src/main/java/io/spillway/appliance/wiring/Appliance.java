@@ -61,11 +61,12 @@ public final class Appliance implements AutoCloseable {
             Webhooks.class, Alerts.class,
             TransferRequests.class,
             SiteHistory.class, Statistics.class, Invoker.class);
-    private static final List<Class<?>> PORTS = List.of(S3Gateway.class, AdminServer.ConnectionRules.class,
+    private static final List<Class<?>> PORTS = List.of(S3Gateway.class, SwiftFactory.SwiftPort.class, AdminServer.ConnectionRules.class,
             AdminServer.class);
 
     private final ShutdownStack shutdown;
     private final RunFile endpoints;
+private final Optional<URI> swift;
     private final Path data;
     private final Optional<URI> login;
 
@@ -89,6 +90,7 @@ public final class Appliance implements AutoCloseable {
                 : Optional.of(context.getBean(AdminServer.class)
                         .loginLink(context.getBean(NodeFactory.RootAccess.class).adminToken()));
         this.endpoints = context.getBean(RunFile.class);
+this.swift = context.getBean(SwiftFactory.SwiftPort.class).login();
     }
 
     /**
@@ -134,6 +136,11 @@ public final class Appliance implements AutoCloseable {
     public URI s3() {
         return endpoints.s3();
     }
+
+/** Where Swift clients log in; empty while Swift is off. */
+public Optional<URI> swift() {
+return swift;
+}
 
     public URI admin() {
         return endpoints.admin();

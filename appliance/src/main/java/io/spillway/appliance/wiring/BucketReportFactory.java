@@ -48,7 +48,7 @@ final class BucketReportFactory {
         return logs;
     }
 
-    private record LocalCatalog(DirectoryEngine directory) implements BucketCatalog {
+    record LocalCatalog(DirectoryEngine directory) implements BucketCatalog {
         @Override
         public List<ContainerName> names() {
             return directory.accounts().stream().flatMap(account -> directory.containersOf(account).stream())

@@ -44,7 +44,7 @@ import jakarta.inject.Singleton;
 /** Assembles the object store and its cluster membership. */
 @Factory
 final class ClusterFactory {
-    private static final Authoriser AUTHORISER = new AccountAuthoriser();
+    static final Authoriser AUTHORISER = new AccountAuthoriser();
     /** How far the shown usage of accounts may lag. */
     private static final Duration USAGE_EVERY = Duration.ofSeconds(1);
 

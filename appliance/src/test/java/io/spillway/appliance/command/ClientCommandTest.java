@@ -60,7 +60,7 @@ class ClientCommandTest {
         server = AdminFixture.start(new AdminConfiguration(new HostPort("127.0.0.1", 0), Optional.empty(),
                 AdminConfiguration.Metrics.OPEN),
                 AdminKeys.open(data, token, random, Clock.systemUTC()),
-                new Facts("1.2.3", OneObjectView.NODE, S3, data, OneObjectView.FACTS.configuration()),
+                new Facts("1.2.3", OneObjectView.NODE, S3, Optional.empty(), data, OneObjectView.FACTS.configuration()),
                 new AdminFixture.Ports(new OneObjectView(), keys, new AccessKeyGenerator(random),
                         tier.quotas(), Clock.systemUTC(),
                         tier.routes(), tier.metrics(new OneObjectView())));

@@ -139,6 +139,7 @@ class ConfigurationTest {
                 .set("tier.audit-every=7d").set("tier.audit-requests=500").set("tier.audit-bytes=1GiB")
                 .set("prices.contract=/etc/prices.yaml").set("prices.disks=12.50").set("site.rpo=15m")
                 .set("functions.allowed-hosts=api.example.com")
+.set("swift.address=0.0.0.0:8080").set("swift.keystone.url=https://keystone.example.com:5000/v3").set("swift.keystone.operator-roles=member").set("swift.keystone.cache=5m")
                 .set("cluster.address=10.0.0.1:9322").set("s3.address=0.0.0.0:80")
                 .set("s3.domain=s3.example.com").set("s3.region=eu-west-3").set("s3.object-ownership=ObjectWriter")
                 .set("s3.tls.certificate=/etc/s3.crt").set("s3.tls.key=/etc/s3.key").set("s3.presigned-v2=no")

@@ -1,5 +1,6 @@
 package io.spillway.gateway.s3;
 
+import io.spillway.gateway.s3.http.Frontend;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.security.cert.CertificateException;
@@ -81,7 +82,12 @@ public final class S3Gateway implements AutoCloseable {
         return server.address();
     }
 
-    /** Takes no more requests, lets running ones end within {@code closeTimeout}, then closes what is left. */
+    /** Serves another API until this gateway closes, and returns the address that it got. */
+public InetSocketAddress listen(InetSocketAddress address, Frontend frontend, RequestObserver observer) throws IOException {
+return server.listen(address, frontend, observer);
+}
+
+/** Takes no more requests, lets running ones end within {@code closeTimeout}, then closes what is left. */
     @Override
     public void close() {
         server.close();

@@ -79,9 +79,14 @@ public final class SealedFunctions implements FunctionRows {
 
     @Override
     public void awaitWritable() throws ObjectStoreException {
+awaitWritable("Managing functions");
+}
+
+/** @param feature what an error calls the change */
+public void awaitWritable(String feature) throws ObjectStoreException {
         directory.awaitCurrentSettings();
         if (!directory.levels().current().isAtLeast(FormatLevel.V24)) {
-            throw new ObjectStoreException.UpgradeUnfinished("Managing functions", FormatLevel.V24.number());
+            throw new ObjectStoreException.UpgradeUnfinished(feature, FormatLevel.V24.number());
         }
         Optional<SealedSite> primary = directory.site().filter(site -> site.role() != SealedSite.Role.WRITES);
         if (primary.isPresent()) {

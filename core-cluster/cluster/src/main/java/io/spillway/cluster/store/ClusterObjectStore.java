@@ -176,7 +176,7 @@ files = new ClusterFileOperations(node, access, () -> filters);
     public Listing list(RequestContext context, ContainerName name, ListRequest request) throws ObjectStoreException {
         ContainerEntry container = access.enter(context, Action.LIST_OBJECTS, name, request.prefix());
         VersionPage page = directory.list(container.ref(), request);
-        return new Listing(page.versions().stream().map(version -> version.stat(name)).toList(),
+        return new Listing(page.versions().stream().map(version -> filters.listed(context, version.stat(name))).toList(),
                 page.prefixes(),
                 page.next());
     }
@@ -360,30 +360,36 @@ files = new ClusterFileOperations(node, access, () -> filters);
             access.inheritTags(context, request, source.head().tags());
         }
         filters.requireUnfiltered(context, to.account(),
-                new PutRequest(to.name(), request.key(), attributesOfCopy(request, source),
+                new PutRequest(to.name(), request.key(), attributesOfCopy(context, request, source),
                         request.tags().orElse(source.head().tags()), request.checksums(), request.storagePolicy(),
                         request.condition()),
                 OptionalLong.of(source.head().size()));
         if (from.ref().equals(to.ref()) && request.source().key().equals(request.key())
                 && request.checksums().isEmpty() && request.lock().equals(ObjectLock.NONE)
                 && policy.name().equals(source.head().storagePolicy())
-                && encryption.staysAsItIs(to, source.head().attributes(), context.encryption())
+                && !joins(context, source) && encryption.staysAsItIs(to, source.head().attributes(), context.encryption())
                 && replaceAttributes(context, to, source, request)) {
             return stat(context, ObjectRef.current(to.name(), source.key()));
         }
         return copyBytes(context, to, source, policy, request);
     }
 
-    private static ObjectAttributes attributesOfCopy(CopyRequest request, ObjectVersion source) {
+    private ObjectAttributes attributesOfCopy(RequestContext context, CopyRequest request, ObjectVersion source) {
         ObjectAttributes original = source.head().attributes();
-        return StoredPartChecksums.inherit(request.replacement().orElse(original), original);
+        return StoredPartChecksums.inherit(filters.copied(context, request.replacement().orElse(original)), original);
     }
 
-    /** Answers false if the version stays as it is, so that a new one has to be written. */
+    /** Whether a copy gets the content that its source's manifest stands for. */
+private boolean joins(RequestContext context, ObjectVersion source) {
+ObjectAttributes stored = source.head().attributes();
+return stored.system(ObjectFilters.MANIFEST).isPresent() && filters.copied(context, stored).system(ObjectFilters.MANIFEST).isEmpty();
+}
+
+/** Answers false if the version stays as it is, so that a new one has to be written. */
     private boolean replaceAttributes(RequestContext context, ContainerEntry container, ObjectVersion source,
             CopyRequest request) throws ObjectStoreException {
         ObjectAttributes attributes = access.stored(container).ofNewObject(context,
-                attributesOfCopy(request, source));
+                attributesOfCopy(context, request, source));
         ObjectRef ref = new ObjectRef(container.name(), source.key(), Optional.of(source.version()));
         Outcome outcome = node.proposals().propose(context, new ContainerCommand.ReplaceAttributes(container.ref(),
                 source.key(), source.version(), Envelope.replace(attributes, Envelope.of(source.head().attributes())),
@@ -398,7 +404,7 @@ files = new ClusterFileOperations(node, access, () -> filters);
     private ObjectStat copyBytes(RequestContext context, ContainerEntry to, ObjectVersion source,
             StoragePolicies.Chosen policy, CopyRequest request) throws ObjectStoreException {
         ObjectAttributes attributes = access.stored(to).ofNewObject(context,
-                attributesOfCopy(request, source));
+                attributesOfCopy(context, request, source));
         VersionId version = node.newVersion();
         try (ObjectContent content = get(context.ofCopySource(),
                 new ObjectRef(request.source().container(), source.key(), Optional.of(source.version())));
@@ -406,7 +412,7 @@ files = new ClusterFileOperations(node, access, () -> filters);
             var order = new BodyWriter.Order(policy, 0, request.checksums(), Long.MAX_VALUE, Provenance.of(version),
                     encryption.newKey(to, context.encryption()));
             BodyWriter.Body body = bodies.copy(context, content, new ByteRange(0, content.stat().size()), order, write);
-            ObjectHead head = new ObjectHead(request.key(), body.length(), source.head().etag(),
+            ObjectHead head = new ObjectHead(request.key(), body.length(), joins(context, source) ? content.stat().etag() : source.head().etag(),
                     order.describe(attributes), request.tags().orElse(source.head().tags()),
                     request.checksums().isEmpty() ? source.head().checksums() : body.checksums(), policy.name(),
                     source.head().partSizes(), request.lock());

@@ -43,7 +43,18 @@ public final class S3Access {
     private S3Access() {}
 
     /** From where, how and when a request came. */
-    public record Arrival(InetAddress client, boolean secure, String region, Instant time) {}
+    public record Arrival(InetAddress client, boolean secure, String region, Instant time) {
+/** Adds the condition keys that a request has in any API. */
+public void addKeys(Headers headers, ConditionKeys keys) {
+        keys.add("aws:CurrentTime", time);
+        keys.add("aws:EpochTime", time.getEpochSecond());
+        keys.add("aws:SourceIp", client.getHostAddress());
+        keys.add("aws:SecureTransport", secure);
+        keys.add("aws:RequestedRegion", region);
+        headers.get("referer").ifPresent(value -> keys.add("aws:Referer", value));
+        headers.get("user-agent").ifPresent(value -> keys.add("aws:UserAgent", value));
+}
+}
 
     public static AccessRequest of(S3Operation operation, VerifiedRequest request, Arrival arrival) throws S3Exception {
         Headers headers = request.head().headers();
@@ -98,14 +109,8 @@ public final class S3Access {
 
     private static void addKeys(S3Operation operation, VerifiedRequest request, Arrival arrival, ConditionKeys keys) {
         Headers headers = request.head().headers();
-        keys.add("aws:CurrentTime", arrival.time());
-        keys.add("aws:EpochTime", arrival.time().getEpochSecond());
-        keys.add("aws:SourceIp", arrival.client().getHostAddress());
-        keys.add("aws:SecureTransport", arrival.secure());
-        keys.add("aws:RequestedRegion", arrival.region());
+arrival.addKeys(headers, keys);
         keys.add("s3:ObjectCreationOperation", CREATING.contains(operation));
-        headers.get("referer").ifPresent(value -> keys.add("aws:Referer", value));
-        headers.get("user-agent").ifPresent(value -> keys.add("aws:UserAgent", value));
         // Customer keys must never be remembered with an upload.
         headers.names().stream()
                 .filter(name -> (name.startsWith("x-amz-") || name.startsWith("if-")) && !name.contains("customer-key"))

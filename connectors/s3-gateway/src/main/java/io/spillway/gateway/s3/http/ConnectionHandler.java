@@ -1,5 +1,6 @@
 package io.spillway.gateway.s3.http;
 
+import java.util.function.Predicate;
 import java.io.EOFException;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -43,10 +44,11 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     private final OpenConnections.Connection connection;
     private final HeadDeadline deadline;
     private final ReceiveBuffers receive;
-    private final RequestRunner runner;
+    /** Answers a request, and tells whether the connection may serve another. */
+private final Predicate<Exchange> runner;
     private final Executor threads;
     private final GatewayLimits limits;
-    private final RequestRunner.Exchange.Closing closing;
+    private final Exchange.Closing closing;
     private final ArrayDeque<Object> waiting = new ArrayDeque<>();
     private int waitingRequests;
     private boolean overrun;
@@ -67,8 +69,8 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     }
 
     ConnectionHandler(OpenConnections.Connection connection, HeadDeadline deadline, ReceiveBuffers receive,
-            RequestRunner runner, Executor threads,
-            GatewayLimits limits, RequestRunner.Exchange.Closing closing) {
+            Predicate<Exchange> runner, Executor threads,
+            GatewayLimits limits, Exchange.Closing closing) {
         this.connection = connection;
         this.deadline = deadline;
         this.receive = receive;
@@ -165,7 +167,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         boolean continueExpected = HttpUtil.is100ContinueExpected(request);
         IncomingBody incoming = new IncomingBody(new SocketPort(ctx), Pace.begin(limits), continueExpected);
         body = Optional.of(incoming);
-        RequestRunner.Exchange exchange = new RequestRunner.Exchange(ctx.channel(), connection, request,
+        Exchange exchange = new Exchange(ctx.channel(), connection, request,
                 incoming, closing);
         threads.execute(() -> serve(ctx, exchange));
         if (request instanceof LastHttpContent whole) {
@@ -176,10 +178,10 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         }
     }
 
-    private void serve(ChannelHandlerContext ctx, RequestRunner.Exchange exchange) {
+    private void serve(ChannelHandlerContext ctx, Exchange exchange) {
         boolean keepAlive = false;
         try {
-            keepAlive = runner.run(exchange);
+            keepAlive = runner.test(exchange);
         } finally {
             boolean again = keepAlive;
             try {
@@ -204,7 +206,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         incoming.offer(content.content(), content instanceof LastHttpContent);
     }
 
-    private void finish(ChannelHandlerContext ctx, RequestRunner.Exchange exchange, boolean keepAlive) {
+    private void finish(ChannelHandlerContext ctx, Exchange exchange, boolean keepAlive) {
         boolean ended = exchange.body().isEnded();
         body = Optional.empty();
         if (!ctx.channel().isActive()) {

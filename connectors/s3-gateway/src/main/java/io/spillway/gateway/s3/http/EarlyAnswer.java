@@ -22,7 +22,7 @@ final class EarlyAnswer {
             .getBytes(StandardCharsets.US_ASCII);
     private static final byte[] SPACE = {' '};
 
-    private final RequestRunner.Exchange exchange;
+    private final Exchange exchange;
     private final ResponseWriter writer;
     private final ResponseHeads heads;
     private final String id;
@@ -32,7 +32,7 @@ final class EarlyAnswer {
     private boolean begun;
     private boolean keepAlive;
 
-    private EarlyAnswer(RequestRunner.Exchange exchange, ResponseWriter writer, ResponseHeads heads, String id) {
+    private EarlyAnswer(Exchange exchange, ResponseWriter writer, ResponseHeads heads, String id) {
         this.exchange = exchange;
         this.writer = writer;
         this.heads = heads;
@@ -40,7 +40,7 @@ final class EarlyAnswer {
     }
 
     /** Waits beside the operation, which goes on in the caller's thread. */
-    static EarlyAnswer await(RequestRunner.Exchange exchange, ResponseWriter writer, ResponseHeads heads, String id) {
+    static EarlyAnswer await(Exchange exchange, ResponseWriter writer, ResponseHeads heads, String id) {
         EarlyAnswer answer = new EarlyAnswer(exchange, writer, heads, id);
         Thread.ofVirtual().name("early-answer").start(answer::run);
         return answer;

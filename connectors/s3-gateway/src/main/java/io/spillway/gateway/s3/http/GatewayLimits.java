@@ -16,7 +16,7 @@ import java.time.Duration;
 public record GatewayLimits(int connections, int requests, long leastRate, Patience patience) {
     /** The most bytes of a request line, and of all headers together. S3 itself allows 8 KiB of headers. */
     static final int MAX_LINE = 16 << 10;
-    static final int MAX_HEADERS = 16 << 10;
+    public static final int MAX_HEADERS = 16 << 10;
     /** The most bytes that one read of a socket takes while no body is being read. */
     static final int HEAD_BUFFER = 16 << 10;
 

@@ -1,5 +1,7 @@
 package io.spillway.gateway.s3.http;
 
+import java.util.function.Predicate;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -98,6 +100,9 @@ public final class GatewayServer implements AutoCloseable {
     private final OpenConnections open;
     private final Optional<SslContext> tls;
     private final Channel listening;
+private final List<Channel> frontends = new CopyOnWriteArrayList<>();
+// An allocator of our own: few arenas and no caches per thread, so that what it keeps is bounded and small.
+        private final PooledByteBufAllocator buffers = new PooledByteBufAllocator(true, 0, ARENAS, PAGE, CHUNK_ORDER, 0, 0, false);
     private volatile boolean closing;
 
     private GatewayServer(Operations operations, RequestObserver observer, InetSocketAddress address,
@@ -105,14 +110,19 @@ public final class GatewayServer implements AutoCloseable {
         this.limits = limits;
         this.open = new OpenConnections(limits.connections());
         this.tls = certificate.isPresent() ? Optional.of(context(certificate.get())) : Optional.empty();
-        this.runner = new RequestRunner(operations, observer, limits, clock);
+        this.runner = new RequestRunner(operations, limits, clock);
         this.threads = Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("s3-request-", 0).factory());
         boolean epoll = Epoll.isAvailable();
         IoHandlerFactory handler = epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
         this.loops = new MultiThreadIoEventLoopGroup(
                 Math.min(MAX_EVENT_LOOPS, Runtime.getRuntime().availableProcessors()),
                 new DefaultThreadFactory("s3-gateway"), handler);
-        this.listening = bind(address, epoll ? EpollServerSocketChannel.class : NioServerSocketChannel.class);
+        try {
+this.listening = bind(address, exchange -> runner.run(exchange, Optional.empty(), observer));
+} catch (IOException e) {
+shutDownLoops();
+throw new IOException("the S3 gateway " + e.getMessage() + "; choose another address by s3.address", e);
+}
     }
 
     /**
@@ -134,9 +144,16 @@ public final class GatewayServer implements AutoCloseable {
         return (InetSocketAddress) listening.localAddress();
     }
 
-    private Channel bind(InetSocketAddress address, Class<? extends ServerChannel> type) throws IOException {
-        // An allocator of our own: few arenas and no caches per thread, so that what it keeps is bounded and small.
-        PooledByteBufAllocator buffers = new PooledByteBufAllocator(true, 0, ARENAS, PAGE, CHUNK_ORDER, 0, 0, false);
+    /** Serves another API until this server closes, and returns the address that it got. */
+public InetSocketAddress listen(InetSocketAddress address, Frontend frontend, RequestObserver observer) throws IOException {
+Channel port = bind(address, exchange -> runner.run(exchange, Optional.of(frontend), observer));
+frontends.add(port);
+return (InetSocketAddress) port.localAddress();
+}
+
+private Channel bind(InetSocketAddress address, Predicate<Exchange> api) throws IOException {
+Class<? extends ServerChannel> type = Epoll.isAvailable() ? EpollServerSocketChannel.class : NioServerSocketChannel.class;
+        
         ServerBootstrap bootstrap = new ServerBootstrap().group(loops).channel(type)
                 .option(ChannelOption.SO_BACKLOG, BACKLOG).option(ChannelOption.SO_REUSEADDR, true)
                 .childOption(ChannelOption.TCP_NODELAY, true).childOption(ChannelOption.AUTO_READ, false)
@@ -144,20 +161,19 @@ public final class GatewayServer implements AutoCloseable {
                 .childHandler(new ChannelInitializer<>() {
                     @Override
                     protected void initChannel(Channel channel) {
-                        connect(channel);
+                        connect(channel, api);
                     }
                 });
         ChannelFuture bound = bootstrap.bind(address).awaitUninterruptibly();
         if (!bound.isSuccess()) {
-            shutDownLoops();
-            throw new IOException("the S3 gateway cannot listen at " + address.getHostString() + ":"
+            throw new IOException("cannot listen at " + address.getHostString() + ":"
                     + address.getPort() + " (" + bound.cause().getMessage()
-                    + "); choose another address by s3.address", bound.cause());
+                    + ")", bound.cause());
         }
         return bound.channel();
     }
 
-    private void connect(Channel channel) {
+    private void connect(Channel channel, Predicate<Exchange> api) {
         Optional<OpenConnections.Connection> connection = open.admit(channel);
         if (connection.isEmpty() || closing) {
             var _ = channel.close();
@@ -173,7 +189,7 @@ public final class GatewayServer implements AutoCloseable {
         ReceiveBuffers receive = new ReceiveBuffers();
         channel.config().setRecvByteBufAllocator(receive);
         channel.pipeline().addLast(deadline, new StrictRequestDecoder(ReceiveBuffers.MOST), new HttpResponseEncoder(),
-                new ConnectionHandler(connection.get(), deadline, receive, runner, threads, limits, () -> closing));
+                new ConnectionHandler(connection.get(), deadline, receive, api, threads, limits, () -> closing));
     }
 
     /** Takes no more connections, lets running requests end within a bound, then closes what is left. */
@@ -181,6 +197,7 @@ public final class GatewayServer implements AutoCloseable {
     public void close() {
         closing = true;
         listening.close().awaitUninterruptibly();
+frontends.forEach(port -> port.close().awaitUninterruptibly());
         for (Channel channel : connections) {
             channel.eventLoop().execute(() -> closeIfIdle(channel));
         }

@@ -1,25 +1,22 @@
 package io.spillway.gateway.s3.http;
 
+import io.spillway.cluster.api.name.ObjectKey;
+import java.net.InetSocketAddress;
+import io.spillway.gateway.s3.operation.S3Operation;
+import io.spillway.cluster.api.name.ContainerName;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Clock;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HexFormat;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 
-import io.netty.channel.Channel;
 import io.netty.handler.codec.http.HttpHeaderNames;
-import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpResponseStatus;
-import io.netty.handler.codec.http.HttpUtil;
-import io.netty.handler.codec.http.TooLongHttpHeaderException;
-import io.netty.handler.codec.http.TooLongHttpLineException;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.object.ObjectContent;
 import io.spillway.cluster.api.object.ObjectStat;
@@ -36,7 +33,6 @@ import io.spillway.gateway.s3.form.PostForm;
 import io.spillway.gateway.s3.iam.IamEndpoint;
 import io.spillway.gateway.s3.operation.S3Call;
 import io.spillway.gateway.s3.operation.S3Response;
-import io.spillway.gateway.s3.request.Headers;
 import io.spillway.gateway.s3.request.RequestHead;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -61,7 +57,7 @@ final class RequestRunner {
     private static final long ID_STEP = 0x9e37_79b9_7f4a_7c15L;
 
     private final GatewayServer.Operations operations;
-    private final RequestObserver observer;
+    
     private final GatewayLimits limits;
     private final ResponseHeads commonHeads;
     private final AtomicLong ids;
@@ -71,9 +67,9 @@ final class RequestRunner {
     private final HeapBudget documents = new HeapBudget(Runtime.getRuntime().maxMemory() / 4, TURN);
     private final Semaphore siteCalls = new Semaphore(SITE_CALLS);
 
-    RequestRunner(GatewayServer.Operations operations, RequestObserver observer, GatewayLimits limits, Clock clock) {
+    RequestRunner(GatewayServer.Operations operations, GatewayLimits limits, Clock clock) {
         this.operations = operations;
-        this.observer = observer;
+        
         this.limits = limits;
         this.commonHeads = new ResponseHeads(operations.site(), clock, Map.of());
         // The ids never repeat within a process, and hardly between two.
@@ -83,52 +79,23 @@ final class RequestRunner {
     }
 
     /** Answers whether the connection may serve another request; a false one is to be closed. */
-    boolean run(Exchange exchange) {
-        return new Run(exchange).toItsEnd();
+    boolean run(Exchange exchange, Optional<Frontend> frontend, RequestObserver observer) { return new Run(exchange, frontend, observer).toItsEnd();
     }
 
-    /**
-     * One request and its connection, as the virtual thread has them that answers it.
-     *
-     * @param closing whether the gateway is closing, so that the connection ends with the answer
-     */
-    record Exchange(Channel channel, OpenConnections.Connection connection, HttpRequest request, IncomingBody body,
-            Closing closing) {
-        /** A rest of a body up to this is read and dropped to save the connection; a longer one costs more than a new one. */
-        private static final long MAX_DROPPED = 64 << 10;
+    /** What a request was routed to. */
+private record Target(AccountName account, S3Operation operation, Optional<ContainerName> bucket, Optional<ObjectKey> key, RequestHead head) {}
 
-        interface Closing {
-            boolean now();
-        }
-
-        boolean isHead() {
-            return request.method().name().equals("HEAD");
-        }
-
-        /** Whether the connection can serve another request after the answer to this one. */
-        boolean keepsAlive() {
-            return HttpUtil.isKeepAlive(request) && request.decoderResult().isSuccess() && !closing.now()
-                    && !body.isContinueExpected()
-                    && (body.isEnded() || announcedLength().orElse(Long.MAX_VALUE) <= MAX_DROPPED);
-        }
-
-        private Optional<Long> announcedLength() {
-            if (HttpUtil.isTransferEncodingChunked(request)) {
-                return Optional.empty();
-            }
-            return Optional.of(HttpUtil.getContentLength(request, 0L));
-        }
-    }
-
-    /** One request, from its head to the end of its answer. */
+/** One request, from its head to the end of its answer. */
     private final class Run {
         private final Exchange exchange;
+private final Optional<Frontend> frontend;
+private final RequestObserver observer;
         private final String id = HexFormat.of().withUpperCase().toHexDigits(ids.getAndIncrement() * ID_STEP);
         private final long start = System.nanoTime();
         private ResponseWriter writer;
-        private ResponseHeads heads = commonHeads;
+        private ResponseHeads heads;
         private Optional<Principal.AccountPrincipal> caller = Optional.empty();
-        private Optional<S3Call> call = Optional.empty();
+        private Optional<Target> target = Optional.empty();
         /** Where this request has a place. */
         private Optional<FairShares> turn = Optional.empty();
         private Optional<RequestObserver.Failure> failure = Optional.empty();
@@ -137,7 +104,10 @@ final class RequestRunner {
         private int status = RequestObserver.Request.NO_ANSWER;
         private boolean otherSite;
 
-        Run(Exchange exchange) {
+        Run(Exchange exchange, Optional<Frontend> frontend, RequestObserver observer) {
+this.frontend = frontend;
+this.observer = observer;
+this.heads = frontend.isPresent() ? commonHeads.of(frontend.get()) : commonHeads;
             this.exchange = exchange;
             this.writer = new ResponseWriter(exchange.channel(), Pace.begin(limits));
         }
@@ -176,12 +146,15 @@ final class RequestRunner {
         }
 
         private boolean perform() throws S3Exception, ObjectStoreException, IOException {
-            HttpRequest request = exchange.request();
-            requireReadable(request);
+            
+            exchange.requireReadable();
+if (frontend.isPresent()) {
+return perform(frontend.get(), exchange.head());
+}
             if (isOfSite()) {
                 return answerSite();
             }
-            RequestHead head = RequestHead.parse(request.method().name(), request.uri(), headers(request));
+            RequestHead head = exchange.head();
             // Forms and IAM calls are read before they have a request slot.
             exchange.body().readAhead(false);
             if (IamEndpoint.accepts(head)) {
@@ -201,7 +174,31 @@ final class RequestRunner {
             }
         }
 
-        private boolean answerIam(RequestHead head) throws S3Exception, ObjectStoreException, IOException {
+        private boolean perform(Frontend api, RequestHead head) throws S3Exception, ObjectStoreException, IOException {
+exchange.body().readAhead(false);
+Frontend.Routed routed = api.route(head, id, (InetSocketAddress) exchange.channel().localAddress(), exchange.connection().client().getAddress());
+AccountName account = routed.caller().account();
+if (!routed.caller().isAnonymous()) {
+caller = Optional.of(routed.caller());
+exchange.connection().known();
+}
+target = routed.operation().map(operation -> new Target(account, operation, routed.bucket(), routed.key(), head));
+if (target.isPresent()) {
+awaitTurn(places, account);
+exchange.body().readAhead(true);
+exchange.connection().begins();
+}
+try (HeapBudget.Share heap = documents.new Share(account)) {
+S3Response response = routed.handler().answer(exchange.body(), heap);
+heap.keep(response.body() instanceof S3Response.Xml(byte[] document) ? document.length : 0);
+return send(response);
+} finally {
+exchange.connection().ended();
+endTurn(account);
+}
+}
+
+private boolean answerIam(RequestHead head) throws S3Exception, ObjectStoreException, IOException {
             try (HeapBudget.Share heap = documents.new Share(IamEndpoint.HEAP_ACCOUNT)) {
                 S3Response response = operations.iam().answer(head, exchange.body(), heap, id,
                         exchange.connection().client().getAddress());
@@ -265,7 +262,7 @@ final class RequestRunner {
         }
 
         private boolean perform(S3Call routed) throws S3Exception, ObjectStoreException, IOException {
-            call = Optional.of(routed);
+            target = Optional.of(new Target(routed.account(), routed.operation(), routed.path().inBucket(), routed.path().ofKey(), routed.request().head()));
             awaitTurn(places, routed.account());
             exchange.body().readAhead(true);
             exchange.connection().begins();
@@ -338,7 +335,7 @@ final class RequestRunner {
                 storageClass = content.stat().storageClass();
                 try (content) {
                     if (!storageClass.equals(ObjectStat.STANDARD)) {
-                        awaitTurn(remotePlaces, call.orElseThrow().account());
+                        awaitTurn(remotePlaces, target.orElseThrow().account());
                     }
                     boolean keepAlive = exchange.keepsAlive();
                     HttpResponse head = heads.head(response, id, keepAlive);
@@ -373,7 +370,7 @@ final class RequestRunner {
             }
             writer = new ResponseWriter(exchange.channel(), Pace.begin(limits));
             try {
-                return send(ResponseHeads.error(error, path(), id));
+                return send(frontend.isPresent() ? frontend.get().error(error) : ResponseHeads.error(error, path(), id));
             } catch (S3Exception | ObjectStoreException e) {
                 throw new IllegalStateException("an error's answer reads nothing from the store", e);
             }
@@ -392,11 +389,10 @@ final class RequestRunner {
                 return;
             }
             try {
-                observer.ended(new RequestObserver.Request(id, caller, call.map(S3Call::operation),
-                        call.flatMap(routed -> routed.path().inBucket()), call.flatMap(routed -> routed.path().ofKey()),
+                observer.ended(new RequestObserver.Request(id, caller, target.map(Target::operation), target.flatMap(Target::bucket), target.flatMap(Target::key),
                         status, failure, exchange.body().received(), writer.sent(),
                         Duration.ofNanos(System.nanoTime() - start), exchange.connection().client(),
-                        call.map(routed -> routed.request().head())));
+                        target.map(Target::head)));
             } catch (RuntimeException e) {
                 LOG.error("request {} could not be written to the request log", id, e);
             }
@@ -408,25 +404,5 @@ final class RequestRunner {
             int question = uri.indexOf('?');
             return question < 0 ? uri : uri.substring(0, question);
         }
-    }
-
-    private static void requireReadable(HttpRequest request) throws S3Exception {
-        if (request.decoderResult().isSuccess()) {
-            return;
-        }
-        throw switch (request.decoderResult().cause()) {
-            case TooLongHttpLineException _,TooLongHttpHeaderException _ -> new S3Exception(
-                    S3ErrorCode.REQUEST_HEADER_SECTION_TOO_LARGE,
-                    "Your request header and query parameters exceed the maximum allowed size.")
-                    .detail("MaxSizeAllowed", Integer.toString(GatewayLimits.MAX_HEADERS));
-            case Throwable malformed -> new S3Exception(S3ErrorCode.BAD_REQUEST,
-                    "An error occurred when parsing the HTTP request: " + malformed.getMessage());
-        };
-    }
-
-    private static Headers headers(HttpRequest request) {
-        List<Map.Entry<String, String>> entries = new ArrayList<>(request.headers().size());
-        request.headers().forEach(entries::add);
-        return new Headers(entries);
     }
 }

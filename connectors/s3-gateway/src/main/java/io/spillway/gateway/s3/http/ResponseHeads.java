@@ -1,5 +1,6 @@
 package io.spillway.gateway.s3.http;
 
+import java.util.Optional;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.Map;
@@ -26,9 +27,15 @@ final class ResponseHeads {
 
     private final SiteDoor site;
     private final Clock clock;
+private final Optional<Frontend> frontend;
     private final Map<String, String> extra;
 
     ResponseHeads(SiteDoor site, Clock clock, Map<String, String> extra) {
+this(site, clock, extra, Optional.empty());
+}
+
+private ResponseHeads(SiteDoor site, Clock clock, Map<String, String> extra, Optional<Frontend> frontend) {
+this.frontend = frontend;
         this.extra = extra;
         this.site = site;
         this.clock = clock;
@@ -39,7 +46,11 @@ final class ResponseHeads {
         return headers.isEmpty() ? this : new ResponseHeads(site, clock, headers);
     }
 
-    private String date() {
+    ResponseHeads of(Frontend other) {
+return new ResponseHeads(site, clock, extra, Optional.of(other));
+}
+
+private String date() {
         Instant now = clock.instant();
         Map.Entry<Long, String> date = lastDate;
         if (date.getKey() != now.getEpochSecond()) {
@@ -52,7 +63,12 @@ final class ResponseHeads {
     HttpResponse head(S3Response response, String requestId, boolean keepAlive) {
         HttpResponse head = new DefaultHttpResponse(HttpVersion.HTTP_1_1,
                 HttpResponseStatus.valueOf(response.status()));
-        head.headers().set("x-amz-request-id", requestId).set("x-amz-id-2", HOST_ID)
+        if (frontend.isPresent()) {
+frontend.get().commonHeaders(requestId).forEach(head.headers()::set);
+} else {
+head.headers().set("x-amz-request-id", requestId).set("x-amz-id-2", HOST_ID);
+}
+head.headers()
                 .set(HttpHeaderNames.DATE, date()).set(HttpHeaderNames.SERVER, "Spillway");
         extra.forEach(head.headers()::set);
         site.asOf().ifPresent(time -> head.headers().set("x-spillway-as-of", time));

@@ -84,7 +84,10 @@ public final class ContainerOperations {
         String name = call.path().container();
         ContainerName derived = ContainerNames.derived(call.path());
         for (ContainerName bucket : ContainerName.isLegal(name) ? List.of(new ContainerName(name), derived) : List.of(derived)) {
-            try {
+            if (bucket.equals(derived)) {
+directory.requireUpgraded("A container name that is not a free bucket name");
+}
+try {
                 store.createContainer(call.needing("s3:CreateBucket"), bucket, Optional.empty());
                 permitPublicAcls(call, bucket);
                 return bucket;

@@ -81,7 +81,7 @@ public final class ObjectWrites {
         }
         ObjectRef ref = names.object(path);
         WriteCondition condition = condition(call, ref);
-        prepareExpiry(call, ref, attributes);
+        prepare(call, ref, attributes);
         if (condition.equals(WriteCondition.ALWAYS)) {
             archive.beforeWrite(call, path, ref);
         }
@@ -101,8 +101,11 @@ public final class ObjectWrites {
     }
 
     /** An expiry is a deferred delete, and needs that permission. */
-    private void prepareExpiry(SwiftCall call, ObjectRef ref, ObjectAttributes attributes) throws ObjectStoreException {
-        if (attributes.headers().containsKey(Expirer.DELETE_AT)) {
+    private void prepare(SwiftCall call, ObjectRef ref, ObjectAttributes attributes) throws ObjectStoreException {
+        if (Manifest.of(attributes).isPresent()) {
+directory.requireUpgraded("A Swift large object");
+}
+if (attributes.headers().containsKey(Expirer.DELETE_AT)) {
             directory.authorise(call.needing("s3:DeleteObject"), Action.DELETE_OBJECT, ref);
             expirer.watch(ref.container());
         }
@@ -162,7 +165,7 @@ public final class ObjectWrites {
             throw new SwiftException(400, "Only the current version's metadata can change");
         }
         ObjectAttributes asked = ObjectMetadata.of(call, ObjectMetadata.onlyType(ObjectMetadata.type(old)));
-        prepareExpiry(call, ref, asked);
+        prepare(call, ref, asked);
         Optional<Manifest> before = Manifest.of(old.attributes());
         Optional<Manifest> after = Manifest.isStatic(old) ? before : Manifest.of(asked).or(() -> before);
         if (!after.equals(before) || !updateInPlace(call, ref, asked)) {

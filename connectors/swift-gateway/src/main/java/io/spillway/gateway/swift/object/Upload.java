@@ -1,5 +1,6 @@
 package io.spillway.gateway.swift.object;
 
+import java.nio.channels.Channels;
 import io.spillway.gateway.swift.request.SwiftCall;
 import java.util.Optional;
 import java.nio.ByteBuffer;

@@ -14,7 +14,20 @@ public interface ObjectFilters {
     ObjectFilters NONE = new ObjectFilters() {
     };
 
-    default Optional<ReadFilter> onRead(RequestContext context, AccountName owner, ObjectStat object) {
+    /** The system metadata of an object whose content a read filter joins from other objects. */
+String MANIFEST = "manifest";
+
+/** How a listing describes an object. */
+default ObjectStat listed(RequestContext context, ObjectStat object) {
+return object;
+}
+
+/** The attributes that a copy inherits. They lack {@link #MANIFEST} if the copy gets the joined content. */
+default ObjectStat.ObjectAttributes copied(RequestContext context, ObjectStat.ObjectAttributes source) {
+return source;
+}
+
+default Optional<ReadFilter> onRead(RequestContext context, AccountName owner, ObjectStat object) {
         return Optional.empty();
     }
 

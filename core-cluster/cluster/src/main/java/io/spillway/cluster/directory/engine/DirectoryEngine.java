@@ -576,7 +576,12 @@ public final class DirectoryEngine implements Directory, AutoCloseable {
         return new Containers.Capacity(quota.bytes(), Math.max(0, Math.min(ofAccount, ofBucket)));
     }
 
-    /** What a container holds and may hold. */
+    /** What a container holds, exactly. */
+public Usage usage(ContainerRef container) throws ObjectStoreException {
+return group.read(container, reads -> reads.counted().usage());
+}
+
+/** What a container holds and may hold. */
     public ContainerQuota quota(ContainerRef container) throws ObjectStoreException {
         return group.read(container, reads -> reads.quota());
     }

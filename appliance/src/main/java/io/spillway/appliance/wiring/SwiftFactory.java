@@ -1,0 +1,135 @@
+package io.spillway.appliance.wiring;
+
+import io.micronaut.context.annotation.Factory;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.access.StoredAccess;
+import io.spillway.appliance.node.StartException;
+import io.spillway.appliance.log.RequestLog;
+import io.spillway.gateway.swift.container.SwiftDirectory;
+import io.spillway.replication.SitePair;
+import io.spillway.gateway.swift.SwiftService;
+import io.spillway.cluster.ClusterNode;
+import io.spillway.gateway.swift.auth.Keystone;
+import io.spillway.appliance.configuration.HostPort;
+import java.util.Map;
+import io.spillway.identity.credential.Authenticator;
+import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
+import io.spillway.appliance.configuration.Configuration;
+import io.spillway.cluster.directory.engine.DirectoryEngine;
+import io.spillway.cluster.api.name.AccountName;
+import io.spillway.gateway.swift.container.ContainerNames;
+import java.io.IOException;
+import io.spillway.cluster.api.object.Authoriser.Resource;
+import java.net.InetSocketAddress;
+import io.spillway.cluster.api.account.Usage;
+import jakarta.inject.Singleton;
+import io.spillway.cluster.api.schedule.PeriodicTask;
+import java.net.URI;
+import io.spillway.cluster.api.object.ObjectRef;
+import java.time.Duration;
+import java.net.http.HttpClient;
+import io.spillway.appliance.metrics.Metrics;
+import java.time.Clock;
+import io.spillway.gateway.swift.auth.Tokens;
+import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.account.SealedFunctions;
+import io.spillway.cluster.api.object.RequestContext;
+import io.spillway.gateway.s3.S3Gateway;
+import io.spillway.cluster.api.object.Authoriser.Action;
+import java.util.Optional;
+import io.spillway.gateway.swift.manifest.Expirer;
+/** Opens the Swift port, if it has an address. */
+@Factory
+final class SwiftFactory {
+    private static final Duration EXPIRY_INTERVAL = Duration.ofSeconds(5);
+
+    private final Configuration configuration;
+    private final Clock clock;
+    private final ShutdownStack shutdown;
+
+    /** Where clients log in; empty while Swift is off. */
+    record SwiftPort(Optional<URI> login) {}
+
+    SwiftFactory(Configuration configuration, Clock clock, ShutdownStack shutdown) {
+        this.configuration = configuration;
+        this.clock = clock;
+        this.shutdown = shutdown;
+    }
+
+    static ContainerNames names(ClusterNode cluster) {
+        return new ContainerNames(cluster.store(), new BucketReportFactory.LocalCatalog(cluster.directory()));
+    }
+
+    @Singleton
+    SwiftPort port(S3Gateway gateway, ClusterNode cluster, Authenticator keys, SealedFunctions rows, SitePair pair, Metrics metrics, GatewayFactory.Observers observers) throws StartException {
+        HostPort address = configuration.swift().address().orElse(null);
+        if (address == null) {
+            return new SwiftPort(Optional.empty());
+        }
+        ContainerNames names = names(cluster);
+        Expirer expirer = new Expirer(cluster.store(), names.catalog(), clock);
+        shutdown.add("Swift expiry", PeriodicTask.diskBound("swift-expiry", EXPIRY_INTERVAL, () -> {
+            if (cluster.directory().leads() && pair.asOf().isEmpty()) {
+                expirer.run();
+            }
+        }).start());
+        boolean secure = configuration.s3().tls().isPresent();
+        var service = new SwiftService(new SwiftService.Settings(secure, configuration.s3().region(), configuration.gatewayLimits().patience().transfer()),
+                cluster.store(), names, new NodeDirectory(cluster.directory(), rows), new Tokens(keys, keystone(), clock), expirer, clock);
+        RequestLog log = new RequestLog(Map.of("api", "swift"));
+        try {
+            int port = gateway.listen(new InetSocketAddress(address.host(), address.port()), service, request -> {
+                observers.ended(request);
+                log.ended(request);
+                metrics.swiftEnded(request.operation(), request.status());
+            }).getPort();
+            Listeners.warnOfPlainHttp("swift", address, secure);
+            return new SwiftPort(Optional.of(URI.create((secure ? "https://" : "http://") + address.withPort(port) + "/auth/v1.0")));
+        } catch (IOException e) {
+            throw Listeners.explain("swift.address", address, e);
+        }
+    }
+
+    private Optional<Keystone> keystone() {
+        return configuration.swift().keystone().map(settings -> shutdown.add("Keystone client", new Keystone(settings, HttpClient.newHttpClient(), clock)));
+    }
+
+    /** Account metadata is one of the account's sealed rows, which also hold its functions. */
+    private record NodeDirectory(DirectoryEngine directory, SealedFunctions rows) implements SwiftDirectory {
+        private static final String ROW = "/swift";
+
+        @Override
+        public Optional<String> accountMetadata(AccountName account) throws ObjectStoreException {
+            directory.awaitCurrent();
+            return rows.find(account + ROW);
+        }
+
+        @Override
+        public void setAccountMetadata(AccountName account, String document) throws ObjectStoreException {
+            rows.awaitWritable("Swift account metadata");
+            // This also creates the account of a Keystone project.
+            rows.adopt(account + ROW, document);
+        }
+
+        @Override
+        public Usage usage(ContainerName bucket) throws ObjectStoreException {
+            return directory.usage(find(bucket).ref());
+        }
+
+        @Override
+        public void authorise(RequestContext context, Action action, ObjectRef object) throws ObjectStoreException {
+            directory.awaitCurrent();
+            ContainerEntry bucket = find(object.container());
+            ClusterFactory.AUTHORISER.authorise(context, action, new Resource.ObjectResource(bucket.account(), bucket.name(), object.key()), new StoredAccess(directory, bucket, object));
+        }
+
+        @Override
+public void requireUpgraded(String feature) throws ObjectStoreException {
+rows.awaitWritable(feature);
+}
+
+private ContainerEntry find(ContainerName bucket) throws ObjectStoreException {
+            return directory.findContainer(bucket).orElseThrow(() -> new ObjectStoreException.NoSuchContainer(bucket));
+        }
+    }
+}
