@@ -59,6 +59,12 @@ connect() {
     s3 "$program" -X PUT
 }
 
+# Drops the user's configuration for the scripts of SwiftIT, which get ST_AUTH, ST_USER and ST_KEY.
+connect_swift() {
+    unset "${!OS_@}" "${!XDG_@}" "${!RESTIC_@}" "${!RCLONE_@}" {http,https,all}_proxy {HTTP,HTTPS,ALL}_PROXY
+    export HOME=$PWD TMPDIR=$PWD
+}
+
 # s3 BUCKET[/KEY] [CURL OPTION]...
 s3() {
     curl --silent --show-error --fail-with-body --aws-sigv4 aws:amz:us-east-1:s3 --user "$S3_ACCESS_KEY:$S3_SECRET_KEY" \

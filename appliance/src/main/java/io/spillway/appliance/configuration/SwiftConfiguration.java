@@ -13,14 +13,14 @@ public record SwiftConfiguration(Optional<HostPort> address, Optional<Keystone.S
     private static final Key<Optional<String>> KEYSTONE = new Key<>("swift.keystone.url", Key.Shape.SINGLE,
             ValueType.optional(ValueType.text("URL", "https?://[^\\s?#]+", "write a URL such as https://keystone.example.com:5000/v3")), "",
             "The Keystone v3 endpoint that validates tokens. If unset, only access keys log in.");
-    private static final Key<String> ROLES = new Key<>("swift.keystone.operator-roles", Key.Shape.LIST, ValueType.text("name", ".+", "write a role's name"), "admin,swiftoperator",
-            "Keystone roles that give full access to their project's account.");
+    private static final Key<String> ROLES = new Key<>("swift.keystone.operator-roles", Key.Shape.LIST, ValueType.text("name", ".+", "write a role's name"), "",
+            "Keystone roles that give full access to their project's account. If unset: admin and swiftoperator.");
     private static final Key<Duration> CACHE = new Key<>("swift.keystone.cache", Key.Shape.SINGLE, ValueType.DURATION, "1m",
             "How long a validated token is cached, and so how long a revoked one can still work.");
     static final List<Key<?>> KEYS = List.of(ADDRESS, KEYSTONE, ROLES, CACHE);
 
     static SwiftConfiguration from(Settings settings) throws ConfigurationException {
-        List<String> roles = settings.list(ROLES);
+        List<String> roles = settings.list(ROLES).isEmpty() ? List.of("admin", "swiftoperator") : settings.list(ROLES);
         Duration cache = settings.get(CACHE);
         return new SwiftConfiguration(settings.get(ADDRESS), settings.get(KEYSTONE).map(url -> new Keystone.Settings(URI.create(url), roles, cache)));
     }

@@ -1,5 +1,6 @@
 package io.spillway.appliance.wiring;
 
+import java.security.GeneralSecurityException;
 import io.micronaut.context.annotation.Factory;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.access.StoredAccess;
@@ -90,9 +91,14 @@ final class SwiftFactory {
         }
     }
 
-    private Optional<Keystone> keystone() {
-        return configuration.swift().keystone().map(settings -> shutdown.add("Keystone client", new Keystone(settings, HttpClient.newHttpClient(), clock)));
-    }
+    private Optional<Keystone> keystone() throws StartException {
+Optional<Keystone.Settings> settings = configuration.swift().keystone();
+try {
+return settings.isEmpty() ? Optional.empty() : Optional.of(shutdown.add("Keystone client", new Keystone(settings.get(), HttpClient.newBuilder().sslContext(configuration.sso().tls()).build(), clock)));
+} catch (IOException | GeneralSecurityException e) {
+throw new StartException("sso.ca-file cannot be used (" + e + "); name a file of PEM certificates", e);
+}
+}
 
     /** Account metadata is one of the account's sealed rows, which also hold its functions. */
     private record NodeDirectory(DirectoryEngine directory, SealedFunctions rows) implements SwiftDirectory {

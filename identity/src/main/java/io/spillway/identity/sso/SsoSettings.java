@@ -73,7 +73,7 @@ public record SsoSettings(Optional<Oidc> oidc, Optional<Ldap> ldap, Optional<Pat
         }
     }
 
-    SSLContext tls() throws IOException, GeneralSecurityException {
+    public SSLContext tls() throws IOException, GeneralSecurityException {
         if (caFile.isEmpty()) {
             return SSLContext.getDefault();
         }

@@ -13,8 +13,12 @@ public final class IdentityScripts {
     private IdentityScripts() {}
 
     public static void run(String script, ApplianceProcess node, Path data, Object... more) throws Exception {
+run(PythonTool.installed("boto3", "/boto3/requirements.lock"), script, node, data, more);
+}
+
+public static void run(PythonTool python, String script, ApplianceProcess node, Path data, Object... more) throws Exception {
         Path file = Path.of(IdentityScripts.class.getResource("/identity/" + script).toURI());
-        PythonTool.Run run = PythonTool.installed("boto3", "/boto3/requirements.lock")
+        PythonTool.Run run = python
                 .run(Stream.concat(Stream.<Object>of(file, node.s3(), node.admin(), data), Stream.of(more))
                         .map(Object::toString).toList(),
                         Map.of("AWS_CONFIG_FILE", data.resolve("no-config").toString(), "AWS_EC2_METADATA_DISABLED",

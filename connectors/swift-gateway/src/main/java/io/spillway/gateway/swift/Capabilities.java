@@ -53,7 +53,8 @@ final class Capabilities {
         }
     }
 
-    private static SwiftException missing(String feature) {
-        return new SwiftException(501, feature + " is not supported; /info lists the features that are");
+    /** Not 501, which Swift clients retry. */
+private static SwiftException missing(String feature) {
+        return new SwiftException(400, feature + " is not supported; /info lists the features that are");
     }
 }

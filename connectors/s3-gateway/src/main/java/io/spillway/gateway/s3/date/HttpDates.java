@@ -1,5 +1,7 @@
 package io.spillway.gateway.s3.date;
 
+import java.util.Date;
+import io.netty.handler.codec.DateFormatter;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -33,4 +35,9 @@ public final class HttpDates {
             return Optional.empty();
         }
     }
+
+/** Also accepts the obsolete formats of RFC 850 and asctime. */
+public static Optional<Instant> parseAnyFormat(String text) {
+return Optional.ofNullable(DateFormatter.parseHttpDate(text)).map(Date::toInstant);
+}
 }

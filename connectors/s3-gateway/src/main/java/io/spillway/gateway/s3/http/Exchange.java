@@ -60,9 +60,9 @@ import io.spillway.gateway.s3.request.RequestHead;
         };
     }
 
-    RequestHead head() throws S3Exception {
+    RequestHead head(String target) throws S3Exception {
         List<Map.Entry<String, String>> entries = new ArrayList<>(request.headers().size());
         request.headers().forEach(entries::add);
-        return RequestHead.parse(request.method().name(), request.uri(), new Headers(entries));
+        return RequestHead.parse(request.method().name(), target, new Headers(entries));
     }
 }

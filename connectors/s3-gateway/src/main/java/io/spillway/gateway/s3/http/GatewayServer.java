@@ -1,5 +1,6 @@
 package io.spillway.gateway.s3.http;
 
+import io.netty.handler.codec.http.HttpResponse;
 import java.util.function.Predicate;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.io.IOException;
@@ -188,7 +189,7 @@ Class<? extends ServerChannel> type = Epoll.isAvailable() ? EpollServerSocketCha
         HeadDeadline deadline = new HeadDeadline(limits);
         ReceiveBuffers receive = new ReceiveBuffers();
         channel.config().setRecvByteBufAllocator(receive);
-        channel.pipeline().addLast(deadline, new StrictRequestDecoder(ReceiveBuffers.MOST), new HttpResponseEncoder(),
+        channel.pipeline().addLast(deadline, new StrictRequestDecoder(ReceiveBuffers.MOST), new VerbatimResponseEncoder(),
                 new ConnectionHandler(connection.get(), deadline, receive, api, threads, limits, () -> closing));
     }
 
@@ -218,7 +219,13 @@ frontends.forEach(port -> port.close().awaitUninterruptibly());
         loops.shutdownGracefully(0, 2, TimeUnit.SECONDS).awaitUninterruptibly();
     }
 
-    /** Reads HTTP/1.1 requests within bounds, and refuses what two readers could read in two ways. */
+    /** Leaves the length of a 204 to {@link ResponseHeads}. */
+private static final class VerbatimResponseEncoder extends HttpResponseEncoder {
+@Override
+protected void sanitizeHeadersBeforeEncode(HttpResponse head, boolean isAlwaysEmpty) {}
+}
+
+/** Reads HTTP/1.1 requests within bounds, and refuses what two readers could read in two ways. */
     private static final class StrictRequestDecoder extends HttpRequestDecoder {
         StrictRequestDecoder(int maxPiece) {
             super(new HttpDecoderConfig().setMaxInitialLineLength(GatewayLimits.MAX_LINE)

@@ -1,5 +1,6 @@
 package io.spillway.gateway.s3.http;
 
+import io.spillway.gateway.s3.request.PercentCoding;
 import io.spillway.cluster.api.name.ObjectKey;
 import java.net.InetSocketAddress;
 import io.spillway.gateway.s3.operation.S3Operation;
@@ -149,12 +150,12 @@ this.heads = frontend.isPresent() ? commonHeads.of(frontend.get()) : commonHeads
             
             exchange.requireReadable();
 if (frontend.isPresent()) {
-return perform(frontend.get(), exchange.head());
+return perform(frontend.get(), exchange.head(PercentCoding.encodeRawBytes(exchange.request().uri())));
 }
             if (isOfSite()) {
                 return answerSite();
             }
-            RequestHead head = exchange.head();
+            RequestHead head = exchange.head(exchange.request().uri());
             // Forms and IAM calls are read before they have a request slot.
             exchange.body().readAhead(false);
             if (IamEndpoint.accepts(head)) {

@@ -1,5 +1,6 @@
 package io.spillway.gateway.s3.http;
 
+import io.netty.handler.codec.http.HttpUtil;
 import java.util.Optional;
 import java.time.Clock;
 import java.time.Instant;
@@ -94,8 +95,27 @@ head.headers()
         }
         head.headers().set(HttpHeaderNames.CONNECTION,
                 keepAlive ? HttpHeaderValues.KEEP_ALIVE : HttpHeaderValues.CLOSE);
-        return head;
-    }
+return frontend.isPresent() ? forSwiftClients(head) : head;
+}
+
+/** Some Swift clients match header names by case, and expect a length even with 204. */
+private static HttpResponse forSwiftClients(HttpResponse head) {
+HttpResponse copy = new DefaultHttpResponse(HttpVersion.HTTP_1_1, head.status());
+for (Map.Entry<String, String> header : head.headers()) {
+char[] name = header.getKey().toCharArray();
+for (int i = 0; i < name.length; i++) {
+name[i] = i == 0 || name[i - 1] == '-' ? Character.toUpperCase(name[i]) : name[i];
+}
+copy.headers().add(new String(name), header.getValue());
+}
+if (head.status().equals(HttpResponseStatus.NO_CONTENT)) {
+copy.headers().set("Content-Length", 0);
+}
+if (HttpUtil.isKeepAlive(copy)) {
+copy.headers().remove(HttpHeaderNames.CONNECTION);
+}
+return copy;
+}
 
     /** Of a document whose length shows at its end only. */
     HttpResponse ofUnknownLength(String requestId, boolean keepAlive) {

@@ -35,7 +35,7 @@ public record AccountOperations(Containers store, ContainerNames names, SwiftDir
                     int fold = delimiter.isEmpty() ? -1 : name.indexOf(delimiter, prefix.length());
                     String shown = fold < 0 ? name : name.substring(0, fold + delimiter.length());
                     entries.put(shown, fold >= 0 ? ListingPage.subdir(shown) : Json.object().put("name", name).put("count", usage.objects())
-                            .put("bytes", usage.bytes()).put("last_modified", ListingPage.time(bucket.created())));
+                            .put("bytes", usage.bytes()).put("last_modified", ListingPage.time(bucket.created())).put("storage_policy", ContainerOperations.POLICY));
                 }
             } catch (ObjectStoreException.NoSuchContainer _) {
                 // It was deleted during the listing.

@@ -70,7 +70,7 @@ record ContainerAcls(Containers store, AccessKeys keys) {
     }
 
     private List<ObjectNode> grants(String header, List<String> elements) {
-        List<String> actions = header.equals(READ) ? List.of("s3:GetObject", "s3:GetObjectVersion", "s3:ListBucket", "s3:ListBucketVersions") : List.of("s3:PutObject", "s3:DeleteObject");
+        List<String> actions = header.equals(READ) ? List.of("s3:GetObject", "s3:ListBucket") : List.of("s3:PutObject", "s3:DeleteObject");
         List<ObjectNode> grants = new ArrayList<>();
         List<String> named = elements.stream().flatMap(element -> arn(element).stream()).toList();
         if (!named.isEmpty()) {

@@ -36,14 +36,16 @@ public final class ListingPage {
     private final int limit;
     private final String after;
     private final String before;
+private final String beforeVersion;
     private final Deque<ObjectNode> entries = new ArrayDeque<>();
     private boolean ended;
 
     public ListingPage(SwiftCall call) throws SwiftException {
-        format = Format.of(call);
+        format = call.head().query().has("versions") ? Format.ofVersions(call) : Format.of(call);
         reverse = Metadata.isTrue(call.parameter("reverse"));
         after = call.parameter(reverse ? "end_marker" : "marker");
         before = call.parameter(reverse ? "marker" : "end_marker");
+beforeVersion = reverse ? call.parameter("version_marker") : "";
         String asked = call.parameter("limit");
         limit = asked.matches("\\d+") ? (int) Double.parseDouble(asked) : MAX_LIMIT;
         if (limit > MAX_LIMIT) {
@@ -63,7 +65,8 @@ public final class ListingPage {
     /** Adds a batch that follows all earlier ones. */
     public void add(SwiftCall call, List<ObjectNode> batch) throws SwiftException, IOException {
         for (ObjectNode entry : batch.stream().sorted(Comparator.comparing(ListingPage::name, ORDER)).toList()) {
-            ended |= !before.isEmpty() && ORDER.compare(name(entry), before) >= 0;
+            int order = before.isEmpty() ? -1 : ORDER.compare(name(entry), before);
+ended |= order > 0 || order == 0 && (beforeVersion.isEmpty() || entry.path("version_id").asText().equals(beforeVersion));
             if (wanted() > 0) {
                 entries.add(entry);
             }

@@ -46,12 +46,11 @@ public final class Expirer {
         this.clock = clock;
     }
 
-    /** A version stays readable while it is locked. */
+    /** With versioning, expiry only adds a delete marker, so object lock does not bear on it. */
     public static boolean isExpired(ObjectStat object, InstantSource clock) {
         String at = object.attributes().headers().get(DELETE_AT);
         return at != null && Long.parseLong(at) <= clock.instant().getEpochSecond()
-                && object.lock().hold().filter(hold -> hold.name().equals("ON")).isEmpty()
-                && object.lock().retention().filter(retention -> retention.until().isAfter(clock.instant())).isEmpty();
+                ;
     }
 
     /** Marks a bucket for scanning. Call it before an expiry is stored there. */
@@ -90,7 +89,7 @@ public final class Expirer {
             // Read before the listing: an object that had expired by then can no longer be changed.
             InstantSource cutoff = InstantSource.fixed(delayed.instant());
             long start = System.nanoTime();
-            Listing page = store.listDetails(context(owner), bucket, new ListRequest("", "", after.get(), ListRequest.MAX_LIMIT)).listing();
+            Listing page = store.list(context(owner), bucket, new ListRequest("", "", after.get(), ListRequest.MAX_LIMIT));
             listing += System.nanoTime() - start;
             for (ObjectStat object : page.objects()) {
                 if (isExpired(object, cutoff)) {
@@ -105,13 +104,13 @@ public final class Expirer {
     private void delete(RequestContext context, ObjectStat object) throws ObjectStoreException {
         ObjectRef current = ObjectRef.current(object.ref().container(), object.ref().key());
         try {
-            // Without a delete marker, the previous version would reappear.
-            if (store.versioning(context, current.container()) != Versioning.OFF && store.stat(context, current).ref().equals(object.ref())) {
-                store.delete(context, current, new WriteCondition.IfMatch(object.etag()));
-            }
-            store.delete(context, object.ref(), WriteCondition.ALWAYS);
-        } catch (ObjectStoreException.NoSuchKey | ObjectStoreException.PreconditionFailed | ObjectStoreException.Locked _) {
-            // A client deleted, replaced or locked it meanwhile.
+            if (store.versioning(context, current.container()) == Versioning.OFF) {
+store.delete(context, object.ref(), WriteCondition.ALWAYS);
+} else if (store.stat(context, current).ref().equals(object.ref())) {
+store.delete(context, current, new WriteCondition.IfMatch(object.etag()));
+}
+        } catch (ObjectStoreException.NoSuchKey | ObjectStoreException.PreconditionFailed  _) {
+            // A client deleted or replaced it meanwhile.
         }
     }
 

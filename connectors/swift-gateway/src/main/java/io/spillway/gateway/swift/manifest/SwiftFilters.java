@@ -1,5 +1,6 @@
 package io.spillway.gateway.swift.manifest;
 
+import io.spillway.cluster.api.access.AccessRequest;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.nio.ByteBuffer;
 import io.spillway.cluster.api.name.ContainerName;
@@ -59,7 +60,7 @@ public record SwiftFilters(ObjectReader store, ContainerNames names, ObjectFilte
 
     @Override
     public Optional<ReadFilter> onRead(RequestContext context, AccountName owner, ObjectStat object) {
-        if (Expirer.isExpired(object, clock) && !context.access().isOperator()) {
+        if (Expirer.isExpired(object, clock) && !context.access().isOperator() && !(object.publicId().isPresent() && namesVersion(context.access()))) {
             return Optional.of(stored -> {
                 stored.close();
                 throw new ObjectStoreException.NoSuchKey(object.ref().container(), object.ref().key());
@@ -102,7 +103,11 @@ public record SwiftFilters(ObjectReader store, ContainerNames names, ObjectFilte
         return new ObjectAttributes(headers, source.metadata()).withSystem(MANIFEST, Optional.empty());
     }
 
-    private static ObjectStat resized(ObjectStat object, long size, String etag) {
+    private static boolean namesVersion(AccessRequest request) {
+return request.source().map(List::of).orElse(request.permissions()).contains("s3:GetObjectVersion");
+}
+
+private static ObjectStat resized(ObjectStat object, long size, String etag) {
         return new ObjectStat(object.ref(), object.publicId(), size, etag, object.modified(), object.attributes(), object.tags(), List.of(),
                 object.storagePolicy(), object.storageClass(), List.of(), object.lock(), object.expires());
     }

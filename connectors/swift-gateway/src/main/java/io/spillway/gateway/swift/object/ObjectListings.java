@@ -85,9 +85,10 @@ public record ObjectListings(ObjectReader store, ContainerNames names, Container
 
         void versions() throws SwiftException, ObjectStoreException, IOException {
             Optional<VersionId> version = call.parameter("version_marker").isEmpty() ? Optional.empty() : Optional.of(call.version("version_marker"));
-            if (version.isPresent() && (page.after().isEmpty() || Metadata.isTrue(call.parameter("reverse")))) {
-                throw new SwiftException(400, "version_marker needs marker, and excludes reverse");
-            }
+            if (version.isPresent() && call.parameter("marker").isEmpty()) {
+throw new SwiftException(400, "version_marker needs marker");
+}
+version = version.filter(_ -> !Metadata.isTrue(call.parameter("reverse")));
             for (Optional<String> after = Optional.of(page.after()); after.isPresent() && page.wanted() > 0;) {
                 VersionListing listing = store.listVersions(context.needing("s3:ListBucketVersions"), bucket, new VersionListRequest(prefix, delimiter, after.get(), version, page.wanted()));
                 List<ObjectNode> entries = new ArrayList<>(listing.prefixes().stream().map(ListingPage::subdir).toList());

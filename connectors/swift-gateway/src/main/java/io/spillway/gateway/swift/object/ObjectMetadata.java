@@ -1,5 +1,6 @@
 package io.spillway.gateway.swift.object;
 
+import io.spillway.cluster.api.name.VersionId;
 import io.spillway.gateway.swift.request.SwiftCall;
 import java.util.Objects;
 import io.spillway.gateway.swift.request.Metadata;
@@ -58,11 +59,11 @@ final class ObjectMetadata {
             return OptionalLong.empty();
         }
         String name = after.isPresent() ? "X-Delete-After" : "X-Delete-At";
-        if (!given.get().matches("-?\\d{1,18}")) {
+        if (!given.get().matches("-?\\d+")) {
             throw new SwiftException(400, "Non-integer " + name);
         }
         long now = call.time().getEpochSecond();
-        long at = Long.parseLong(given.get()) + (after.isPresent() ? now : 0);
+        long at = (long) Math.min(LATEST_EXPIRY, Double.parseDouble(given.get())) + (after.isPresent() ? now : 0);
         if (at <= now) {
             throw new SwiftException(400, name + " in past");
         }
@@ -87,7 +88,7 @@ final class ObjectMetadata {
         Map<String, String> headers = new HashMap<>();
         headers.put("etag", isComposite(object) ? '"' + Manifest.hash(object) + '"' : object.etag());
         headers.put("last-modified", lastModified(object));
-        object.publicId().ifPresent(version -> headers.put(VERSION, version.toString()));
+        object.publicId().filter(version -> !version.equals(VersionId.NULL)).ifPresent(version -> headers.put(VERSION, version.toString()));
         return headers;
     }
 

@@ -31,6 +31,14 @@ import io.spillway.cluster.api.object.ObjectRef;
 /** GET and HEAD of an object. */
 public record ObjectReads(ObjectReader store, ContainerNames names) {
     public S3Response get(SwiftCall call) throws SwiftException, ObjectStoreException, IOException {
+try {
+return read(call);
+} catch (ObjectStoreException.IsDeleteMarker e) {
+return S3Response.of(404, Map.of(ObjectMetadata.VERSION, e.marker().id().toString(), ObjectMetadata.TYPE, ObjectMetadata.DELETE_MARKER));
+}
+}
+
+private S3Response read(SwiftCall call) throws SwiftException, ObjectStoreException, IOException {
         ObjectRef ref = call.versionOf(names.object(call.path()));
         if (call.isHead() && !wantsManifest(call)) {
             ObjectStat stat = store.stat(call.reading(ref), ref);
@@ -77,11 +85,14 @@ public record ObjectReads(ObjectReader store, ContainerNames names) {
 
     private S3Response respond(SwiftCall call, ObjectRef ref, ObjectStat stat, Optional<ObjectContent> content) throws SwiftException, ObjectStoreException, IOException {
         Map<String, String> headers = ObjectMetadata.headers(stat);
-        int status = precondition(call, Manifest.hash(stat), stat);
+        if (Manifest.isStatic(stat)) {
+headers.put("x-manifest-etag", store.stat(call.internal(), stat.ref()).etag());
+}
+int status = precondition(call, Manifest.hash(stat), stat);
         if (status != 200) {
             return S3Response.of(status, headers);
         }
-        Optional<List<ByteRange>> ranges = call.head().query().has("part-number") && Manifest.isStatic(stat) ? Optional.of(part(call, ref, headers))
+        Optional<List<ByteRange>> ranges = wantsPart(call, stat) ? Optional.of(part(call, ref, headers))
                 : call.header("range").filter(_ -> !call.isHead() && isUnchanged(call, stat)).flatMap(range -> Ranges.parse(range, stat.size()));
         if (ranges.isEmpty()) {
             return new S3Response(200, headers, body(content, stat.size()));
@@ -103,7 +114,12 @@ public record ObjectReads(ObjectReader store, ContainerNames names) {
         return content.isPresent() ? new S3Response.Content(content.get(), length) : new S3Response.LengthOnly(length);
     }
 
-    private List<ByteRange> part(SwiftCall call, ObjectRef ref, Map<String, String> headers) throws SwiftException, ObjectStoreException, IOException {
+    static boolean wantsPart(SwiftCall call, ObjectStat stat) {
+return call.head().query().has("part-number") && Manifest.isStatic(stat);
+}
+
+/** Returns no range for a part past the end. */
+List<ByteRange> part(SwiftCall call, ObjectRef ref, Map<String, String> headers) throws SwiftException, ObjectStoreException, IOException {
         if (!call.parameter("part-number").matches("[1-9]\\d{0,8}") || call.header("range").isPresent()) {
             throw new SwiftException(400, "part-number must be a positive integer, and excludes a Range header");
         }
@@ -148,11 +164,11 @@ public record ObjectReads(ObjectReader store, ContainerNames names) {
     /** Returns 200 if the request's conditions hold. */
     static int precondition(SwiftCall call, String etag, ObjectStat stat) {
         if (call.header("if-match").filter(tags -> !matches(tags, etag)).isPresent()
-                || call.header("if-unmodified-since").flatMap(HttpDates::parse).filter(stat.modified()::isAfter).isPresent()) {
+                || call.header("if-unmodified-since").flatMap(HttpDates::parseAnyFormat).filter(stat.modified()::isAfter).isPresent()) {
             return 412;
         }
         return call.header("if-none-match").map(tags -> matches(tags, etag))
-                .or(() -> call.header("if-modified-since").flatMap(HttpDates::parse).map(since -> !stat.modified().isAfter(since))).orElse(false) ? 304 : 200;
+                .or(() -> call.header("if-modified-since").flatMap(HttpDates::parseAnyFormat).map(since -> !stat.modified().isAfter(since))).orElse(false) ? 304 : 200;
     }
 
     private static boolean matches(String tags, String etag) {

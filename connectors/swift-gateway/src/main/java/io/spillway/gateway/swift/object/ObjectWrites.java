@@ -1,5 +1,6 @@
 package io.spillway.gateway.swift.object;
 
+import java.util.HashMap;
 import io.spillway.cluster.api.object.ObjectWriter;
 import io.spillway.gateway.swift.request.SwiftCall;
 import io.spillway.gateway.swift.request.Metadata;
@@ -20,7 +21,6 @@ import io.spillway.gateway.swift.request.SwiftPath;
 import io.spillway.cluster.api.object.ObjectWriter.WriteCondition;
 import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectWriter.CopyRequest;
-import java.util.Map;
 import io.spillway.gateway.swift.manifest.Expirer;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import io.spillway.cluster.api.name.VersionId;
@@ -115,10 +115,13 @@ if (attributes.headers().containsKey(Expirer.DELETE_AT)) {
         return copy(call, call.path(), other(call, "destination"));
     }
 
-    private static SwiftPath other(SwiftCall call, String header) throws SwiftException {
+    private SwiftPath other(SwiftCall call, String header) throws SwiftException, ObjectStoreException {
         Optional<String> account = call.header(header + "-account");
         SwiftPath path = SwiftPath.in(account.isPresent() ? SwiftPath.account(SwiftPath.decode(account.get())) : call.path().account(), SwiftPath.decode(call.header(header).orElse("")));
         var _ = path.key();
+if (!path.account().equals(call.caller().account()) && names.find(path).isEmpty()) {
+throw new SwiftException(403, "Access Denied");
+}
         return path;
     }
 
@@ -130,7 +133,8 @@ if (attributes.headers().containsKey(Expirer.DELETE_AT)) {
 
     private S3Response copy(SwiftCall call, SwiftPath from, SwiftPath to) throws SwiftException, ObjectStoreException, IOException {
         requireNoBody(call);
-        try (ObjectContent content = reads.open(call, call.versionOf(names.object(from)))) {
+        ObjectRef ref = call.versionOf(names.object(from));
+try (ObjectContent content = reads.open(call, ref)) {
             ObjectStat source = content.stat();
             if (ObjectReads.precondition(call, Manifest.hash(source), source) == 412) {
                 throw new SwiftException(412, "The source does not meet the request's conditions");
@@ -140,15 +144,15 @@ if (attributes.headers().containsKey(Expirer.DELETE_AT)) {
             Manifest kept = Manifest.of(source.attributes()).filter(_ -> ObjectReads.wantsManifest(call)).orElse(null);
             S3Response written = kept instanceof Manifest.Static
                     ? writeManifest(call, to, attributes, StaticManifests.asUploaded(Manifest.segments(content)).toString().getBytes(UTF_8))
-                    : write(call, to, kept == null ? attributes : kept.mark(attributes), selected(call, content));
+                    : write(call, to, kept == null ? attributes : kept.mark(attributes), selected(call, ref, content));
             return written.with("x-copied-from", PercentCoding.encodeKey(from.withinAccount())).with("x-copied-from-account", SwiftPath.ACCOUNT_PREFIX + from.account())
                     .with("x-copied-from-last-modified", ObjectMetadata.lastModified(source));
         }
     }
 
-    private static Upload selected(SwiftCall call, ObjectContent content) throws SwiftException {
+    private Upload selected(SwiftCall call, ObjectRef ref, ObjectContent content) throws SwiftException, ObjectStoreException, IOException {
         long size = content.stat().size();
-        List<ByteRange> ranges = call.header("range").flatMap(range -> Ranges.parse(range, size)).orElse(List.of(new ByteRange(0, size)));
+        List<ByteRange> ranges = ObjectReads.wantsPart(call, content.stat()) ? reads.part(call, ref, new HashMap<>()) : call.header("range").flatMap(range -> Ranges.parse(range, size)).orElse(List.of(new ByteRange(0, size)));
         if (ranges.size() != 1) {
             throw new SwiftException(416, "A copy takes one range inside its source");
         }
@@ -156,7 +160,7 @@ if (attributes.headers().containsKey(Expirer.DELETE_AT)) {
         return Upload.of(content, ranges.getFirst().length());
     }
 
-    /** Replaces all metadata but the content type. A manifest stays one. */
+    /** Replaces all metadata but the content type. A dynamic manifest stays one only if the request repeats its header. */
     public S3Response post(SwiftCall call) throws SwiftException, ObjectStoreException {
         ObjectRef ref = names.object(call.path());
         directory.authorise(call.needing("s3:PutObject"), Action.TAG_OBJECT, ref);
@@ -167,7 +171,7 @@ if (attributes.headers().containsKey(Expirer.DELETE_AT)) {
         ObjectAttributes asked = ObjectMetadata.of(call, ObjectMetadata.onlyType(ObjectMetadata.type(old)));
         prepare(call, ref, asked);
         Optional<Manifest> before = Manifest.of(old.attributes());
-        Optional<Manifest> after = Manifest.isStatic(old) ? before : Manifest.of(asked).or(() -> before);
+        Optional<Manifest> after = Manifest.isStatic(old) ? before : Manifest.of(asked);
         if (!after.equals(before) || !updateInPlace(call, ref, asked)) {
             CopyRequest copy = new CopyRequest(old.ref(), ref.container(), ref.key(), Optional.of(after.map(manifest -> manifest.mark(asked)).orElse(asked)),
                     Set.of(), Optional.of(old.storagePolicy()), new WriteCondition.IfMatch(old.etag()));
@@ -188,14 +192,13 @@ if (attributes.headers().containsKey(Expirer.DELETE_AT)) {
     public S3Response delete(SwiftCall call, SwiftPath path) throws SwiftException, ObjectStoreException, IOException {
         ObjectRef current = names.object(path);
         ObjectRef ref = path.equals(call.path()) ? call.versionOf(current) : current;
-        if (ref.version().isEmpty() && archive.restoreOnDelete(call, path, ref)) {
+        if (ref.version().orElse(VersionId.NULL).equals(VersionId.NULL) && archive.restoreOnDelete(call, path, current)) {
             return S3Response.of(204);
         }
-        boolean existed = archive.find(call, ref).filter(old -> !Expirer.isExpired(old, call::time)).isPresent();
+        boolean existed = archive.find(call, ref).filter(old -> ref.version().isPresent() || !Expirer.isExpired(old, call::time)).isPresent();
         ObjectWriter.Deletion deletion = store.delete(call.needing("s3:DeleteObject"), ref, WriteCondition.ALWAYS);
-        if (!existed && !deletion.marker()) {
-            throw new SwiftException(404, "The object does not exist");
-        }
-        return S3Response.of(204, deletion.publicId().map(id -> Map.of(ObjectMetadata.VERSION, id.toString())).orElse(Map.of()));
+        // Swift reports a missing object even where it writes a delete marker.
+S3Response response = existed || deletion.marker() && ref.version().isPresent() ? S3Response.of(204) : new SwiftException(404, "The object does not exist").response();
+return deletion.publicId().map(id -> response.with(ObjectMetadata.VERSION, id.toString())).orElse(response);
     }
 }

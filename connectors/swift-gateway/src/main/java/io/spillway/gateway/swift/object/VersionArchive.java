@@ -1,5 +1,6 @@
 package io.spillway.gateway.swift.object;
 
+import java.util.ArrayList;
 import io.spillway.gateway.swift.request.SwiftCall;
 import io.spillway.gateway.swift.container.StoredHeaders;
 import io.spillway.cluster.api.name.ObjectKey;
@@ -56,25 +57,30 @@ record VersionArchive(ObjectStore store, ContainerNames names, SwiftDirectory di
     }
 
     private boolean restore(SwiftCall call, ObjectRef ref, ContainerName archive) throws ObjectStoreException {
-        ObjectStat previous = null;
-        ObjectStat marker = null;
-        for (Optional<String> after = Optional.of(""); after.isPresent();) {
-            Listing page = store.list(call.listing(prefix(ref)), archive, new ListRequest(prefix(ref), "", after.get(), ListRequest.MAX_LIMIT));
-            for (ObjectStat version : page.objects()) {
-                marker = ObjectMetadata.type(version).equals(ObjectMetadata.DELETE_MARKER) ? version : null;
-                previous = marker == null && !Expirer.isExpired(version, call::time) ? version : previous;
-            }
-            after = page.next();
-        }
-        if (previous == null || marker != null && find(call, ref).isPresent()) {
-            return false;
-        }
-        copy(call, ObjectRef.current(archive, previous.ref().key()), ref);
-        for (ObjectStat used : marker == null ? List.of(previous) : List.of(previous, marker)) {
-            store.delete(call.needing("s3:DeleteObject"), ObjectRef.current(archive, used.ref().key()), WriteCondition.ALWAYS);
-        }
-        return true;
-    }
+        List<ObjectStat> newest = new ArrayList<>();
+for (Optional<String> after = Optional.of(""); after.isPresent();) {
+Listing page = store.list(call.listing(prefix(ref)), archive, new ListRequest(prefix(ref), "", after.get(), ListRequest.MAX_LIMIT));
+page.objects().stream().filter(version -> !Expirer.isExpired(version, call::time)).forEach(newest::add);
+newest.subList(0, Math.max(0, newest.size() - 2)).clear();
+after = page.next();
+}
+if (newest.isEmpty() || isMarker(newest.getLast()) && find(call, ref).isPresent()) {
+return false;
+}
+// Removing a delete marker restores the version before it.
+for (ObjectStat version : isMarker(newest.getLast()) && !isMarker(newest.getFirst()) ? newest : List.of(newest.getLast())) {
+ObjectRef archived = ObjectRef.current(archive, version.ref().key());
+if (!isMarker(version)) {
+copy(call, archived, ref);
+}
+store.delete(call.needing("s3:DeleteObject"), archived, WriteCondition.ALWAYS);
+}
+return true;
+}
+
+private static boolean isMarker(ObjectStat version) {
+return ObjectMetadata.type(version).equals(ObjectMetadata.DELETE_MARKER);
+}
 
     private Optional<ContainerName> location(SwiftPath path, StoredHeaders settings) throws SwiftException, ObjectStoreException {
         String name = settings.get(ContainerOperations.VERSIONS_LOCATION) + settings.get(ContainerOperations.HISTORY_LOCATION);
@@ -109,7 +115,7 @@ record VersionArchive(ObjectStore store, ContainerNames names, SwiftDirectory di
     }
 
     private static String prefix(ObjectRef ref) {
-        return "%03x%s/".formatted(ref.key().value().codePoints().count(), ref.key());
+        return "%03x%s/".formatted(ref.key().utf8().length, ref.key());
     }
 
     private static ObjectKey key(ObjectRef ref, Instant time) throws SwiftException {

@@ -20,7 +20,15 @@ public enum Format {
         this.type = type;
     }
 
-    /** The format parameter takes precedence over the Accept header. */
+    /** Versions are listed in JSON only. */
+public static Format ofVersions(SwiftCall call) throws SwiftException {
+if (of(call) != JSON && !(call.parameter("format").isEmpty() && call.header("accept").orElse("*/*").contains("*/*"))) {
+throw new SwiftException(406, "Versions are listed as application/json only");
+}
+return JSON;
+}
+
+/** The format parameter takes precedence over the Accept header. */
     public static Format of(SwiftCall call) throws SwiftException {
         return switch (call.parameter("format").toLowerCase(Locale.ROOT)) {
             case "json" -> JSON;

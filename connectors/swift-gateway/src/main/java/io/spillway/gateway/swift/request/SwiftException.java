@@ -43,6 +43,6 @@ public final class SwiftException extends Exception {
     }
 
     public S3Response response() {
-        return Format.TEXT.response(status, Map.of(), String.valueOf(getMessage()));
+        return Format.TEXT.response(status, Map.of(), Format.escape(String.valueOf(getMessage()))).with("content-type", "text/html; charset=UTF-8");
     }
 }

@@ -16,7 +16,10 @@ public record SwiftPath(AccountName account, String container, String object) {
         if (parts.length < 3 || parts[2].isEmpty()) {
             throw new SwiftException(parts.length > 3 ? 404 : 412, "Bad URL");
         }
-        if (!parts[1].equals("v1") && !parts[1].equals("v1.0")) {
+        if (parts.length > 3 && parts[3].startsWith("/") && parts[3].length() > 1) {
+throw new SwiftException(404, "The container name is empty");
+}
+if (!parts[1].equals("v1") && !parts[1].equals("v1.0")) {
             throw new SwiftException(parts[1].isEmpty() ? 404 : 400, "Paths begin with /v1/AUTH_ and the account");
         }
         return in(account(parts[2]), parts.length > 3 ? "/" + parts[3] : "");

@@ -1,0 +1,82 @@
+package io.spillway.system.client;
+
+import java.util.Map;
+import java.nio.file.Files;
+import java.util.concurrent.TimeUnit;
+import java.io.IOException;
+import java.net.ServerSocket;
+import java.util.stream.Stream;
+import java.nio.file.Path;
+import java.net.InetAddress;
+import io.spillway.system.appliance.ApplianceCredentials;
+import io.spillway.system.identity.IdentityScripts;
+import io.spillway.system.appliance.ApplianceProcess;
+import io.spillway.system.python.PythonTool;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.Timeout;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Unmodified Swift clients against an appliance. */
+@Timeout(value = 20, unit = TimeUnit.MINUTES)
+class SwiftIT {
+    @TempDir
+    Path folder;
+
+    @Test
+    void swiftAndS3ShareObjectsAndPermissionsAcrossARestart() throws Exception {
+        PythonTool python = PythonTool.installed("swift", "/clients/swift.lock");
+        try (ApplianceProcess node = start()) {
+            IdentityScripts.run(python, "swift_api.py", node, data(), login(node), "objects", "large_objects", "versions", "permissions", "before_restart");
+            node.kill();
+        }
+        try (ApplianceProcess node = start()) {
+            IdentityScripts.run(python, "swift_api.py", node, data(), login(node), "after_restart");
+        }
+    }
+
+    @Test
+    @Tag("programs")
+    void rcloneAndResticReadBackWhatTheyWrote() throws Exception {
+        try (ApplianceProcess node = start()) {
+            run("rclone", node, Map.of());
+            run("restic", node, Map.of());
+        }
+    }
+
+    @Test
+    @Tag("sso")
+    void keystoneTokensReachTheirProjectUntilTheyAreRevoked() throws Exception {
+        int port;
+        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            port = socket.getLocalPort();
+        }
+        try (ApplianceProcess node = start("swift.keystone.url=http://127.0.0.1:" + port + "/v3", "swift.keystone.cache=1s")) {
+            run("keystone", node, Map.of("KEYSTONE_PORT", Integer.toString(port)));
+        }
+    }
+
+    private Path data() {
+        return folder.resolve("data");
+    }
+
+    private ApplianceProcess start(String... settings) throws Exception {
+        return ApplianceProcess.start(ApplianceProcess.Launch.on(data()).with(Stream.concat(Stream.of("swift.address=127.0.0.1:0"), Stream.of(settings)).toArray(String[]::new)));
+    }
+
+    private static String login(ApplianceProcess node) throws IOException {
+        return node.output().lines().filter(line -> line.startsWith("swift ")).toList().getLast().substring("swift ".length());
+    }
+
+    private void run(String program, ApplianceProcess node, Map<String, String> environment) throws Exception {
+        Path work = Files.createDirectory(folder.resolve(program));
+        Path log = work.resolve("output.log");
+        var key = ApplianceCredentials.of(data()).resolveCredentials();
+        ProcessBuilder script = new ProcessBuilder("timeout", "--verbose", "9m", Path.of("programs", "swift_" + program + ".sh").toAbsolutePath().toString());
+        script.environment().putAll(environment);
+        script.environment().putAll(Map.of("ST_AUTH", login(node), "ST_USER", key.accessKeyId(), "ST_KEY", key.secretAccessKey()));
+        int code = script.directory(work.toFile()).redirectErrorStream(true).redirectOutput(log.toFile()).start().waitFor();
+        assertThat(code).as(Files.readString(log)).isZero();
+    }
+}
