@@ -2,7 +2,7 @@
 # shellcheck source=common.sh
 source "$(dirname "$0")/common.sh"
 
-require conda rclone=1.71
+require conda rclone=1.73.3
 connect_swift
 export RCLONE_SWIFT_ENV_AUTH=true
 

@@ -1,6 +1,5 @@
 package io.spillway.gateway.s3.http;
 
-import io.netty.handler.codec.http.HttpUtil;
 import java.util.Optional;
 import java.time.Clock;
 import java.time.Instant;
@@ -111,9 +110,7 @@ copy.headers().add(new String(name), header.getValue());
 if (head.status().equals(HttpResponseStatus.NO_CONTENT)) {
 copy.headers().set("Content-Length", 0);
 }
-if (HttpUtil.isKeepAlive(copy)) {
-copy.headers().remove(HttpHeaderNames.CONNECTION);
-}
+
 return copy;
 }
 
