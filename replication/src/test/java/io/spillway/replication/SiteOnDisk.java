@@ -54,6 +54,7 @@ import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.name.VolumeId;
 import io.spillway.cluster.api.object.Checksum.ChecksumAlgorithm;
+import io.spillway.cluster.api.object.FileOperations;
 import io.spillway.cluster.api.object.KeyRights;
 import io.spillway.cluster.api.object.ObjectContent;
 import io.spillway.cluster.api.object.ObjectReader.VersionListRequest;
@@ -416,6 +417,11 @@ final class SiteOnDisk implements AutoCloseable {
     void delete(String bucket, String key, Optional<VersionId> version) throws Exception {
         store().delete(context(), new ObjectRef(new ContainerName(bucket), new ObjectKey(key), version),
                 WriteCondition.ALWAYS);
+    }
+
+    void rename(String bucket, String from, String to) throws Exception {
+        store().rename(context(),
+                new FileOperations.RenameRequest(new ContainerName(bucket), new ObjectKey(from), new ObjectKey(to)));
     }
 
     byte[] read(String bucket, String key) throws Exception {
