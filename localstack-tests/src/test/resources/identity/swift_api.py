@@ -172,6 +172,24 @@ def after_restart():
         assert len(s3.list_object_versions(Bucket=container)["Versions"]) == remaining
 
 
+def secondary_site():
+    owner = login(account_key("default"))
+    owner.post_account({"X-Account-Meta-Temp-URL-Key": "secret"})
+    owner.put_container("Copied", {"X-Container-Meta-Colour": "red"})
+    owner.put_object("Copied", "part", b"ab")
+    owner.put_object("Copied", "whole", json.dumps([{"path": "Copied/part"}] * 2), query_string="multipart-manifest=put")
+    there = pathlib.Path("secondary").read_text().removesuffix("/auth/v1.0") + ACCOUNT
+    deadline = time.monotonic() + 120
+    while requests.get(there + temporary("Copied/whole", "secret"), timeout=60).content != b"abab":
+        assert time.monotonic() < deadline, "the object or the account's key did not arrive"
+        time.sleep(0.1)
+    headers = {"X-Auth-Token": owner.token, "X-Account-Meta-New": "1", "X-Container-Meta-New": "1"}
+    assert requests.head(there + "Copied", headers=headers, timeout=60).headers["X-Container-Meta-Colour"] == "red"
+    for request in "POST ", "POST Copied", "PUT fresh", "PUT Copied/part", "POST Copied/part", "DELETE Copied/part":
+        method, path = request.split(" ")
+        assert requests.request(method, there + path, headers=headers, timeout=60).status_code == 403, request
+
+
 root = login(ROOT)
 s3 = client("s3", ROOT)
 for check in sys.argv[5:]:

@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  * @param redundancy null on a single volume, while no object has chunk files, and until repair has counted
  */
 @Serdeable
-public record StatusAnswer(String version, String cluster, String node, String s3, @Nullable String swift, String dataDirectory,
+public record StatusAnswer(String version, String cluster, String node, String s3, @Nullable String swift,
+        String dataDirectory,
         String defaultStoragePolicy, long bytesHere, List<Volume> volumes, List<Account> accounts,
         @Nullable Instant counted, List<Target> targets, long recalling, long recalledToday,
         @Nullable RedundancyAnswer redundancy,

@@ -1,17 +1,18 @@
 package io.spillway.bench;
 
-import java.util.Random;
-import java.util.Arrays;
+import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.util.Collections;
 import java.nio.file.Files;
-import java.nio.file.StandardCopyOption;
-import io.spillway.bench.Measurement.Figure;
-import java.util.ArrayList;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
-import java.io.IOException;
+import java.util.Random;
+
+import io.spillway.bench.Measurement.Figure;
 /** The same file operations through three FUSE clients of one appliance, by turns. */
 record FileSystems(Bed bed, long files) implements Scenario {
     private static final int TURNS = 3;
@@ -56,14 +57,16 @@ record FileSystems(Bed bed, long files) implements Scenario {
             time("ls -lR", clients, report, this::list);
             time("read " + LARGE_MIB + " MiB", clients, report, root -> read(root.resolve("large" + suffix)));
             time("rename a folder of " + files / FOLDERS, clients, report,
-                    root -> Files.move(root.resolve("small" + suffix), root.resolve("moved" + suffix), StandardCopyOption.ATOMIC_MOVE));
+                    root -> Files.move(root.resolve("small" + suffix), root.resolve("moved" + suffix),
+                            StandardCopyOption.ATOMIC_MOVE));
         }
         for (FuseClient client : clients) {
             list(client.root);
         }
     }
 
-    private static void time(String what, List<FuseClient> clients, Report report, Operation operation) throws IOException, InterruptedException {
+    private static void time(String what, List<FuseClient> clients, Report report, Operation operation)
+            throws IOException, InterruptedException {
         // What one client leaves to be done falls on the next, so their order varies.
         Collections.shuffle(clients);
         for (FuseClient client : clients) {
@@ -103,7 +106,8 @@ record FileSystems(Bed bed, long files) implements Scenario {
     }
 
     private void list(Path root) throws IOException, InterruptedException {
-        Process ls = new ProcessBuilder("ls", "-lR", root.toString()).redirectError(ProcessBuilder.Redirect.INHERIT).start();
+        Process ls = new ProcessBuilder("ls", "-lR", root.toString()).redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
         long listed = ls.inputReader().lines().filter(line -> line.contains(" file-")).count();
         if (ls.waitFor() != 0 || listed != files / FOLDERS * FOLDERS) {
             throw new IOException(root + " lists " + listed + " of " + files + " files");

@@ -1,14 +1,15 @@
 package io.spillway.bench;
 
-import java.util.concurrent.TimeUnit;
-import java.util.Objects;
-import java.util.Map;
-import java.util.List;
-import java.nio.file.Files;
-import org.jspecify.annotations.Nullable;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+
+import org.jspecify.annotations.Nullable;
 /** A FUSE client at its defaults, on a bucket of its own name. */
 final class FuseClient implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -25,10 +26,13 @@ final class FuseClient implements AutoCloseable {
         Path file = appliance.data().resolve("credentials");
         String url = appliance.endpoint().toString();
         command = switch (name) {
-            case "s3fs" -> new ProcessBuilder(name, name, root.toString(), "-f", "-o", "use_path_request_style,url=" + url);
-            case "rclone" -> new ProcessBuilder(name, "mount", ":s3:" + name, root.toString(), "--s3-provider=Other", "--s3-endpoint=" + url);
-            default -> Launcher.normal(launcher.script(), "").command(List.of("mount", name, root.toString(), "--endpoint", url,
-                    "--credentials", file.toString(), "--cache", folder.resolve("cache").toString()));
+            case "s3fs" ->
+                new ProcessBuilder(name, name, root.toString(), "-f", "-o", "use_path_request_style,url=" + url);
+            case "rclone" -> new ProcessBuilder(name, "mount", ":s3:" + name, root.toString(), "--s3-provider=Other",
+                    "--s3-endpoint=" + url);
+            default -> Launcher.normal(launcher.script(), "")
+                    .command(List.of("mount", name, root.toString(), "--endpoint", url,
+                            "--credentials", file.toString(), "--cache", folder.resolve("cache").toString()));
         };
         Credentials key = Credentials.read(file);
         command.environment().keySet().removeIf(variable -> variable.startsWith("AWS_"));
@@ -42,7 +46,8 @@ final class FuseClient implements AutoCloseable {
         close();
         process = command.start();
         long begin = System.nanoTime();
-        while (Files.getAttribute(root, "unix:dev").equals(Files.getAttribute(root.resolve("..").normalize(), "unix:dev"))) {
+        while (Files.getAttribute(root, "unix:dev")
+                .equals(Files.getAttribute(root.resolve("..").normalize(), "unix:dev"))) {
             if (!process.isAlive() || System.nanoTime() - begin > TIMEOUT.toNanos()) {
                 throw new IOException(name + " did not mount; its messages are above");
             }

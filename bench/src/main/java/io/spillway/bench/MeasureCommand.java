@@ -26,11 +26,13 @@ final class MeasureCommand implements Callable<Integer> {
         /** The dashboard over a million objects; only if asked for. */
         PAGES,
         /** The mount beside s3fs and rclone. */
-MOUNT,
-/** The first call, the overhead and the event rate of functions. */
+        MOUNT,
+        /** The first call, the overhead and the event rate of functions. */
         FUNCTIONS,
         /** Many objects in one container. */
         MANY,
+        /** PUT and GET through Swift and S3, by turns. */
+        SWIFT,
         /** One large object through a small heap. */
         LARGE,
         /** Start and memory of an appliance at rest. */
@@ -77,10 +79,12 @@ MOUNT,
     private String command = "";
     @Option(names = "--label", defaultValue = "unknown", description = "what is measured, such as a commit")
     private String label = "";
-    @Option(names = "--only", split = ",", description = "some of: ${COMPLETION-CANDIDATES}; default: all but POLICY, SITES, NODES, MINIO, REPAIR, REVERSE, WAITING, IMPORT, IMPORT_MEMORY, PAGES, MOUNT, FUNCTIONS and EARLIER")
+    @Option(names = "--only", split = ",", description = "some of: ${COMPLETION-CANDIDATES}; default: all but POLICY, SITES, SWIFT, NODES, MINIO, REPAIR, REVERSE, WAITING, IMPORT, IMPORT_MEMORY, PAGES, MOUNT, FUNCTIONS and EARLIER")
     private Set<Part> parts = EnumSet
-            .complementOf(EnumSet.of(Part.POLICY, Part.SITES, Part.NODES, Part.MINIO, Part.REPAIR, Part.REVERSE,
-                    Part.WAITING, Part.IMPORT, Part.IMPORT_MEMORY, Part.PAGES, Part.MOUNT, Part.FUNCTIONS, Part.EARLIER));
+            .complementOf(
+                    EnumSet.of(Part.POLICY, Part.SITES, Part.SWIFT, Part.NODES, Part.MINIO, Part.REPAIR, Part.REVERSE,
+                            Part.WAITING, Part.IMPORT, Part.IMPORT_MEMORY, Part.PAGES, Part.MOUNT, Part.FUNCTIONS,
+                            Part.EARLIER));
     @Option(names = "--earlier", description = "for the part EARLIER: ./spillway of a checkout that was built")
     private Optional<Path> earlier = Optional.empty();
     @Option(names = "--rclone", defaultValue = "rclone", description = "for the part IMPORT: the program; default: ${DEFAULT-VALUE}")
@@ -152,7 +156,8 @@ MOUNT,
             case EARLIER -> new EarlierBuild(bed, Launcher.normal(earlier.orElseThrow(), javaOptions));
             case FUNCTIONS -> new FunctionRuns(bed);
             case MOUNT -> new FileSystems(bed, objects.orElse(10_000L));
-case PAGES -> new DashboardPages(bed, objects.orElse(1_000_000L));
+            case PAGES -> new DashboardPages(bed, objects.orElse(1_000_000L));
+            case SWIFT -> new SwiftBesideS3(bed);
             case MANY -> new OneContainer(bed, objects.orElse(100_000L));
             case LARGE -> new LargeObject(bed, large);
             case IDLE -> new Idle(bed);

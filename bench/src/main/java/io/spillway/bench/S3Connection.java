@@ -46,15 +46,15 @@ final class S3Connection implements AutoCloseable {
     }
 
     /** Writes the authenticated head of a request. */
-interface Heads {
-byte[] head(String method, String path, String query, long contentLength, String more);
-}
+    interface Heads {
+        byte[] head(String method, String path, String query, long contentLength, String more);
+    }
 
-S3Connection(URI endpoint, Credentials credentials) {
-this(endpoint, new RequestSigner(credentials, endpoint.getAuthority(), Clock.systemUTC())::head);
-}
+    S3Connection(URI endpoint, Credentials credentials) {
+        this(endpoint, new RequestSigner(credentials, endpoint.getAuthority(), Clock.systemUTC())::head);
+    }
 
-S3Connection(URI endpoint, Heads signer) {
+    S3Connection(URI endpoint, Heads signer) {
         address = new InetSocketAddress(endpoint.getHost(), endpoint.getPort());
         this.signer = signer;
     }

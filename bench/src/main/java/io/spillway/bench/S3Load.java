@@ -81,22 +81,22 @@ record S3Load(URI endpoint, Credentials credentials, String bucket) {
 
     /** After so many keys, the first one is written again. */
     Load.Client puts(Body body, long keys) {
-return puts(connect(), 200, body, keys);
-}
+        return puts(connect(), 200, body, keys);
+    }
 
-Load.Client puts(S3Connection connection, int status, Body body, long keys) {
-return client(connection, number -> {
-expect(status, connection.put(path(number % keys), body.size(), offset -> body.piece(number, offset)));
+    Load.Client puts(S3Connection connection, int status, Body body, long keys) {
+        return client(connection, number -> {
+            expect(status, connection.put(path(number % keys), body.size(), offset -> body.piece(number, offset)));
             return body.size();
         });
     }
 
     /** Reads object {@code number % stored} and compares every byte. */
     Load.Client gets(Body body, long stored) {
-return gets(connect(), body, stored);
-}
+        return gets(connect(), body, stored);
+    }
 
-Load.Client gets(S3Connection connection, Body body, long stored) {
+    Load.Client gets(S3Connection connection, Body body, long stored) {
         return client(connection, number -> {
             long object = number % stored;
             expect(200, body.size(), connection.get(path(object), "", compared(body, object)));

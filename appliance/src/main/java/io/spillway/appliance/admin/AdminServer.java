@@ -125,7 +125,8 @@ public final class AdminServer implements AutoCloseable {
     }
 
     /** What the appliance knows of itself and the cluster does not. */
-    public record Facts(String version, NodeId node, URI s3, Optional<URI> swift, Path dataDirectory, Configuration configuration) {
+    public record Facts(String version, NodeId node, URI s3, Optional<URI> swift, Path dataDirectory,
+            Configuration configuration) {
         /** The S3 endpoint for a client that reaches this node as {@code host}, which replaces a wildcard address. */
         public URI s3At(@Nullable String host) {
             boolean all = Set.of("0.0.0.0", "[::]", "::").contains(String.valueOf(s3.getHost()));

@@ -80,7 +80,8 @@ public class StatusController {
                 .mapToLong(TierStatistics.InTarget::bytesOnlyThere).sum();
         long all = status.accounts().stream().mapToLong(AccountUsage::bytes).sum();
         return new StatusAnswer(facts.version(), status.cluster().toString(), facts.node().toString(),
-                facts.s3().toString(), facts.swift().map(URI::toString).orElse(null), facts.dataDirectory().toString(), status.defaultStoragePolicy().toString(),
+                facts.s3().toString(), facts.swift().map(URI::toString).orElse(null), facts.dataDirectory().toString(),
+                status.defaultStoragePolicy().toString(),
                 Math.max(0, all - away - lost),
                 status.volumes().stream()
                         .map(volume -> new Volume(volume.node().toString(), volume.volume().toString(), volume.score(),

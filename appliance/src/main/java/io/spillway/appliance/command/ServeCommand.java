@@ -56,7 +56,7 @@ final class ServeCommand implements Callable<Integer> {
         Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(appliance), "stop"));
         // One write, so that a script that sees the first line finds the second too.
         appliance.swift().ifPresent(login -> out.println("swift " + login));
-out.println("ready s3=%s admin=%s data=%s%npages %s".formatted(appliance.s3(), appliance.admin(),
+        out.println("ready s3=%s admin=%s data=%s%npages %s".formatted(appliance.s3(), appliance.admin(),
                 appliance.data(), pages(appliance)));
         out.flush();
         HeapTrimmer.start();

@@ -61,7 +61,9 @@ final class StatusCommand implements Callable<Integer> {
     /** Most urgent first; a new part of the answer is a line here. */
     private static String text(StatusAnswer status, String site) {
         return String.join("\n", "spillway %s serves %s from %s%n".formatted(status.version(), status.s3(),
-                status.dataDirectory()) + (status.swift() == null ? "" : "Swift clients log in at %s%n".formatted(status.swift())) + site, alarms(status) + paused(status), here(status), targets(status));
+                status.dataDirectory())
+                + (status.swift() == null ? "" : "Swift clients log in at %s%n".formatted(status.swift())) + site,
+                alarms(status) + paused(status), here(status), targets(status));
     }
 
     /** After a fire, this is what somebody has to know first. */

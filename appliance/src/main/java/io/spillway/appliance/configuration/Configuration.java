@@ -109,7 +109,8 @@ public record Configuration(NodeConfiguration node, StoreConfiguration store, En
             try {
                 return new Configuration(NodeConfiguration.from(all), StoreConfiguration.from(all),
                         EncryptionConfiguration.from(all),
-                        TierConfiguration.from(all), S3Configuration.from(all), SwiftConfiguration.from(all), AdminConfiguration.from(all),
+                        TierConfiguration.from(all), S3Configuration.from(all), SwiftConfiguration.from(all),
+                        AdminConfiguration.from(all),
                         SsoKeys.read(all),
                         LogConfiguration.from(all), TransferConfiguration.from(all), BootstrapConfiguration.from(all),
                         all.get(Keys.SITE_RPO), all.list(Keys.FUNCTION_HOSTS),

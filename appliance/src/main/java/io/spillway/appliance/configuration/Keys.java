@@ -254,7 +254,8 @@ final class Keys {
             LOG_AUDIT, LOG_FOLDER, LOG_MAX_SIZE);
 
     /** In the order of the table. */
-    static final List<Key<?>> ALL = Stream.of(GENERAL, SsoKeys.ALL, SwiftConfiguration.KEYS).flatMap(List::stream).toList();
+    static final List<Key<?>> ALL = Stream.of(GENERAL, SsoKeys.ALL, SwiftConfiguration.KEYS).flatMap(List::stream)
+            .toList();
 
     private Keys() {}
 }

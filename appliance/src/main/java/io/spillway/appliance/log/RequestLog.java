@@ -13,12 +13,12 @@ public final class RequestLog implements RequestObserver {
     static final String NAME = "spillway.requests";
     private static final Logger LOG = LoggerFactory.getLogger(NAME);
 
-private final Map<String, String> common;
+    private final Map<String, String> common;
 
-/** @param common fields of every line */
-public RequestLog(Map<String, String> common) {
-this.common = common;
-}
+    /** @param common fields of every line */
+    public RequestLog(Map<String, String> common) {
+        this.common = common;
+    }
 
     @Override
     public void ended(Request request) {
@@ -30,7 +30,7 @@ this.common = common;
         public Map<String, Object> values() {
             Map<String, Object> values = new LinkedHashMap<>();
             values.put("id", request.id());
-values.putAll(common);
+            values.putAll(common);
             request.caller().ifPresent(caller -> values.put("account", caller.account().value()));
             request.operation().ifPresent(operation -> values.put("operation", operation.toString()));
             request.bucket().ifPresent(bucket -> values.put("bucket", bucket.value()));

@@ -1,11 +1,11 @@
 package io.spillway.appliance.metrics;
 
-import java.util.Optional;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
@@ -53,7 +53,7 @@ public final class Metrics implements RequestObserver, AutoCloseable {
     private final List<Timer> functionRuns;
     /** At most as many as there are operations, and these by status. */
     private final Map<String, Requests> requests = new ConcurrentHashMap<>();
-private final Map<Map.Entry<String, Integer>, Counter> swiftRequests = new ConcurrentHashMap<>();
+    private final Map<Map.Entry<String, Integer>, Counter> swiftRequests = new ConcurrentHashMap<>();
 
     private record Requests(Timer time, Counter received, Counter sent, Map<Integer, Counter> byStatus) {}
 
@@ -132,12 +132,13 @@ private final Map<Map.Entry<String, Integer>, Counter> swiftRequests = new Concu
     }
 
     public void swiftEnded(Optional<S3Operation> equivalent, int status) {
-String operation = equivalent.map(S3Operation::toString).orElse(NO_OPERATION);
-swiftRequests.computeIfAbsent(Map.entry(operation, status), _ -> counter("swift.requests",
-"Completed Swift requests, by the nearest S3 operation. The S3 metrics include them.", operation, "status", Integer.toString(status))).increment();
-}
+        String operation = equivalent.map(S3Operation::toString).orElse(NO_OPERATION);
+        swiftRequests.computeIfAbsent(Map.entry(operation, status), _ -> counter("swift.requests",
+                "Completed Swift requests, by the nearest S3 operation. The S3 metrics include them.", operation,
+                "status", Integer.toString(status))).increment();
+    }
 
-public void iamEnded(String action, int status) {
+    public void iamEnded(String action, int status) {
         counter("iam.requests", "Completed IAM and STS requests, except those whose signature was refused.", action,
                 "status", Integer.toString(status)).increment();
     }

@@ -42,8 +42,10 @@ final class AdminFactory {
     }
 
     @Singleton
-    Facts facts(Launch launch, NodeIdentity identity, S3Gateway gateway, SwiftFactory.SwiftPort swift, DataDirectory directory) {
-        return new Facts(launch.release(), identity.node(), configuration.s3().uri(gateway.address().getPort()), swift.login(),
+    Facts facts(Launch launch, NodeIdentity identity, S3Gateway gateway, SwiftFactory.SwiftPort swift,
+            DataDirectory directory) {
+        return new Facts(launch.release(), identity.node(), configuration.s3().uri(gateway.address().getPort()),
+                swift.login(),
                 directory.path(), configuration);
     }
 

@@ -61,12 +61,13 @@ public final class Appliance implements AutoCloseable {
             Webhooks.class, Alerts.class,
             TransferRequests.class,
             SiteHistory.class, Statistics.class, Invoker.class);
-    private static final List<Class<?>> PORTS = List.of(S3Gateway.class, SwiftFactory.SwiftPort.class, AdminServer.ConnectionRules.class,
+    private static final List<Class<?>> PORTS = List.of(S3Gateway.class, SwiftFactory.SwiftPort.class,
+            AdminServer.ConnectionRules.class,
             AdminServer.class);
 
     private final ShutdownStack shutdown;
     private final RunFile endpoints;
-private final Optional<URI> swift;
+    private final Optional<URI> swift;
     private final Path data;
     private final Optional<URI> login;
 
@@ -90,7 +91,7 @@ private final Optional<URI> swift;
                 : Optional.of(context.getBean(AdminServer.class)
                         .loginLink(context.getBean(NodeFactory.RootAccess.class).adminToken()));
         this.endpoints = context.getBean(RunFile.class);
-this.swift = context.getBean(SwiftFactory.SwiftPort.class).login();
+        this.swift = context.getBean(SwiftFactory.SwiftPort.class).login();
     }
 
     /**
@@ -137,10 +138,10 @@ this.swift = context.getBean(SwiftFactory.SwiftPort.class).login();
         return endpoints.s3();
     }
 
-/** Where Swift clients log in; empty while Swift is off. */
-public Optional<URI> swift() {
-return swift;
-}
+    /** Where Swift clients log in; empty while Swift is off. */
+    public Optional<URI> swift() {
+        return swift;
+    }
 
     public URI admin() {
         return endpoints.admin();

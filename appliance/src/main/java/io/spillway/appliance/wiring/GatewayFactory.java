@@ -1,11 +1,10 @@
 package io.spillway.appliance.wiring;
 
-import io.spillway.gateway.swift.manifest.SwiftFilters;
-import java.util.Map;
 import java.io.IOException;
 import java.security.cert.CertificateException;
 import java.time.Clock;
 import java.time.Instant;
+import java.util.Map;
 import java.util.Optional;
 
 import io.micronaut.context.annotation.Factory;
@@ -29,6 +28,7 @@ import io.spillway.gateway.s3.http.RequestObserver;
 import io.spillway.gateway.s3.http.SiteDoor;
 import io.spillway.gateway.s3.report.AccessLogs;
 import io.spillway.gateway.s3.storageclass.StorageClasses;
+import io.spillway.gateway.swift.manifest.SwiftFilters;
 import io.spillway.identity.credential.Authenticator;
 import io.spillway.replication.SitePair;
 import io.spillway.tier.engine.TieringEngine;
@@ -51,33 +51,34 @@ final class GatewayFactory {
     }
 
     /** What counts the requests of every API. */
-record Observers(Metrics metrics, Traffic traffic, ClientLatency latency, AccessLogs accessLogs) {
-void ended(RequestObserver.Request request) {
-metrics.ended(request);
-traffic.ended(request);
-latency.ended(request);
-accessLogs.ended(request);
-}
-}
+    record Observers(Metrics metrics, Traffic traffic, ClientLatency latency, AccessLogs accessLogs) {
+        void ended(RequestObserver.Request request) {
+            metrics.ended(request);
+            traffic.ended(request);
+            latency.ended(request);
+            accessLogs.ended(request);
+        }
+    }
 
-@Singleton
-Observers observers(Metrics metrics, Traffic traffic, TieringEngine engine, AccessLogs accessLogs) {
-return new Observers(metrics, traffic, new ClientLatency(engine.clients()), accessLogs);
-}
+    @Singleton
+    Observers observers(Metrics metrics, Traffic traffic, TieringEngine engine, AccessLogs accessLogs) {
+        return new Observers(metrics, traffic, new ClientLatency(engine.clients()), accessLogs);
+    }
 
-@Singleton
+    @Singleton
     S3Gateway gateway(ClusterNode cluster, Authenticator keys, IamApi iam, PolicyRegistry policies,
             TieringEngine engine,
             Recalls recalls, SitePair pair, Observers observers,
             Deployments functions, Invoker invoker) throws StartException {
-        cluster.filterBy(new SwiftFilters(cluster.store(), SwiftFactory.names(cluster), new RequestFunctions(functions, invoker, Runtime.getRuntime().maxMemory() / 8, clock), clock));
+        cluster.filterBy(new SwiftFilters(cluster.store(), SwiftFactory.names(cluster),
+                new RequestFunctions(functions, invoker, Runtime.getRuntime().maxMemory() / 8, clock), clock));
         RequestLog requestLog = new RequestLog(Map.of());
-        
+
         var classes = new TargetClasses(policies, engine, recalls, cluster.directory().levels());
         S3Gateway gateway = shutdown.add("S3 port",
                 startGateway(cluster.store(), keys, classes, door(pair), iam, request -> {
                     observers.ended(request);
-requestLog.ended(request);
+                    requestLog.ended(request);
                 }));
         // The peer's long polls would keep the gateway from draining, so they end first.
         shutdown.add("calls of the peer site", pair);

@@ -27,7 +27,7 @@ final class Listeners {
 
     static void warnOfPlainHttp(String port, HostPort address, boolean tls) {
         if (!tls && Doctor.isRemote(address)) {
-String keys = port.equals("swift") ? "s3" : port;
+            String keys = port.equals("swift") ? "s3" : port;
             LOG.warn(
                     "{}.address {} speaks plain HTTP to other machines, which can read {} on the way; set {}.tls.certificate"
                             + " and {}.tls.key",

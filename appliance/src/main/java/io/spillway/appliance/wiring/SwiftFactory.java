@@ -1,44 +1,45 @@
 package io.spillway.appliance.wiring;
 
-import java.security.GeneralSecurityException;
-import io.micronaut.context.annotation.Factory;
-import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.cluster.access.StoredAccess;
-import io.spillway.appliance.node.StartException;
-import io.spillway.appliance.log.RequestLog;
-import io.spillway.gateway.swift.container.SwiftDirectory;
-import io.spillway.replication.SitePair;
-import io.spillway.gateway.swift.SwiftService;
-import io.spillway.cluster.ClusterNode;
-import io.spillway.gateway.swift.auth.Keystone;
-import io.spillway.appliance.configuration.HostPort;
-import java.util.Map;
-import io.spillway.identity.credential.Authenticator;
-import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
-import io.spillway.appliance.configuration.Configuration;
-import io.spillway.cluster.directory.engine.DirectoryEngine;
-import io.spillway.cluster.api.name.AccountName;
-import io.spillway.gateway.swift.container.ContainerNames;
 import java.io.IOException;
-import io.spillway.cluster.api.object.Authoriser.Resource;
 import java.net.InetSocketAddress;
-import io.spillway.cluster.api.account.Usage;
-import jakarta.inject.Singleton;
-import io.spillway.cluster.api.schedule.PeriodicTask;
 import java.net.URI;
-import io.spillway.cluster.api.object.ObjectRef;
-import java.time.Duration;
 import java.net.http.HttpClient;
-import io.spillway.appliance.metrics.Metrics;
+import java.security.GeneralSecurityException;
 import java.time.Clock;
-import io.spillway.gateway.swift.auth.Tokens;
-import io.spillway.cluster.api.name.ContainerName;
-import io.spillway.cluster.account.SealedFunctions;
-import io.spillway.cluster.api.object.RequestContext;
-import io.spillway.gateway.s3.S3Gateway;
-import io.spillway.cluster.api.object.Authoriser.Action;
+import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
+
+import io.micronaut.context.annotation.Factory;
+import io.spillway.appliance.configuration.Configuration;
+import io.spillway.appliance.configuration.HostPort;
+import io.spillway.appliance.log.RequestLog;
+import io.spillway.appliance.metrics.Metrics;
+import io.spillway.appliance.node.StartException;
+import io.spillway.cluster.ClusterNode;
+import io.spillway.cluster.access.StoredAccess;
+import io.spillway.cluster.account.SealedFunctions;
+import io.spillway.cluster.api.account.Usage;
+import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.object.Authoriser.Action;
+import io.spillway.cluster.api.object.Authoriser.Resource;
+import io.spillway.cluster.api.object.ObjectRef;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.object.RequestContext;
+import io.spillway.cluster.api.schedule.PeriodicTask;
+import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
+import io.spillway.cluster.directory.engine.DirectoryEngine;
+import io.spillway.gateway.s3.S3Gateway;
+import io.spillway.gateway.swift.SwiftService;
+import io.spillway.gateway.swift.auth.Keystone;
+import io.spillway.gateway.swift.auth.Tokens;
+import io.spillway.gateway.swift.container.ContainerNames;
+import io.spillway.gateway.swift.container.SwiftDirectory;
 import io.spillway.gateway.swift.manifest.Expirer;
+import io.spillway.identity.credential.Authenticator;
+import io.spillway.replication.SitePair;
+import jakarta.inject.Singleton;
 /** Opens the Swift port, if it has an address. */
 @Factory
 final class SwiftFactory {
@@ -62,7 +63,8 @@ final class SwiftFactory {
     }
 
     @Singleton
-    SwiftPort port(S3Gateway gateway, ClusterNode cluster, Authenticator keys, SealedFunctions rows, SitePair pair, Metrics metrics, GatewayFactory.Observers observers) throws StartException {
+    SwiftPort port(S3Gateway gateway, ClusterNode cluster, Authenticator keys, SealedFunctions rows, SitePair pair,
+            Metrics metrics, GatewayFactory.Observers observers) throws StartException {
         HostPort address = configuration.swift().address().orElse(null);
         if (address == null) {
             return new SwiftPort(Optional.empty());
@@ -75,8 +77,11 @@ final class SwiftFactory {
             }
         }).start());
         boolean secure = configuration.s3().tls().isPresent();
-        var service = new SwiftService(new SwiftService.Settings(secure, configuration.s3().region(), configuration.gatewayLimits().patience().transfer()),
-                cluster.store(), names, new NodeDirectory(cluster.directory(), rows), new Tokens(keys, keystone(), clock), expirer, clock);
+        var service = new SwiftService(
+                new SwiftService.Settings(secure, configuration.s3().region(),
+                        configuration.gatewayLimits().patience().transfer()),
+                cluster.store(), names, new NodeDirectory(cluster.directory(), rows),
+                new Tokens(keys, keystone(), clock), expirer, clock);
         RequestLog log = new RequestLog(Map.of("api", "swift"));
         try {
             int port = gateway.listen(new InetSocketAddress(address.host(), address.port()), service, request -> {
@@ -85,20 +90,24 @@ final class SwiftFactory {
                 metrics.swiftEnded(request.operation(), request.status());
             }).getPort();
             Listeners.warnOfPlainHttp("swift", address, secure);
-            return new SwiftPort(Optional.of(URI.create((secure ? "https://" : "http://") + address.withPort(port) + "/auth/v1.0")));
+            return new SwiftPort(
+                    Optional.of(URI.create((secure ? "https://" : "http://") + address.withPort(port) + "/auth/v1.0")));
         } catch (IOException e) {
             throw Listeners.explain("swift.address", address, e);
         }
     }
 
     private Optional<Keystone> keystone() throws StartException {
-Optional<Keystone.Settings> settings = configuration.swift().keystone();
-try {
-return settings.isEmpty() ? Optional.empty() : Optional.of(shutdown.add("Keystone client", new Keystone(settings.get(), HttpClient.newBuilder().sslContext(configuration.sso().tls()).build(), clock)));
-} catch (IOException | GeneralSecurityException e) {
-throw new StartException("sso.ca-file cannot be used (" + e + "); name a file of PEM certificates", e);
-}
-}
+        Optional<Keystone.Settings> settings = configuration.swift().keystone();
+        try {
+            return settings.isEmpty()
+                    ? Optional.empty()
+                    : Optional.of(shutdown.add("Keystone client", new Keystone(settings.get(),
+                            HttpClient.newBuilder().sslContext(configuration.sso().tls()).build(), clock)));
+        } catch (IOException | GeneralSecurityException e) {
+            throw new StartException("sso.ca-file cannot be used (" + e + "); name a file of PEM certificates", e);
+        }
+    }
 
     /** Account metadata is one of the account's sealed rows, which also hold its functions. */
     private record NodeDirectory(DirectoryEngine directory, SealedFunctions rows) implements SwiftDirectory {
@@ -126,15 +135,17 @@ throw new StartException("sso.ca-file cannot be used (" + e + "); name a file of
         public void authorise(RequestContext context, Action action, ObjectRef object) throws ObjectStoreException {
             directory.awaitCurrent();
             ContainerEntry bucket = find(object.container());
-            ClusterFactory.AUTHORISER.authorise(context, action, new Resource.ObjectResource(bucket.account(), bucket.name(), object.key()), new StoredAccess(directory, bucket, object));
+            ClusterFactory.AUTHORISER.authorise(context, action,
+                    new Resource.ObjectResource(bucket.account(), bucket.name(), object.key()),
+                    new StoredAccess(directory, bucket, object));
         }
 
         @Override
-public void requireUpgraded(String feature) throws ObjectStoreException {
-rows.awaitWritable(feature);
-}
+        public void requireUpgraded(String feature) throws ObjectStoreException {
+            rows.awaitWritable(feature);
+        }
 
-private ContainerEntry find(ContainerName bucket) throws ObjectStoreException {
+        private ContainerEntry find(ContainerName bucket) throws ObjectStoreException {
             return directory.findContainer(bucket).orElseThrow(() -> new ObjectStoreException.NoSuchContainer(bucket));
         }
     }

@@ -93,7 +93,7 @@ class MetricsDocumentTest {
             assertThat(tier.routes().engine().settle("archive", Instant.now(), Duration.ofSeconds(30))).isTrue();
             tier.routes().alerts().put(new AlertChannel("chat", "https://localhost/", true, "", "", "", ""));
             metrics.iamEnded("AssumeRole", 200);
-metrics.swiftEnded(Optional.empty(), 200);
+            metrics.swiftEnded(Optional.empty(), 200);
             metrics.ended(new RequestObserver.Request("1", Optional.empty(), Optional.of(S3Operation.GET_OBJECT),
                     Optional.empty(), Optional.empty(), 200, Optional.empty(), 0, 5000, Duration.ofMillis(7),
                     new InetSocketAddress(InetAddress.getLoopbackAddress(), 1), Optional.empty()));

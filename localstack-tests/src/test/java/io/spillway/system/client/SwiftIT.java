@@ -1,21 +1,25 @@
 package io.spillway.system.client;
 
-import java.util.Map;
-import java.nio.file.Files;
-import java.util.concurrent.TimeUnit;
 import java.io.IOException;
-import java.net.ServerSocket;
-import java.util.stream.Stream;
-import java.nio.file.Path;
 import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.spillway.system.appliance.ApplianceCredentials;
-import io.spillway.system.identity.IdentityScripts;
 import io.spillway.system.appliance.ApplianceProcess;
+import io.spillway.system.command.CommandProcess;
+import io.spillway.system.identity.IdentityScripts;
 import io.spillway.system.python.PythonTool;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Unmodified Swift clients against an appliance. */
@@ -28,7 +32,8 @@ class SwiftIT {
     void swiftAndS3ShareObjectsAndPermissionsAcrossARestart() throws Exception {
         PythonTool python = PythonTool.installed("swift", "/clients/swift.lock");
         try (ApplianceProcess node = start()) {
-            IdentityScripts.run(python, "swift_api.py", node, data(), login(node), "objects", "large_objects", "versions", "permissions", "before_restart");
+            IdentityScripts.run(python, "swift_api.py", node, data(), login(node), "objects", "large_objects",
+                    "versions", "permissions", "before_restart");
             node.kill();
         }
         try (ApplianceProcess node = start()) {
@@ -52,8 +57,27 @@ class SwiftIT {
         try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             port = socket.getLocalPort();
         }
-        try (ApplianceProcess node = start("swift.keystone.url=http://127.0.0.1:" + port + "/v3", "swift.keystone.cache=1s")) {
+        try (ApplianceProcess node = start("swift.keystone.url=http://127.0.0.1:" + port + "/v3",
+                "swift.keystone.cache=1s")) {
             run("keystone", node, Map.of("KEYSTONE_PORT", Integer.toString(port)));
+        }
+    }
+
+    @Test
+    @Tag("faults")
+    void aSecondarySiteHasTokensMetadataAndLargeObjectsAndRefusesWrites() throws Exception {
+        Path second = folder.resolve("second");
+        try (ApplianceProcess node = start();
+                ApplianceProcess secondary = ApplianceProcess
+                        .start(ApplianceProcess.Launch.on(second).with("swift.address=127.0.0.1:0"))) {
+            String invitation = new ObjectMapper()
+                    .readTree(CommandProcess.within("site", "invite", "--json", "--data", second).out()).get("token")
+                    .asText();
+            CommandProcess.within("site", "add", "b", "--endpoint", secondary.s3(), "--invitation", invitation,
+                    "--data", data());
+            Files.writeString(folder.resolve("secondary"), login(secondary));
+            IdentityScripts.run(PythonTool.installed("swift", "/clients/swift.lock"), "swift_api.py", node, data(),
+                    login(node), "secondary_site");
         }
     }
 
@@ -62,21 +86,26 @@ class SwiftIT {
     }
 
     private ApplianceProcess start(String... settings) throws Exception {
-        return ApplianceProcess.start(ApplianceProcess.Launch.on(data()).with(Stream.concat(Stream.of("swift.address=127.0.0.1:0"), Stream.of(settings)).toArray(String[]::new)));
+        return ApplianceProcess.start(ApplianceProcess.Launch.on(data()).with(
+                Stream.concat(Stream.of("swift.address=127.0.0.1:0"), Stream.of(settings)).toArray(String[]::new)));
     }
 
     private static String login(ApplianceProcess node) throws IOException {
-        return node.output().lines().filter(line -> line.startsWith("swift ")).toList().getLast().substring("swift ".length());
+        return node.output().lines().filter(line -> line.startsWith("swift ")).toList().getLast()
+                .substring("swift ".length());
     }
 
     private void run(String program, ApplianceProcess node, Map<String, String> environment) throws Exception {
         Path work = Files.createDirectory(folder.resolve(program));
         Path log = work.resolve("output.log");
         var key = ApplianceCredentials.of(data()).resolveCredentials();
-        ProcessBuilder script = new ProcessBuilder("timeout", "--verbose", "9m", Path.of("programs", "swift_" + program + ".sh").toAbsolutePath().toString());
+        ProcessBuilder script = new ProcessBuilder("timeout", "--verbose", "9m",
+                Path.of("programs", "swift_" + program + ".sh").toAbsolutePath().toString());
         script.environment().putAll(environment);
-        script.environment().putAll(Map.of("ST_AUTH", login(node), "ST_USER", key.accessKeyId(), "ST_KEY", key.secretAccessKey()));
-        int code = script.directory(work.toFile()).redirectErrorStream(true).redirectOutput(log.toFile()).start().waitFor();
+        script.environment()
+                .putAll(Map.of("ST_AUTH", login(node), "ST_USER", key.accessKeyId(), "ST_KEY", key.secretAccessKey()));
+        int code = script.directory(work.toFile()).redirectErrorStream(true).redirectOutput(log.toFile()).start()
+                .waitFor();
         assertThat(code).as(Files.readString(log)).isZero();
     }
 }

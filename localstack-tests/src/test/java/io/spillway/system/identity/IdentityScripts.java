@@ -13,10 +13,11 @@ public final class IdentityScripts {
     private IdentityScripts() {}
 
     public static void run(String script, ApplianceProcess node, Path data, Object... more) throws Exception {
-run(PythonTool.installed("boto3", "/boto3/requirements.lock"), script, node, data, more);
-}
+        run(PythonTool.installed("boto3", "/boto3/requirements.lock"), script, node, data, more);
+    }
 
-public static void run(PythonTool python, String script, ApplianceProcess node, Path data, Object... more) throws Exception {
+    public static void run(PythonTool python, String script, ApplianceProcess node, Path data, Object... more)
+            throws Exception {
         Path file = Path.of(IdentityScripts.class.getResource("/identity/" + script).toURI());
         PythonTool.Run run = python
                 .run(Stream.concat(Stream.<Object>of(file, node.s3(), node.admin(), data), Stream.of(more))

@@ -1,6 +1,5 @@
 package io.spillway.gateway.s3;
 
-import io.spillway.gateway.s3.http.Frontend;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.security.cert.CertificateException;
@@ -11,6 +10,7 @@ import io.spillway.cluster.api.account.AccessKeys;
 import io.spillway.cluster.api.account.IamApi;
 import io.spillway.cluster.api.object.ObjectStore;
 import io.spillway.gateway.s3.auth.RequestVerifier;
+import io.spillway.gateway.s3.http.Frontend;
 import io.spillway.gateway.s3.http.GatewayServer;
 import io.spillway.gateway.s3.http.RequestObserver;
 import io.spillway.gateway.s3.http.SiteDoor;
@@ -83,11 +83,12 @@ public final class S3Gateway implements AutoCloseable {
     }
 
     /** Serves another API until this gateway closes, and returns the address that it got. */
-public InetSocketAddress listen(InetSocketAddress address, Frontend frontend, RequestObserver observer) throws IOException {
-return server.listen(address, frontend, observer);
-}
+    public InetSocketAddress listen(InetSocketAddress address, Frontend frontend, RequestObserver observer)
+            throws IOException {
+        return server.listen(address, frontend, observer);
+    }
 
-/** Takes no more requests, lets running ones end within {@code closeTimeout}, then closes what is left. */
+    /** Takes no more requests, lets running ones end within {@code closeTimeout}, then closes what is left. */
     @Override
     public void close() {
         server.close();

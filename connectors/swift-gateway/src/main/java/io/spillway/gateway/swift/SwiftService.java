@@ -1,49 +1,51 @@
 package io.spillway.gateway.swift;
 
-import io.spillway.gateway.swift.request.SwiftCall;
-import java.net.InetAddress;
-import io.spillway.gateway.s3.operation.S3Operation;
-import io.spillway.gateway.swift.container.ContainerCors;
-import io.spillway.cluster.api.name.ContainerName;
-import io.spillway.gateway.swift.request.Format;
-import io.spillway.gateway.swift.container.ContainerOperations;
-import io.spillway.gateway.swift.request.Metadata;
-import java.util.List;
-import io.spillway.gateway.swift.object.ObjectWrites;
-import io.spillway.cluster.api.object.ObjectStore;
-import io.spillway.cluster.api.account.AccessKeys;
-import java.time.Duration;
-import io.spillway.gateway.swift.container.SwiftDirectory;
-import io.spillway.gateway.swift.container.AccountOperations;
 import java.io.IOException;
-import io.spillway.cluster.api.object.RequestContext;
-import io.spillway.gateway.swift.request.SwiftException;
-import io.spillway.gateway.swift.object.ObjectReads;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.time.Clock;
-import io.spillway.cluster.api.object.RequestContext.Principal.AccountPrincipal;
+import java.time.Duration;
 import java.time.Instant;
-import io.spillway.gateway.swift.container.ContainerNames;
-import io.spillway.gateway.swift.auth.Tokens;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import io.spillway.gateway.s3.request.Query;
-import io.spillway.gateway.s3.http.Frontend;
+import java.util.Set;
+
 import io.spillway.cluster.api.access.AccessRequest;
-import io.spillway.gateway.swift.request.SwiftPath;
+import io.spillway.cluster.api.account.AccessKeys;
+import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.object.ObjectStore;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.object.RequestContext;
+import io.spillway.cluster.api.object.RequestContext.Principal.AccountPrincipal;
+import io.spillway.gateway.s3.access.S3Access;
 import io.spillway.gateway.s3.error.S3Exception;
+import io.spillway.gateway.s3.http.Frontend;
+import io.spillway.gateway.s3.operation.S3Operation;
+import io.spillway.gateway.s3.operation.S3Response;
+import io.spillway.gateway.s3.request.Query;
 import io.spillway.gateway.s3.request.RequestHead;
 import io.spillway.gateway.swift.auth.TemporaryUrls;
-import io.spillway.gateway.swift.object.BulkDeletes;
-import java.util.Map;
+import io.spillway.gateway.swift.auth.Tokens;
+import io.spillway.gateway.swift.container.AccountOperations;
+import io.spillway.gateway.swift.container.ContainerCors;
+import io.spillway.gateway.swift.container.ContainerNames;
+import io.spillway.gateway.swift.container.ContainerOperations;
+import io.spillway.gateway.swift.container.SwiftDirectory;
 import io.spillway.gateway.swift.manifest.Expirer;
-import java.util.Set;
-import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.gateway.swift.object.BulkDeletes;
 import io.spillway.gateway.swift.object.ObjectListings;
-import java.net.InetSocketAddress;
-import io.spillway.gateway.s3.operation.S3Response;
-import io.spillway.gateway.s3.access.S3Access;
+import io.spillway.gateway.swift.object.ObjectReads;
+import io.spillway.gateway.swift.object.ObjectWrites;
+import io.spillway.gateway.swift.request.Format;
+import io.spillway.gateway.swift.request.Metadata;
+import io.spillway.gateway.swift.request.SwiftCall;
+import io.spillway.gateway.swift.request.SwiftException;
+import io.spillway.gateway.swift.request.SwiftPath;
 /** Authenticates and routes Swift requests. */
 public final class SwiftService implements Frontend {
-    private static final Set<String> LOGIN = Set.of("/auth/v1.0", "/auth/v1.0/", "/auth/v1", "/auth/1.0", "/auth", "/auth/");
+    private static final Set<String> LOGIN = Set.of("/auth/v1.0", "/auth/v1.0/", "/auth/v1", "/auth/1.0", "/auth",
+            "/auth/");
     /** For requests that move no object data. */
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
 
@@ -70,7 +72,8 @@ public final class SwiftService implements Frontend {
         S3Response run(SwiftCall call) throws SwiftException, ObjectStoreException, IOException;
     }
 
-    public SwiftService(Settings settings, ObjectStore store, ContainerNames names, SwiftDirectory directory, Tokens tokens, Expirer expirer, Clock clock) {
+    public SwiftService(Settings settings, ObjectStore store, ContainerNames names, SwiftDirectory directory,
+            Tokens tokens, Expirer expirer, Clock clock) {
         this.settings = settings;
         this.clock = clock;
         this.tokens = tokens;
@@ -87,7 +90,8 @@ public final class SwiftService implements Frontend {
 
     @Override
     public Map<String, String> commonHeaders(String requestId) {
-        return Map.of("x-trans-id", "tx" + requestId, "x-openstack-request-id", "tx" + requestId, "content-type", "text/html; charset=UTF-8");
+        return Map.of("x-trans-id", "tx" + requestId, "x-openstack-request-id", "tx" + requestId, "content-type",
+                "text/html; charset=UTF-8");
     }
 
     @Override
@@ -98,17 +102,22 @@ public final class SwiftService implements Frontend {
     }
 
     @Override
-    public Routed route(RequestHead head, String requestId, InetSocketAddress local, InetAddress client) throws S3Exception, ObjectStoreException {
+    public Routed route(RequestHead head, String requestId, InetSocketAddress local, InetAddress client)
+            throws S3Exception, ObjectStoreException {
         try {
-            String path = Metadata.utf8(head.path()).orElseThrow(() -> new SwiftException(412, "Invalid UTF8 or contains NULL"));
+            String path = Metadata.utf8(head.path())
+                    .orElseThrow(() -> new SwiftException(412, "Invalid UTF8 or contains NULL"));
             if (LOGIN.contains(path)) {
                 AccessKeys.AccessKey key = tokens.login(head.headers());
-                boolean secure = settings.secure() || head.headers().get("x-forwarded-proto").orElse("").equals("https");
-                return Routed.answered(key.principal(), tokens.issue(key, (secure ? "https://" : "http://") + head.headers().get("host").orElse(local.getHostString() + ":" + local.getPort())));
+                boolean secure = settings.secure()
+                        || head.headers().get("x-forwarded-proto").orElse("").equals("https");
+                return Routed.answered(key.principal(), tokens.issue(key, (secure ? "https://" : "http://")
+                        + head.headers().get("host").orElse(local.getHostString() + ":" + local.getPort())));
             }
             return switch (path) {
                 case "/info", "/info/" -> Routed.answered(AccountPrincipal.ANONYMOUS, Capabilities.info());
-                case "/healthcheck" -> Routed.answered(AccountPrincipal.ANONYMOUS, Format.TEXT.response(200, Map.of(), "OK"));
+                case "/healthcheck" ->
+                    Routed.answered(AccountPrincipal.ANONYMOUS, Format.TEXT.response(200, Map.of(), "OK"));
                 default -> storage(head, SwiftPath.parse(path), requestId, client);
             };
         } catch (SwiftException e) {
@@ -116,33 +125,44 @@ public final class SwiftService implements Frontend {
         }
     }
 
-    private Routed storage(RequestHead head, SwiftPath path, String requestId, InetAddress client) throws SwiftException, ObjectStoreException, S3Exception {
+    private Routed storage(RequestHead head, SwiftPath path, String requestId, InetAddress client)
+            throws SwiftException, ObjectStoreException, S3Exception {
         boolean temporary = TemporaryUrls.isTemporary(head);
-        AccountPrincipal caller = temporary ? temporaryUrls.verify(head, path) : head.method().equals("OPTIONS") ? AccountPrincipal.ANONYMOUS : tokens.verify(head.headers());
+        AccountPrincipal caller = temporary
+                ? temporaryUrls.verify(head, path)
+                : head.method().equals("OPTIONS") ? AccountPrincipal.ANONYMOUS : tokens.verify(head.headers());
         // A signature does not cover the query, which could otherwise reach segments and versions.
-        RequestHead effective = temporary ? new RequestHead(head.method(), head.path(), Query.parse(""), head.headers()) : head;
+        RequestHead effective = temporary
+                ? new RequestHead(head.method(), head.path(), Query.parse(""), head.headers())
+                : head;
         Route route = select(effective, path);
         Instant now = clock.instant();
-        RequestContext context = new RequestContext(caller, requestId, Optional.of(client.getHostAddress()), now.plus(path.object().isEmpty() ? TIMEOUT : settings.transferTimeout()),
+        RequestContext context = new RequestContext(caller, requestId, Optional.of(client.getHostAddress()),
+                now.plus(path.object().isEmpty() ? TIMEOUT : settings.transferTimeout()),
                 new AccessRequest(List.of(), Optional.empty(), keys -> {
-                    new S3Access.Arrival(client, settings.secure(), settings.region(), now).addKeys(head.headers(), keys);
+                    new S3Access.Arrival(client, settings.secure(), settings.region(), now).addKeys(head.headers(),
+                            keys);
                     if (!caller.isAnonymous()) {
                         keys.add("s3:authType", temporary ? "REST-QUERY-STRING" : "REST-HEADER");
                     }
                 }, Optional.empty()));
         Optional<ContainerName> bucket = path.container().isEmpty() ? Optional.empty() : names.find(path);
-        if (bucket.isEmpty() && !caller.account().equals(path.account()) && !head.method().equals("OPTIONS") && route.equivalent() != S3Operation.DELETE_OBJECTS) {
+        if (bucket.isEmpty() && !caller.account().equals(path.account()) && !head.method().equals("OPTIONS")
+                && route.equivalent() != S3Operation.DELETE_OBJECTS) {
             // Other accounts must not learn which containers exist.
             throw new SwiftException(caller.isAnonymous() ? 401 : 403, "Access Denied");
         }
-        return new Routed(caller, Optional.of(route.equivalent()), bucket, path.object().isEmpty() ? Optional.empty() : Optional.of(path.key()), (body, heap) -> {
-            SwiftCall call = new SwiftCall(effective, path, caller, Tokens.owns(caller, path.account()), context, now, body, heap);
-            S3Response response = cors.headers(call).apply(run(route, call, temporary || caller.isAnonymous()));
-            return temporary ? TemporaryUrls.decorate(head, path, response) : response;
-        });
+        return new Routed(caller, Optional.of(route.equivalent()), bucket,
+                path.object().isEmpty() ? Optional.empty() : Optional.of(path.key()), (body, heap) -> {
+                    SwiftCall call = new SwiftCall(effective, path, caller, Tokens.owns(caller, path.account()),
+                            context, now, body, heap);
+                    S3Response response = cors.headers(call).apply(run(route, call, temporary || caller.isAnonymous()));
+                    return temporary ? TemporaryUrls.decorate(head, path, response) : response;
+                });
     }
 
-    private static S3Response run(Route route, SwiftCall call, boolean tokenless) throws IOException, ObjectStoreException {
+    private static S3Response run(Route route, SwiftCall call, boolean tokenless)
+            throws IOException, ObjectStoreException {
         try {
             Capabilities.requireSupported(call);
             return route.operation().run(call);
@@ -161,7 +181,8 @@ public final class SwiftService implements Frontend {
         S3Response response = error.response();
         if (error.status() == 401 || error.status() == 403 && tokenless) {
             String[] parts = head.canonicalPath().split("/");
-            return new S3Response(401, response.headers(), response.body()).with("www-authenticate", "Swift realm=\"" + (parts.length > 2 ? parts[2] : "unknown") + '"');
+            return new S3Response(401, response.headers(), response.body()).with("www-authenticate",
+                    "Swift realm=\"" + (parts.length > 2 ? parts[2] : "unknown") + '"');
         }
         return error.status() == 405 ? response.with("allow", ContainerCors.METHODS) : response;
     }
@@ -173,7 +194,8 @@ public final class SwiftService implements Frontend {
         if (head.query().has("bulk-delete") && (head.method().equals("POST") || head.method().equals("DELETE"))) {
             return new Route(S3Operation.DELETE_OBJECTS, deletes::bulk);
         }
-        String request = head.method() + (path.container().isEmpty() ? " account" : path.object().isEmpty() ? " container" : " object");
+        String request = head.method()
+                + (path.container().isEmpty() ? " account" : path.object().isEmpty() ? " container" : " object");
         return switch (request) {
             case "GET account", "HEAD account" -> new Route(S3Operation.LIST_BUCKETS, accounts::get);
             case "POST account" -> new Route(S3Operation.PUT_BUCKET_TAGGING, accounts::post);
@@ -184,10 +206,14 @@ public final class SwiftService implements Frontend {
             case "DELETE container" -> new Route(S3Operation.DELETE_BUCKET, call -> containers.delete(call, path));
             case "GET object" -> new Route(S3Operation.GET_OBJECT, reads::get);
             case "HEAD object" -> new Route(S3Operation.HEAD_OBJECT, reads::get);
-            case "PUT object" -> new Route(head.headers().has("x-copy-from") ? S3Operation.COPY_OBJECT : S3Operation.PUT_OBJECT, writes::put);
+            case "PUT object" -> new Route(
+                    head.headers().has("x-copy-from") ? S3Operation.COPY_OBJECT : S3Operation.PUT_OBJECT, writes::put);
             case "COPY object" -> new Route(S3Operation.COPY_OBJECT, writes::copy);
             case "POST object" -> new Route(S3Operation.UPDATE_METADATA, writes::post);
-            case "DELETE object" -> new Route(S3Operation.DELETE_OBJECT, call -> call.parameter("multipart-manifest").equals("delete") ? deletes.withSegments(call) : writes.delete(call, path));
+            case "DELETE object" -> new Route(S3Operation.DELETE_OBJECT,
+                    call -> call.parameter("multipart-manifest").equals("delete")
+                            ? deletes.withSegments(call)
+                            : writes.delete(call, path));
             default -> throw new SwiftException(405, request + " is not allowed");
         };
     }

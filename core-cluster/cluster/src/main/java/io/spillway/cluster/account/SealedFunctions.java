@@ -79,11 +79,11 @@ public final class SealedFunctions implements FunctionRows {
 
     @Override
     public void awaitWritable() throws ObjectStoreException {
-awaitWritable("Managing functions");
-}
+        awaitWritable("Managing functions");
+    }
 
-/** @param feature what an error calls the change */
-public void awaitWritable(String feature) throws ObjectStoreException {
+    /** @param feature what an error calls the change */
+    public void awaitWritable(String feature) throws ObjectStoreException {
         directory.awaitCurrentSettings();
         if (!directory.levels().current().isAtLeast(FormatLevel.V24)) {
             throw new ObjectStoreException.UpgradeUnfinished(feature, FormatLevel.V24.number());

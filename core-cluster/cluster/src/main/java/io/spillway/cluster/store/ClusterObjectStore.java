@@ -173,7 +173,8 @@ public final class ClusterObjectStore extends ClusterContainers implements Objec
     public Listing list(RequestContext context, ContainerName name, ListRequest request) throws ObjectStoreException {
         ContainerEntry container = access.enter(context, Action.LIST_OBJECTS, name, request.prefix());
         VersionPage page = directory.list(container.ref(), request);
-        return new Listing(page.versions().stream().map(version -> filters.listed(context, version.stat(name))).toList(),
+        return new Listing(
+                page.versions().stream().map(version -> filters.listed(context, version.stat(name))).toList(),
                 page.prefixes(),
                 page.next());
     }
@@ -364,7 +365,8 @@ public final class ClusterObjectStore extends ClusterContainers implements Objec
         if (from.ref().equals(to.ref()) && request.source().key().equals(request.key())
                 && request.checksums().isEmpty() && request.lock().equals(ObjectLock.NONE)
                 && policy.name().equals(source.head().storagePolicy())
-                && !joins(context, source) && encryption.staysAsItIs(to, source.head().attributes(), context.encryption())
+                && !joins(context, source)
+                && encryption.staysAsItIs(to, source.head().attributes(), context.encryption())
                 && replaceAttributes(context, to, source, request)) {
             return stat(context, ObjectRef.current(to.name(), source.key()));
         }
@@ -377,12 +379,13 @@ public final class ClusterObjectStore extends ClusterContainers implements Objec
     }
 
     /** Whether a copy gets the content that its source's manifest stands for. */
-private boolean joins(RequestContext context, ObjectVersion source) {
-ObjectAttributes stored = source.head().attributes();
-return stored.system(ObjectFilters.MANIFEST).isPresent() && filters.copied(context, stored).system(ObjectFilters.MANIFEST).isEmpty();
-}
+    private boolean joins(RequestContext context, ObjectVersion source) {
+        ObjectAttributes stored = source.head().attributes();
+        return stored.system(ObjectFilters.MANIFEST).isPresent()
+                && filters.copied(context, stored).system(ObjectFilters.MANIFEST).isEmpty();
+    }
 
-/** Answers false if the version stays as it is, so that a new one has to be written. */
+    /** Answers false if the version stays as it is, so that a new one has to be written. */
     private boolean replaceAttributes(RequestContext context, ContainerEntry container, ObjectVersion source,
             CopyRequest request) throws ObjectStoreException {
         ObjectAttributes attributes = access.stored(container).ofNewObject(context,
@@ -409,7 +412,8 @@ return stored.system(ObjectFilters.MANIFEST).isPresent() && filters.copied(conte
             var order = new BodyWriter.Order(policy, 0, request.checksums(), Long.MAX_VALUE, Provenance.of(version),
                     encryption.newKey(to, context.encryption()));
             BodyWriter.Body body = bodies.copy(context, content, new ByteRange(0, content.stat().size()), order, write);
-            ObjectHead head = new ObjectHead(request.key(), body.length(), joins(context, source) ? content.stat().etag() : source.head().etag(),
+            ObjectHead head = new ObjectHead(request.key(), body.length(),
+                    joins(context, source) ? content.stat().etag() : source.head().etag(),
                     order.describe(attributes), request.tags().orElse(source.head().tags()),
                     request.checksums().isEmpty() ? source.head().checksums() : body.checksums(), policy.name(),
                     source.head().partSizes(), request.lock());

@@ -45,17 +45,17 @@ public final class S3Access {
 
     /** From where, how and when a request came. */
     public record Arrival(InetAddress client, boolean secure, String region, Instant time) {
-/** Adds the condition keys that a request has in any API. */
-public void addKeys(Headers headers, ConditionKeys keys) {
-        keys.add("aws:CurrentTime", time);
-        keys.add("aws:EpochTime", time.getEpochSecond());
-        keys.add("aws:SourceIp", client.getHostAddress());
-        keys.add("aws:SecureTransport", secure);
-        keys.add("aws:RequestedRegion", region);
-        headers.get("referer").ifPresent(value -> keys.add("aws:Referer", value));
-        headers.get("user-agent").ifPresent(value -> keys.add("aws:UserAgent", value));
-}
-}
+        /** Adds the condition keys that a request has in any API. */
+        public void addKeys(Headers headers, ConditionKeys keys) {
+            keys.add("aws:CurrentTime", time);
+            keys.add("aws:EpochTime", time.getEpochSecond());
+            keys.add("aws:SourceIp", client.getHostAddress());
+            keys.add("aws:SecureTransport", secure);
+            keys.add("aws:RequestedRegion", region);
+            headers.get("referer").ifPresent(value -> keys.add("aws:Referer", value));
+            headers.get("user-agent").ifPresent(value -> keys.add("aws:UserAgent", value));
+        }
+    }
 
     public static AccessRequest of(S3Operation operation, VerifiedRequest request, Arrival arrival) throws S3Exception {
         Headers headers = request.head().headers();
@@ -110,7 +110,7 @@ public void addKeys(Headers headers, ConditionKeys keys) {
 
     private static void addKeys(S3Operation operation, VerifiedRequest request, Arrival arrival, ConditionKeys keys) {
         Headers headers = request.head().headers();
-arrival.addKeys(headers, keys);
+        arrival.addKeys(headers, keys);
         keys.add("s3:ObjectCreationOperation", CREATING.contains(operation));
         // Customer keys must never be remembered with an upload.
         headers.names().stream()

@@ -1,15 +1,16 @@
 package io.spillway.gateway.s3.date;
 
-import java.util.Date;
-import io.netty.handler.codec.DateFormatter;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
+import java.util.Date;
 import java.util.Locale;
 import java.util.Optional;
+
+import io.netty.handler.codec.DateFormatter;
 
 /** Times as headers and as XML write them. */
 public final class HttpDates {
@@ -36,8 +37,8 @@ public final class HttpDates {
         }
     }
 
-/** Also accepts the obsolete formats of RFC 850 and asctime. */
-public static Optional<Instant> parseAnyFormat(String text) {
-return Optional.ofNullable(DateFormatter.parseHttpDate(text)).map(Date::toInstant);
-}
+    /** Also accepts the obsolete formats of RFC 850 and asctime. */
+    public static Optional<Instant> parseAnyFormat(String text) {
+        return Optional.ofNullable(DateFormatter.parseHttpDate(text)).map(Date::toInstant);
+    }
 }

@@ -1,6 +1,5 @@
 package io.spillway.gateway.s3.http;
 
-import java.util.function.Predicate;
 import java.io.EOFException;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -8,6 +7,7 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
@@ -45,7 +45,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     private final HeadDeadline deadline;
     private final ReceiveBuffers receive;
     /** Answers a request, and tells whether the connection may serve another. */
-private final Predicate<Exchange> runner;
+    private final Predicate<Exchange> runner;
     private final Executor threads;
     private final GatewayLimits limits;
     private final Exchange.Closing closing;

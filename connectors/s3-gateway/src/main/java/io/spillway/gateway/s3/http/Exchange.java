@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+
 import io.netty.channel.Channel;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpUtil;
@@ -14,38 +15,38 @@ import io.spillway.gateway.s3.error.S3Exception;
 import io.spillway.gateway.s3.request.Headers;
 import io.spillway.gateway.s3.request.RequestHead;
 
-    /**
-     * One request and its connection, as the virtual thread has them that answers it.
-     *
-     * @param closing whether the gateway is closing, so that the connection ends with the answer
-     */
-    record Exchange(Channel channel, OpenConnections.Connection connection, HttpRequest request, IncomingBody body,
-            Closing closing) {
-        /** A rest of a body up to this is read and dropped to save the connection; a longer one costs more than a new one. */
-        private static final long MAX_DROPPED = 64 << 10;
+/**
+ * One request and its connection, as the virtual thread has them that answers it.
+ *
+ * @param closing whether the gateway is closing, so that the connection ends with the answer
+ */
+record Exchange(Channel channel, OpenConnections.Connection connection, HttpRequest request, IncomingBody body,
+        Closing closing) {
+    /** A rest of a body up to this is read and dropped to save the connection; a longer one costs more than a new one. */
+    private static final long MAX_DROPPED = 64 << 10;
 
-        interface Closing {
-            boolean now();
-        }
+    interface Closing {
+        boolean now();
+    }
 
-        boolean isHead() {
-            return request.method().name().equals("HEAD");
-        }
+    boolean isHead() {
+        return request.method().name().equals("HEAD");
+    }
 
-        /** Whether the connection can serve another request after the answer to this one. */
-        boolean keepsAlive() {
-            return HttpUtil.isKeepAlive(request) && request.decoderResult().isSuccess() && !closing.now()
-                    && !body.isContinueExpected()
-                    && (body.isEnded() || announcedLength().orElse(Long.MAX_VALUE) <= MAX_DROPPED);
-        }
+    /** Whether the connection can serve another request after the answer to this one. */
+    boolean keepsAlive() {
+        return HttpUtil.isKeepAlive(request) && request.decoderResult().isSuccess() && !closing.now()
+                && !body.isContinueExpected()
+                && (body.isEnded() || announcedLength().orElse(Long.MAX_VALUE) <= MAX_DROPPED);
+    }
 
-        Optional<Long> announcedLength() {
-            if (HttpUtil.isTransferEncodingChunked(request)) {
-                return Optional.empty();
-            }
-            return Optional.of(HttpUtil.getContentLength(request, 0L));
+    Optional<Long> announcedLength() {
+        if (HttpUtil.isTransferEncodingChunked(request)) {
+            return Optional.empty();
         }
-    
+        return Optional.of(HttpUtil.getContentLength(request, 0L));
+    }
+
     void requireReadable() throws S3Exception {
         if (request.decoderResult().isSuccess()) {
             return;

@@ -1,25 +1,27 @@
 package io.spillway.gateway.s3.http;
 
+import java.io.IOException;
 import java.net.InetAddress;
-import io.spillway.gateway.s3.request.RequestHead;
-import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.cluster.api.name.ObjectKey;
-import io.netty.handler.codec.http.HttpResponseStatus;
-import io.spillway.gateway.s3.operation.S3Operation;
+import java.net.InetSocketAddress;
 import java.util.Map;
+import java.util.Optional;
+
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.object.RequestContext.Principal.AccountPrincipal;
 import io.spillway.gateway.s3.body.BodyReader;
 import io.spillway.gateway.s3.body.HeapBudget;
-import io.spillway.cluster.api.name.ContainerName;
-import io.spillway.cluster.api.object.RequestContext.Principal.AccountPrincipal;
-import java.io.IOException;
-import java.net.InetSocketAddress;
 import io.spillway.gateway.s3.error.S3Exception;
-import java.util.Optional;
+import io.spillway.gateway.s3.operation.S3Operation;
 import io.spillway.gateway.s3.operation.S3Response;
+import io.spillway.gateway.s3.request.RequestHead;
 /** Another API on a port of its own. It shares the S3 port's threads, certificate, connection limit and request slots. */
 public interface Frontend {
     /** Authenticates and routes a request before it has a slot. Must not read the body. */
-    Routed route(RequestHead head, String requestId, InetSocketAddress local, InetAddress client) throws S3Exception, ObjectStoreException;
+    Routed route(RequestHead head, String requestId, InetSocketAddress local, InetAddress client)
+            throws S3Exception, ObjectStoreException;
 
     /** Default headers of every response, in place of S3's request IDs. */
     Map<String, String> commonHeaders(String requestId);
@@ -33,7 +35,8 @@ public interface Frontend {
     }
 
     /** @param operation the nearest one in S3, for logs and metrics; without one, the request needs no slot */
-    record Routed(AccountPrincipal caller, Optional<S3Operation> operation, Optional<ContainerName> bucket, Optional<ObjectKey> key, Handler handler) {
+    record Routed(AccountPrincipal caller, Optional<S3Operation> operation, Optional<ContainerName> bucket,
+            Optional<ObjectKey> key, Handler handler) {
         public static Routed answered(AccountPrincipal caller, S3Response response) {
             return new Routed(caller, Optional.empty(), Optional.empty(), Optional.empty(), (_, _) -> response);
         }

@@ -1,8 +1,5 @@
 package io.spillway.gateway.s3.http;
 
-import io.netty.handler.codec.http.HttpResponse;
-import java.util.function.Predicate;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -10,9 +7,11 @@ import java.time.Clock;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.X509ExtendedKeyManager;
 
@@ -39,6 +38,7 @@ import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpMessage;
 import io.netty.handler.codec.http.HttpRequestDecoder;
+import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpResponseEncoder;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.ssl.SslContext;
@@ -101,9 +101,10 @@ public final class GatewayServer implements AutoCloseable {
     private final OpenConnections open;
     private final Optional<SslContext> tls;
     private final Channel listening;
-private final List<Channel> frontends = new CopyOnWriteArrayList<>();
-// An allocator of our own: few arenas and no caches per thread, so that what it keeps is bounded and small.
-        private final PooledByteBufAllocator buffers = new PooledByteBufAllocator(true, 0, ARENAS, PAGE, CHUNK_ORDER, 0, 0, false);
+    private final List<Channel> frontends = new CopyOnWriteArrayList<>();
+    // An allocator of our own: few arenas and no caches per thread, so that what it keeps is bounded and small.
+    private final PooledByteBufAllocator buffers = new PooledByteBufAllocator(true, 0, ARENAS, PAGE, CHUNK_ORDER, 0, 0,
+            false);
     private volatile boolean closing;
 
     private GatewayServer(Operations operations, RequestObserver observer, InetSocketAddress address,
@@ -119,11 +120,11 @@ private final List<Channel> frontends = new CopyOnWriteArrayList<>();
                 Math.min(MAX_EVENT_LOOPS, Runtime.getRuntime().availableProcessors()),
                 new DefaultThreadFactory("s3-gateway"), handler);
         try {
-this.listening = bind(address, exchange -> runner.run(exchange, Optional.empty(), observer));
-} catch (IOException e) {
-shutDownLoops();
-throw new IOException("the S3 gateway " + e.getMessage() + "; choose another address by s3.address", e);
-}
+            this.listening = bind(address, exchange -> runner.run(exchange, Optional.empty(), observer));
+        } catch (IOException e) {
+            shutDownLoops();
+            throw new IOException("the S3 gateway " + e.getMessage() + "; choose another address by s3.address", e);
+        }
     }
 
     /**
@@ -146,15 +147,18 @@ throw new IOException("the S3 gateway " + e.getMessage() + "; choose another add
     }
 
     /** Serves another API until this server closes, and returns the address that it got. */
-public InetSocketAddress listen(InetSocketAddress address, Frontend frontend, RequestObserver observer) throws IOException {
-Channel port = bind(address, exchange -> runner.run(exchange, Optional.of(frontend), observer));
-frontends.add(port);
-return (InetSocketAddress) port.localAddress();
-}
+    public InetSocketAddress listen(InetSocketAddress address, Frontend frontend, RequestObserver observer)
+            throws IOException {
+        Channel port = bind(address, exchange -> runner.run(exchange, Optional.of(frontend), observer));
+        frontends.add(port);
+        return (InetSocketAddress) port.localAddress();
+    }
 
-private Channel bind(InetSocketAddress address, Predicate<Exchange> api) throws IOException {
-Class<? extends ServerChannel> type = Epoll.isAvailable() ? EpollServerSocketChannel.class : NioServerSocketChannel.class;
-        
+    private Channel bind(InetSocketAddress address, Predicate<Exchange> api) throws IOException {
+        Class<? extends ServerChannel> type = Epoll.isAvailable()
+                ? EpollServerSocketChannel.class
+                : NioServerSocketChannel.class;
+
         ServerBootstrap bootstrap = new ServerBootstrap().group(loops).channel(type)
                 .option(ChannelOption.SO_BACKLOG, BACKLOG).option(ChannelOption.SO_REUSEADDR, true)
                 .childOption(ChannelOption.TCP_NODELAY, true).childOption(ChannelOption.AUTO_READ, false)
@@ -189,7 +193,8 @@ Class<? extends ServerChannel> type = Epoll.isAvailable() ? EpollServerSocketCha
         HeadDeadline deadline = new HeadDeadline(limits);
         ReceiveBuffers receive = new ReceiveBuffers();
         channel.config().setRecvByteBufAllocator(receive);
-        channel.pipeline().addLast(deadline, new StrictRequestDecoder(ReceiveBuffers.MOST), new VerbatimResponseEncoder(),
+        channel.pipeline().addLast(deadline, new StrictRequestDecoder(ReceiveBuffers.MOST),
+                new VerbatimResponseEncoder(),
                 new ConnectionHandler(connection.get(), deadline, receive, api, threads, limits, () -> closing));
     }
 
@@ -198,7 +203,7 @@ Class<? extends ServerChannel> type = Epoll.isAvailable() ? EpollServerSocketCha
     public void close() {
         closing = true;
         listening.close().awaitUninterruptibly();
-frontends.forEach(port -> port.close().awaitUninterruptibly());
+        frontends.forEach(port -> port.close().awaitUninterruptibly());
         for (Channel channel : connections) {
             channel.eventLoop().execute(() -> closeIfIdle(channel));
         }
@@ -220,12 +225,12 @@ frontends.forEach(port -> port.close().awaitUninterruptibly());
     }
 
     /** Leaves the length of a 204 to {@link ResponseHeads}. */
-private static final class VerbatimResponseEncoder extends HttpResponseEncoder {
-@Override
-protected void sanitizeHeadersBeforeEncode(HttpResponse head, boolean isAlwaysEmpty) {}
-}
+    private static final class VerbatimResponseEncoder extends HttpResponseEncoder {
+        @Override
+        protected void sanitizeHeadersBeforeEncode(HttpResponse head, boolean isAlwaysEmpty) {}
+    }
 
-/** Reads HTTP/1.1 requests within bounds, and refuses what two readers could read in two ways. */
+    /** Reads HTTP/1.1 requests within bounds, and refuses what two readers could read in two ways. */
     private static final class StrictRequestDecoder extends HttpRequestDecoder {
         StrictRequestDecoder(int maxPiece) {
             super(new HttpDecoderConfig().setMaxInitialLineLength(GatewayLimits.MAX_LINE)

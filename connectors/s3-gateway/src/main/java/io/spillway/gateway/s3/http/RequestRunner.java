@@ -1,11 +1,7 @@
 package io.spillway.gateway.s3.http;
 
-import io.spillway.gateway.s3.request.PercentCoding;
-import io.spillway.cluster.api.name.ObjectKey;
-import java.net.InetSocketAddress;
-import io.spillway.gateway.s3.operation.S3Operation;
-import io.spillway.cluster.api.name.ContainerName;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.time.Clock;
 import java.time.Duration;
@@ -19,6 +15,8 @@ import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.ObjectContent;
 import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStoreException;
@@ -33,7 +31,9 @@ import io.spillway.gateway.s3.fair.FairShares;
 import io.spillway.gateway.s3.form.PostForm;
 import io.spillway.gateway.s3.iam.IamEndpoint;
 import io.spillway.gateway.s3.operation.S3Call;
+import io.spillway.gateway.s3.operation.S3Operation;
 import io.spillway.gateway.s3.operation.S3Response;
+import io.spillway.gateway.s3.request.PercentCoding;
 import io.spillway.gateway.s3.request.RequestHead;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -58,7 +58,7 @@ final class RequestRunner {
     private static final long ID_STEP = 0x9e37_79b9_7f4a_7c15L;
 
     private final GatewayServer.Operations operations;
-    
+
     private final GatewayLimits limits;
     private final ResponseHeads commonHeads;
     private final AtomicLong ids;
@@ -70,7 +70,7 @@ final class RequestRunner {
 
     RequestRunner(GatewayServer.Operations operations, GatewayLimits limits, Clock clock) {
         this.operations = operations;
-        
+
         this.limits = limits;
         this.commonHeads = new ResponseHeads(operations.site(), clock, Map.of());
         // The ids never repeat within a process, and hardly between two.
@@ -80,17 +80,19 @@ final class RequestRunner {
     }
 
     /** Answers whether the connection may serve another request; a false one is to be closed. */
-    boolean run(Exchange exchange, Optional<Frontend> frontend, RequestObserver observer) { return new Run(exchange, frontend, observer).toItsEnd();
+    boolean run(Exchange exchange, Optional<Frontend> frontend, RequestObserver observer) {
+        return new Run(exchange, frontend, observer).toItsEnd();
     }
 
     /** What a request was routed to. */
-private record Target(AccountName account, S3Operation operation, Optional<ContainerName> bucket, Optional<ObjectKey> key, RequestHead head) {}
+    private record Target(AccountName account, S3Operation operation, Optional<ContainerName> bucket,
+            Optional<ObjectKey> key, RequestHead head) {}
 
-/** One request, from its head to the end of its answer. */
+    /** One request, from its head to the end of its answer. */
     private final class Run {
         private final Exchange exchange;
-private final Optional<Frontend> frontend;
-private final RequestObserver observer;
+        private final Optional<Frontend> frontend;
+        private final RequestObserver observer;
         private final String id = HexFormat.of().withUpperCase().toHexDigits(ids.getAndIncrement() * ID_STEP);
         private final long start = System.nanoTime();
         private ResponseWriter writer;
@@ -106,9 +108,9 @@ private final RequestObserver observer;
         private boolean otherSite;
 
         Run(Exchange exchange, Optional<Frontend> frontend, RequestObserver observer) {
-this.frontend = frontend;
-this.observer = observer;
-this.heads = frontend.isPresent() ? commonHeads.of(frontend.get()) : commonHeads;
+            this.frontend = frontend;
+            this.observer = observer;
+            this.heads = frontend.isPresent() ? commonHeads.of(frontend.get()) : commonHeads;
             this.exchange = exchange;
             this.writer = new ResponseWriter(exchange.channel(), Pace.begin(limits));
         }
@@ -147,11 +149,11 @@ this.heads = frontend.isPresent() ? commonHeads.of(frontend.get()) : commonHeads
         }
 
         private boolean perform() throws S3Exception, ObjectStoreException, IOException {
-            
+
             exchange.requireReadable();
-if (frontend.isPresent()) {
-return perform(frontend.get(), exchange.head(PercentCoding.encodeRawBytes(exchange.request().uri())));
-}
+            if (frontend.isPresent()) {
+                return perform(frontend.get(), exchange.head(PercentCoding.encodeRawBytes(exchange.request().uri())));
+            }
             if (isOfSite()) {
                 return answerSite();
             }
@@ -176,30 +178,32 @@ return perform(frontend.get(), exchange.head(PercentCoding.encodeRawBytes(exchan
         }
 
         private boolean perform(Frontend api, RequestHead head) throws S3Exception, ObjectStoreException, IOException {
-exchange.body().readAhead(false);
-Frontend.Routed routed = api.route(head, id, (InetSocketAddress) exchange.channel().localAddress(), exchange.connection().client().getAddress());
-AccountName account = routed.caller().account();
-if (!routed.caller().isAnonymous()) {
-caller = Optional.of(routed.caller());
-exchange.connection().known();
-}
-target = routed.operation().map(operation -> new Target(account, operation, routed.bucket(), routed.key(), head));
-if (target.isPresent()) {
-awaitTurn(places, account);
-exchange.body().readAhead(true);
-exchange.connection().begins();
-}
-try (HeapBudget.Share heap = documents.new Share(account)) {
-S3Response response = routed.handler().answer(exchange.body(), heap);
-heap.keep(response.body() instanceof S3Response.Xml(byte[] document) ? document.length : 0);
-return send(response);
-} finally {
-exchange.connection().ended();
-endTurn(account);
-}
-}
+            exchange.body().readAhead(false);
+            Frontend.Routed routed = api.route(head, id, (InetSocketAddress) exchange.channel().localAddress(),
+                    exchange.connection().client().getAddress());
+            AccountName account = routed.caller().account();
+            if (!routed.caller().isAnonymous()) {
+                caller = Optional.of(routed.caller());
+                exchange.connection().known();
+            }
+            target = routed.operation()
+                    .map(operation -> new Target(account, operation, routed.bucket(), routed.key(), head));
+            if (target.isPresent()) {
+                awaitTurn(places, account);
+                exchange.body().readAhead(true);
+                exchange.connection().begins();
+            }
+            try (HeapBudget.Share heap = documents.new Share(account)) {
+                S3Response response = routed.handler().answer(exchange.body(), heap);
+                heap.keep(response.body() instanceof S3Response.Xml(byte[] document) ? document.length : 0);
+                return send(response);
+            } finally {
+                exchange.connection().ended();
+                endTurn(account);
+            }
+        }
 
-private boolean answerIam(RequestHead head) throws S3Exception, ObjectStoreException, IOException {
+        private boolean answerIam(RequestHead head) throws S3Exception, ObjectStoreException, IOException {
             try (HeapBudget.Share heap = documents.new Share(IamEndpoint.HEAP_ACCOUNT)) {
                 S3Response response = operations.iam().answer(head, exchange.body(), heap, id,
                         exchange.connection().client().getAddress());
@@ -263,7 +267,8 @@ private boolean answerIam(RequestHead head) throws S3Exception, ObjectStoreExcep
         }
 
         private boolean perform(S3Call routed) throws S3Exception, ObjectStoreException, IOException {
-            target = Optional.of(new Target(routed.account(), routed.operation(), routed.path().inBucket(), routed.path().ofKey(), routed.request().head()));
+            target = Optional.of(new Target(routed.account(), routed.operation(), routed.path().inBucket(),
+                    routed.path().ofKey(), routed.request().head()));
             awaitTurn(places, routed.account());
             exchange.body().readAhead(true);
             exchange.connection().begins();
@@ -371,7 +376,8 @@ private boolean answerIam(RequestHead head) throws S3Exception, ObjectStoreExcep
             }
             writer = new ResponseWriter(exchange.channel(), Pace.begin(limits));
             try {
-                return send(frontend.isPresent() ? frontend.get().error(error) : ResponseHeads.error(error, path(), id));
+                return send(
+                        frontend.isPresent() ? frontend.get().error(error) : ResponseHeads.error(error, path(), id));
             } catch (S3Exception | ObjectStoreException e) {
                 throw new IllegalStateException("an error's answer reads nothing from the store", e);
             }
@@ -390,7 +396,8 @@ private boolean answerIam(RequestHead head) throws S3Exception, ObjectStoreExcep
                 return;
             }
             try {
-                observer.ended(new RequestObserver.Request(id, caller, target.map(Target::operation), target.flatMap(Target::bucket), target.flatMap(Target::key),
+                observer.ended(new RequestObserver.Request(id, caller, target.map(Target::operation),
+                        target.flatMap(Target::bucket), target.flatMap(Target::key),
                         status, failure, exchange.body().received(), writer.sent(),
                         Duration.ofNanos(System.nanoTime() - start), exchange.connection().client(),
                         target.map(Target::head)));

@@ -1,9 +1,9 @@
 package io.spillway.gateway.s3.http;
 
-import java.util.Optional;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.Map;
+import java.util.Optional;
 
 import io.netty.handler.codec.http.DefaultHttpResponse;
 import io.netty.handler.codec.http.HttpHeaderNames;
@@ -27,15 +27,15 @@ final class ResponseHeads {
 
     private final SiteDoor site;
     private final Clock clock;
-private final Optional<Frontend> frontend;
+    private final Optional<Frontend> frontend;
     private final Map<String, String> extra;
 
     ResponseHeads(SiteDoor site, Clock clock, Map<String, String> extra) {
-this(site, clock, extra, Optional.empty());
-}
+        this(site, clock, extra, Optional.empty());
+    }
 
-private ResponseHeads(SiteDoor site, Clock clock, Map<String, String> extra, Optional<Frontend> frontend) {
-this.frontend = frontend;
+    private ResponseHeads(SiteDoor site, Clock clock, Map<String, String> extra, Optional<Frontend> frontend) {
+        this.frontend = frontend;
         this.extra = extra;
         this.site = site;
         this.clock = clock;
@@ -47,10 +47,10 @@ this.frontend = frontend;
     }
 
     ResponseHeads of(Frontend other) {
-return new ResponseHeads(site, clock, extra, Optional.of(other));
-}
+        return new ResponseHeads(site, clock, extra, Optional.of(other));
+    }
 
-private String date() {
+    private String date() {
         Instant now = clock.instant();
         Map.Entry<Long, String> date = lastDate;
         if (date.getKey() != now.getEpochSecond()) {
@@ -64,11 +64,11 @@ private String date() {
         HttpResponse head = new DefaultHttpResponse(HttpVersion.HTTP_1_1,
                 HttpResponseStatus.valueOf(response.status()));
         if (frontend.isPresent()) {
-frontend.get().commonHeaders(requestId).forEach(head.headers()::set);
-} else {
-head.headers().set("x-amz-request-id", requestId).set("x-amz-id-2", HOST_ID);
-}
-head.headers()
+            frontend.get().commonHeaders(requestId).forEach(head.headers()::set);
+        } else {
+            head.headers().set("x-amz-request-id", requestId).set("x-amz-id-2", HOST_ID);
+        }
+        head.headers()
                 .set(HttpHeaderNames.DATE, date()).set(HttpHeaderNames.SERVER, "Spillway");
         extra.forEach(head.headers()::set);
         site.asOf().ifPresent(time -> head.headers().set("x-spillway-as-of", time));
@@ -94,25 +94,25 @@ head.headers()
         }
         head.headers().set(HttpHeaderNames.CONNECTION,
                 keepAlive ? HttpHeaderValues.KEEP_ALIVE : HttpHeaderValues.CLOSE);
-return frontend.isPresent() ? forSwiftClients(head) : head;
-}
+        return frontend.isPresent() ? forSwiftClients(head) : head;
+    }
 
-/** Some Swift clients match header names by case, and expect a length even with 204. */
-private static HttpResponse forSwiftClients(HttpResponse head) {
-HttpResponse copy = new DefaultHttpResponse(HttpVersion.HTTP_1_1, head.status());
-for (Map.Entry<String, String> header : head.headers()) {
-char[] name = header.getKey().toCharArray();
-for (int i = 0; i < name.length; i++) {
-name[i] = i == 0 || name[i - 1] == '-' ? Character.toUpperCase(name[i]) : name[i];
-}
-copy.headers().add(new String(name), header.getValue());
-}
-if (head.status().equals(HttpResponseStatus.NO_CONTENT)) {
-copy.headers().set("Content-Length", 0);
-}
+    /** Some Swift clients match header names by case, and expect a length even with 204. */
+    private static HttpResponse forSwiftClients(HttpResponse head) {
+        HttpResponse copy = new DefaultHttpResponse(HttpVersion.HTTP_1_1, head.status());
+        for (Map.Entry<String, String> header : head.headers()) {
+            char[] name = header.getKey().toCharArray();
+            for (int i = 0; i < name.length; i++) {
+                name[i] = i == 0 || name[i - 1] == '-' ? Character.toUpperCase(name[i]) : name[i];
+            }
+            copy.headers().add(new String(name), header.getValue());
+        }
+        if (head.status().equals(HttpResponseStatus.NO_CONTENT)) {
+            copy.headers().set("Content-Length", 0);
+        }
 
-return copy;
-}
+        return copy;
+    }
 
     /** Of a document whose length shows at its end only. */
     HttpResponse ofUnknownLength(String requestId, boolean keepAlive) {

@@ -66,12 +66,13 @@ public final class PercentCoding {
     public static String decodePath(String raw) throws S3Exception {
         // Several SDKs leave the encoding to their caller, and S3 takes spaces and UTF-8 as they are.
         return utf8(decode(encodeRawBytes(raw), false));
-}
+    }
 
-/** Encodes the spaces and non-ASCII bytes that a client left as they are. */
-public static String encodeRawBytes(String raw) {
-return UNENCODED.matcher(raw).replaceAll(match -> encode(match.group().getBytes(StandardCharsets.ISO_8859_1), false));
-}
+    /** Encodes the spaces and non-ASCII bytes that a client left as they are. */
+    public static String encodeRawBytes(String raw) {
+        return UNENCODED.matcher(raw)
+                .replaceAll(match -> encode(match.group().getBytes(StandardCharsets.ISO_8859_1), false));
+    }
 
     static String utf8(byte[] bytes) throws S3Exception {
         try {

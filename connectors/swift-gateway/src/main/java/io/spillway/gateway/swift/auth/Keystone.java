@@ -1,32 +1,33 @@
 package io.spillway.gateway.swift.auth;
 
-import io.spillway.gateway.swift.request.Json;
-import java.net.http.HttpResponse;
-import com.github.benmanes.caffeine.cache.Caffeine;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.github.benmanes.caffeine.cache.Cache;
-import java.net.URI;
-import java.net.http.HttpRequest;
-import java.util.List;
-import java.util.concurrent.Semaphore;
-import java.time.Duration;
-import java.util.regex.Pattern;
 import java.io.IOException;
-import io.spillway.gateway.swift.request.SwiftException;
-import java.util.concurrent.TimeUnit;
-import java.time.Clock;
-import io.spillway.cluster.api.object.RequestContext.Principal.AccountPrincipal;
-import java.time.Instant;
-import io.spillway.policy.access.MalformedPolicyException;
-import java.util.Optional;
+import java.net.URI;
 import java.net.http.HttpClient;
-import java.util.Map;
-import io.spillway.cluster.api.name.AccountName;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.spillway.policy.access.AccessPolicy;
-import io.spillway.cluster.api.access.Identity;
-import io.spillway.cluster.api.object.KeyRights;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
 import java.time.format.DateTimeParseException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import io.spillway.cluster.api.access.Identity;
+import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.object.KeyRights;
+import io.spillway.cluster.api.object.RequestContext.Principal.AccountPrincipal;
+import io.spillway.gateway.swift.request.Json;
+import io.spillway.gateway.swift.request.SwiftException;
+import io.spillway.policy.access.AccessPolicy;
+import io.spillway.policy.access.MalformedPolicyException;
 /** Validates Keystone v3 tokens. Keystone lets a token validate itself, so no service user is needed. A project is an account. */
 public final class Keystone implements AutoCloseable {
     static final String ID_PREFIX = "keystone:";
@@ -52,7 +53,8 @@ public final class Keystone implements AutoCloseable {
         this.settings = settings;
         this.http = http;
         this.clock = clock;
-        this.cache = Caffeine.newBuilder().maximumSize(MAX_CACHED).expireAfterWrite(settings.cacheTime()).executor(Runnable::run).build();
+        this.cache = Caffeine.newBuilder().maximumSize(MAX_CACHED).expireAfterWrite(settings.cacheTime())
+                .executor(Runnable::run).build();
     }
 
     Optional<AccountPrincipal> validate(String token) throws SwiftException {
@@ -61,7 +63,8 @@ public final class Keystone implements AutoCloseable {
             try {
                 known = ask(token);
             } catch (IOException | DateTimeParseException e) {
-                throw new SwiftException(503, "Keystone cannot validate the token (" + e + "); retry, or check swift.keystone.url");
+                throw new SwiftException(503,
+                        "Keystone cannot validate the token (" + e + "); retry, or check swift.keystone.url");
             } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
                 throw new SwiftException(503, "The node is stopping; retry");
@@ -77,8 +80,10 @@ public final class Keystone implements AutoCloseable {
         }
         try {
             URI uri = URI.create(settings.url().toString().replaceFirst("(/v3)?/?$", "/v3/auth/tokens?nocatalog"));
-            HttpResponse<byte[]> response = http.send(HttpRequest.newBuilder(uri).version(HttpClient.Version.HTTP_1_1).timeout(TIMEOUT)
-                    .header("X-Auth-Token", token).header("X-Subject-Token", token).build(), HttpResponse.BodyHandlers.ofByteArray());
+            HttpResponse<byte[]> response = http.send(
+                    HttpRequest.newBuilder(uri).version(HttpClient.Version.HTTP_1_1).timeout(TIMEOUT)
+                            .header("X-Auth-Token", token).header("X-Subject-Token", token).build(),
+                    HttpResponse.BodyHandlers.ofByteArray());
             return switch (response.statusCode()) {
                 case 200 -> read(Json.parse(response.body()).path("token"));
                 case 401, 403, 404 -> Optional.empty();
@@ -95,8 +100,10 @@ public final class Keystone implements AutoCloseable {
         if (!AccountName.isLegal(project) || token.path("application_credential").has("access_rules")) {
             return Optional.empty();
         }
-        boolean operator = token.path("roles").findValuesAsText("name").stream().anyMatch(role -> settings.operatorRoles().stream().anyMatch(role::equalsIgnoreCase));
-        return Optional.of(new Validated(principal((operator ? OPERATOR : ID_PREFIX + "user:") + project + ":" + token.at("/user/id").asText()),
+        boolean operator = token.path("roles").findValuesAsText("name").stream()
+                .anyMatch(role -> settings.operatorRoles().stream().anyMatch(role::equalsIgnoreCase));
+        return Optional.of(new Validated(
+                principal((operator ? OPERATOR : ID_PREFIX + "user:") + project + ":" + token.at("/user/id").asText()),
                 Instant.parse(token.path("expires_at").asText())));
     }
 
@@ -108,14 +115,19 @@ public final class Keystone implements AutoCloseable {
     static AccountPrincipal principal(String id) {
         String[] parts = id.split(":", 4);
         ObjectNode policy = Json.object().put("Version", "2012-10-17");
-        ObjectNode allow = policy.putArray("Statement").addObject().put("Effect", "Allow").put("Action", "s3:*").put("Resource", "*");
+        ObjectNode allow = policy.putArray("Statement").addObject().put("Effect", "Allow").put("Action", "s3:*")
+                .put("Resource", "*");
         if (!id.startsWith(OPERATOR)) {
             allow.putObject("Condition").putObject("StringNotEquals").put("aws:ResourceAccount", parts[2]);
         }
         try {
-            return new AccountPrincipal(new AccountName(parts[2]), id, new KeyRights(KeyRights.Access.READ_WRITE, Optional.empty(), ""),
-                    new Identity.Iam(List.of("arn:aws:iam::" + parts[2] + ":user/" + parts[3]), List.of(AccessPolicy.parse("the Keystone role", policy.toString(), AccessPolicy.Kind.IDENTITY)),
-                            Optional.empty(), Map.of("aws:userid", List.of(parts[3]), "aws:principaltype", List.of("User"))));
+            return new AccountPrincipal(new AccountName(parts[2]), id,
+                    new KeyRights(KeyRights.Access.READ_WRITE, Optional.empty(), ""),
+                    new Identity.Iam(List.of("arn:aws:iam::" + parts[2] + ":user/" + parts[3]),
+                            List.of(AccessPolicy.parse("the Keystone role", policy.toString(),
+                                    AccessPolicy.Kind.IDENTITY)),
+                            Optional.empty(),
+                            Map.of("aws:userid", List.of(parts[3]), "aws:principaltype", List.of("User"))));
         } catch (MalformedPolicyException e) {
             throw new IllegalStateException("the built-in policy for Keystone users is malformed", e);
         }

@@ -1,65 +1,76 @@
 package io.spillway.gateway.swift.auth;
 
-import io.spillway.gateway.swift.container.StoredHeaders;
-import io.spillway.cluster.api.name.ContainerName;
 import java.security.MessageDigest;
-import java.util.function.Predicate;
-import io.spillway.gateway.s3.date.HttpDates;
-import io.spillway.gateway.s3.request.PercentCoding;
-import java.util.List;
-import java.util.stream.Stream;
-import io.spillway.gateway.swift.container.SwiftDirectory;
-import java.util.Base64;
-import io.spillway.gateway.swift.request.SwiftException;
 import java.time.Clock;
-import io.spillway.cluster.api.object.RequestContext.Principal.AccountPrincipal;
 import java.time.Instant;
-import io.spillway.gateway.swift.container.ContainerNames;
-import java.util.Optional;
-import io.spillway.gateway.s3.request.Query;
-import io.spillway.gateway.swift.request.SwiftPath;
-import io.spillway.gateway.s3.request.RequestHead;
-import io.spillway.cluster.api.object.Containers;
-import java.util.Map;
-import java.util.HashMap;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import io.spillway.cluster.api.object.ObjectStoreException;
-import java.util.HexFormat;
-import io.spillway.cluster.api.object.KeyRights;
-import io.spillway.gateway.s3.operation.S3Response;
 import java.time.format.DateTimeParseException;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.object.Containers;
+import io.spillway.cluster.api.object.KeyRights;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.object.RequestContext.Principal.AccountPrincipal;
+import io.spillway.gateway.s3.date.HttpDates;
+import io.spillway.gateway.s3.operation.S3Response;
+import io.spillway.gateway.s3.request.PercentCoding;
+import io.spillway.gateway.s3.request.Query;
+import io.spillway.gateway.s3.request.RequestHead;
+import io.spillway.gateway.swift.container.ContainerNames;
+import io.spillway.gateway.swift.container.StoredHeaders;
+import io.spillway.gateway.swift.container.SwiftDirectory;
+import io.spillway.gateway.swift.request.SwiftException;
+import io.spillway.gateway.swift.request.SwiftPath;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
 /** Verifies temporary URLs. One acts as the principal that set its key; a container's key reaches that container only. */
-public record TemporaryUrls(Containers store, ContainerNames names, SwiftDirectory directory, Tokens tokens, Clock clock) {
+public record TemporaryUrls(Containers store, ContainerNames names, SwiftDirectory directory, Tokens tokens,
+        Clock clock) {
     public static final List<String> METHODS = List.of("GET", "HEAD", "PUT", "POST", "DELETE");
     private static final Map<Integer, String> ALGORITHMS = Map.of(20, "HmacSHA1", 32, "HmacSHA256", 64, "HmacSHA512");
 
     public static boolean isTemporary(RequestHead head) {
-        return (head.query().has("temp_url_sig") || head.query().has("temp_url_expires")) && !head.method().equals("OPTIONS");
+        return (head.query().has("temp_url_sig") || head.query().has("temp_url_expires"))
+                && !head.method().equals("OPTIONS");
     }
 
     public AccountPrincipal verify(RequestHead head, SwiftPath path) throws SwiftException, ObjectStoreException {
         byte[] signature = signature(head.query().get("temp_url_sig").orElse(""));
         String algorithm = ALGORITHMS.get(signature.length);
-        if (algorithm == null || path.object().isEmpty() || !METHODS.contains(head.method()) || head.query().has("temp_url_ip_range")) {
+        if (algorithm == null || path.object().isEmpty() || !METHODS.contains(head.method())
+                || head.query().has("temp_url_ip_range")) {
             throw invalid();
         }
         List<String> texts = signedTexts(head, path);
-        Predicate<StoredHeaders.UrlKey> signs = key -> texts.stream().anyMatch(text -> MessageDigest.isEqual(Tokens.hmac(algorithm, key.secret(), text), signature));
-        Optional<StoredHeaders.UrlKey> ofAccount = StoredHeaders.of(directory, path.account()).urlKeys().stream().filter(signs).findFirst();
+        Predicate<StoredHeaders.UrlKey> signs = key -> texts.stream()
+                .anyMatch(text -> MessageDigest.isEqual(Tokens.hmac(algorithm, key.secret(), text), signature));
+        Optional<StoredHeaders.UrlKey> ofAccount = StoredHeaders.of(directory, path.account()).urlKeys().stream()
+                .filter(signs).findFirst();
         AccountPrincipal signer = ofAccount.isPresent() ? setter(ofAccount) : ofContainer(path, signs);
         for (String header : List.of("x-object-manifest", "x-copy-from")) {
             if (head.method().startsWith("P") && head.headers().has(header)) {
-                throw new SwiftException(400, "The header " + header + " is not allowed with a temporary URL, since it reaches other objects");
+                throw new SwiftException(400, "The header " + header
+                        + " is not allowed with a temporary URL, since it reaches other objects");
             }
         }
         return signer;
     }
 
-    private AccountPrincipal ofContainer(SwiftPath path, Predicate<StoredHeaders.UrlKey> signs) throws SwiftException, ObjectStoreException {
+    private AccountPrincipal ofContainer(SwiftPath path, Predicate<StoredHeaders.UrlKey> signs)
+            throws SwiftException, ObjectStoreException {
         ContainerName bucket = names.find(path).orElseThrow(TemporaryUrls::invalid);
         AccountPrincipal setter = setter(StoredHeaders.of(store, bucket).urlKeys().stream().filter(signs).findFirst());
         KeyRights rights = setter.rights();
-        return new AccountPrincipal(setter.account(), setter.accessKeyId(), new KeyRights(rights.access(), Optional.of(rights.container().orElse(bucket)), rights.prefix()), setter.identity());
+        return new AccountPrincipal(setter.account(), setter.accessKeyId(),
+                new KeyRights(rights.access(), Optional.of(rights.container().orElse(bucket)), rights.prefix()),
+                setter.identity());
     }
 
     private AccountPrincipal setter(Optional<StoredHeaders.UrlKey> key) throws SwiftException {
@@ -73,15 +84,20 @@ public record TemporaryUrls(Containers store, ContainerNames names, SwiftDirecto
             throw invalid();
         }
         String whole = new String(head.path(), UTF_8);
-        String signed = prefix.map(start -> "prefix:" + whole.substring(0, whole.length() - path.object().length()) + start).orElse(whole);
-        return (head.method().equals("HEAD") ? Stream.of("HEAD", "GET", "PUT", "POST") : Stream.of(head.method())).map(method -> method + "\n" + expires + "\n" + signed).toList();
+        String signed = prefix
+                .map(start -> "prefix:" + whole.substring(0, whole.length() - path.object().length()) + start)
+                .orElse(whole);
+        return (head.method().equals("HEAD") ? Stream.of("HEAD", "GET", "PUT", "POST") : Stream.of(head.method()))
+                .map(method -> method + "\n" + expires + "\n" + signed).toList();
     }
 
     /** Returns 0 for a malformed time. */
     private static long expires(Query query) {
         String text = query.get("temp_url_expires").orElse("");
         try {
-            return text.matches("\\d{1,11}") ? Long.parseLong(text) : text.matches("\\d.{18}Z") ? Instant.parse(text).getEpochSecond() : 0;
+            return text.matches("\\d{1,11}")
+                    ? Long.parseLong(text)
+                    : text.matches("\\d.{18}Z") ? Instant.parse(text).getEpochSecond() : 0;
         } catch (DateTimeParseException _) {
             return 0;
         }
@@ -89,7 +105,10 @@ public record TemporaryUrls(Containers store, ContainerNames names, SwiftDirecto
 
     private static byte[] signature(String text) throws SwiftException {
         try {
-            return text.matches("sha(1|256|512):.*") ? Base64.getUrlDecoder().decode(text.substring(text.indexOf(':') + 1).replaceAll("[+ ]", "-").replace('/', '_')) : HexFormat.of().parseHex(text);
+            return text.matches("sha(1|256|512):.*")
+                    ? Base64.getUrlDecoder()
+                            .decode(text.substring(text.indexOf(':') + 1).replaceAll("[+ ]", "-").replace('/', '_'))
+                    : HexFormat.of().parseHex(text);
         } catch (IllegalArgumentException _) {
             throw invalid();
         }
@@ -98,13 +117,17 @@ public record TemporaryUrls(Containers store, ContainerNames names, SwiftDirecto
     /** Hides private metadata and names the download. */
     public static S3Response decorate(RequestHead head, SwiftPath path, S3Response response) {
         Map<String, String> headers = new HashMap<>(response.headers());
-        headers.keySet().removeIf(name -> name.startsWith("x-object-meta-") && !name.startsWith("x-object-meta-public-"));
+        headers.keySet()
+                .removeIf(name -> name.startsWith("x-object-meta-") && !name.startsWith("x-object-meta-public-"));
         if (response.status() < 300 && (head.method().equals("GET") || head.method().equals("HEAD"))) {
-            Optional<String> name = head.query().get("filename").filter(given -> !given.isEmpty()).map(TemporaryUrls::filename);
+            Optional<String> name = head.query().get("filename").filter(given -> !given.isEmpty())
+                    .map(TemporaryUrls::filename);
             if (head.query().has("inline") || name.isPresent()) {
-                headers.put("content-disposition", (head.query().has("inline") ? "inline" : "attachment") + name.orElse(""));
+                headers.put("content-disposition",
+                        (head.query().has("inline") ? "inline" : "attachment") + name.orElse(""));
             }
-            headers.putIfAbsent("content-disposition", "attachment" + filename(Stream.of(path.object().split("/")).reduce("", (_, last) -> last)));
+            headers.putIfAbsent("content-disposition",
+                    "attachment" + filename(Stream.of(path.object().split("/")).reduce("", (_, last) -> last)));
             headers.put("expires", HttpDates.header(Instant.ofEpochSecond(expires(head.query()))));
         }
         return new S3Response(response.status(), headers, response.body());

@@ -1,29 +1,31 @@
 package io.spillway.gateway.swift.auth;
 
-import io.spillway.cluster.api.account.IamException;
-import io.spillway.gateway.s3.request.Headers;
-import java.security.MessageDigest;
-import java.util.regex.Matcher;
-import javax.crypto.spec.SecretKeySpec;
-import javax.crypto.Mac;
-import io.spillway.cluster.api.account.Secret;
-import io.spillway.cluster.api.account.AccessKeys;
-import java.time.Duration;
-import java.util.regex.Pattern;
-import io.spillway.gateway.swift.request.SwiftException;
-import java.time.Clock;
-import io.spillway.cluster.api.object.RequestContext.Principal.AccountPrincipal;
-import java.util.Optional;
-import io.spillway.gateway.swift.request.SwiftPath;
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import io.spillway.cluster.api.name.AccountName;
-import java.util.Map;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import io.spillway.cluster.api.access.Identity;
-import java.util.HexFormat;
-import io.spillway.cluster.api.object.KeyRights;
-import io.spillway.gateway.s3.operation.S3Response;
 import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
+
+import io.spillway.cluster.api.access.Identity;
+import io.spillway.cluster.api.account.AccessKeys;
+import io.spillway.cluster.api.account.IamException;
+import io.spillway.cluster.api.account.Secret;
+import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.object.KeyRights;
+import io.spillway.cluster.api.object.RequestContext.Principal.AccountPrincipal;
+import io.spillway.gateway.s3.operation.S3Response;
+import io.spillway.gateway.s3.request.Headers;
+import io.spillway.gateway.swift.request.SwiftException;
+import io.spillway.gateway.swift.request.SwiftPath;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
 /** Issues and verifies tokens. A token is signed with its access key's secret, so it works on every node and dies with the key. */
 public record Tokens(AccessKeys keys, Optional<Keystone> keystone, Clock clock) {
     private static final String PREFIX = "AUTH_tk";
@@ -34,15 +36,20 @@ public record Tokens(AccessKeys keys, Optional<Keystone> keystone, Clock clock) 
     public AccessKeys.AccessKey login(Headers headers) throws SwiftException {
         String user = headers.get("x-auth-user").or(() -> headers.get("x-storage-user")).orElse("");
         String secret = headers.get("x-auth-key").or(() -> headers.get("x-storage-pass")).orElse("");
-        return key(user.substring(user.indexOf(':') + 1)).filter(key -> MessageDigest.isEqual(secret.getBytes(ISO_8859_1), key.secret().reveal().getBytes(UTF_8)))
-                .orElseThrow(() -> new SwiftException(401, "Send an access key ID as X-Auth-User and its secret as X-Auth-Key"));
+        return key(user.substring(user.indexOf(':') + 1)).filter(
+                key -> MessageDigest.isEqual(secret.getBytes(ISO_8859_1), key.secret().reveal().getBytes(UTF_8)))
+                .orElseThrow(() -> new SwiftException(401,
+                        "Send an access key ID as X-Auth-User and its secret as X-Auth-Key"));
     }
 
     public S3Response issue(AccessKeys.AccessKey key, String origin) {
         String claims = PREFIX + clock.instant().plus(LIFETIME).getEpochSecond() + "_" + key.id();
         String token = claims + "_" + HexFormat.of().formatHex(hmac("HmacSHA256", key.secret(), claims));
-        return S3Response.of(200, Map.of("x-auth-token", token, "x-storage-token", token, "x-auth-token-expires", Long.toString(LIFETIME.toSeconds()),
-                "x-storage-url", origin + "/v1/" + SwiftPath.ACCOUNT_PREFIX + key.account(), "cache-control", "no-store"));
+        return S3Response.of(200,
+                Map.of("x-auth-token", token, "x-storage-token", token, "x-auth-token-expires",
+                        Long.toString(LIFETIME.toSeconds()),
+                        "x-storage-url", origin + "/v1/" + SwiftPath.ACCOUNT_PREFIX + key.account(), "cache-control",
+                        "no-store"));
     }
 
     /** A request without a token is anonymous. */
@@ -60,19 +67,25 @@ public record Tokens(AccessKeys keys, Optional<Keystone> keystone, Clock clock) 
         if (!parts.matches() || Long.parseLong(parts.group(2)) <= clock.instant().getEpochSecond()) {
             return Optional.empty();
         }
-        return key(parts.group(3)).filter(key -> MessageDigest.isEqual(hmac("HmacSHA256", key.secret(), parts.group(1)), HexFormat.of().parseHex(parts.group(4))))
+        return key(parts.group(3))
+                .filter(key -> MessageDigest.isEqual(hmac("HmacSHA256", key.secret(), parts.group(1)),
+                        HexFormat.of().parseHex(parts.group(4))))
                 .map(AccessKeys.AccessKey::principal);
     }
 
     /** The current permissions of a principal that set a temporary URL key. */
     Optional<AccountPrincipal> principal(String id) throws SwiftException {
-        return id.startsWith(Keystone.ID_PREFIX) ? keystone.map(_ -> Keystone.principal(id)) : key(id).map(AccessKeys.AccessKey::principal);
+        return id.startsWith(Keystone.ID_PREFIX)
+                ? keystone.map(_ -> Keystone.principal(id))
+                : key(id).map(AccessKeys.AccessKey::principal);
     }
 
     /** Whether a principal has unrestricted access to an account. */
     public static boolean owns(AccountPrincipal caller, AccountName account) {
-        return caller.account().equals(account) && caller.rights().container().isEmpty() && caller.rights().access() != KeyRights.Access.READ_ONLY
-                && (caller.identity() instanceof Identity.Account || caller.accessKeyId().startsWith(Keystone.OPERATOR));
+        return caller.account().equals(account) && caller.rights().container().isEmpty()
+                && caller.rights().access() != KeyRights.Access.READ_ONLY
+                && (caller.identity() instanceof Identity.Account
+                        || caller.accessKeyId().startsWith(Keystone.OPERATOR));
     }
 
     private Optional<AccessKeys.AccessKey> key(String id) throws SwiftException {

@@ -1,18 +1,19 @@
 package io.spillway.gateway.swift.container;
 
-import io.spillway.gateway.swift.request.SwiftCall;
+import java.io.IOException;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.spillway.cluster.api.account.Usage;
+import io.spillway.cluster.api.object.Containers;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.gateway.s3.operation.S3Response;
 import io.spillway.gateway.swift.request.Json;
 import io.spillway.gateway.swift.request.Metadata;
-import java.util.HashMap;
-import io.spillway.cluster.api.object.Containers;
-import java.util.Map;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.util.List;
-import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.cluster.api.account.Usage;
-import io.spillway.gateway.s3.operation.S3Response;
-import java.util.Comparator;
-import java.io.IOException;
+import io.spillway.gateway.swift.request.SwiftCall;
 import io.spillway.gateway.swift.request.SwiftException;
 /** GET, HEAD and POST of an account. */
 public record AccountOperations(Containers store, ContainerNames names, SwiftDirectory directory) {
@@ -34,8 +35,13 @@ public record AccountOperations(Containers store, ContainerNames names, SwiftDir
                 if (name.startsWith(prefix) && ListingPage.ORDER.compare(name, page.after()) > 0) {
                     int fold = delimiter.isEmpty() ? -1 : name.indexOf(delimiter, prefix.length());
                     String shown = fold < 0 ? name : name.substring(0, fold + delimiter.length());
-                    entries.put(shown, fold >= 0 ? ListingPage.subdir(shown) : Json.object().put("name", name).put("count", usage.objects())
-                            .put("bytes", usage.bytes()).put("last_modified", ListingPage.time(bucket.created())).put("storage_policy", ContainerOperations.POLICY));
+                    entries.put(shown,
+                            fold >= 0
+                                    ? ListingPage.subdir(shown)
+                                    : Json.object().put("name", name).put("count", usage.objects())
+                                            .put("bytes", usage.bytes())
+                                            .put("last_modified", ListingPage.time(bucket.created()))
+                                            .put("storage_policy", ContainerOperations.POLICY));
                 }
             } catch (ObjectStoreException.NoSuchContainer _) {
                 // It was deleted during the listing.
@@ -47,7 +53,8 @@ public record AccountOperations(Containers store, ContainerNames names, SwiftDir
         headers.put("x-account-container-count", Integer.toString(buckets.size()));
         headers.put("x-account-object-count", Long.toString(total.objects()));
         headers.put("x-account-bytes-used", Long.toString(total.bytes()));
-        headers.put("x-timestamp", Metadata.timestamp(buckets.stream().map(Containers.ContainerStat::created).min(Comparator.naturalOrder()).orElse(call.time())));
+        headers.put("x-timestamp", Metadata.timestamp(buckets.stream().map(Containers.ContainerStat::created)
+                .min(Comparator.naturalOrder()).orElse(call.time())));
         return page.response(call, headers);
     }
 

@@ -1,25 +1,26 @@
 package io.spillway.gateway.swift.container;
 
-import io.spillway.gateway.swift.request.SwiftCall;
-import io.spillway.gateway.swift.request.Json;
-import io.spillway.cluster.api.access.BucketAccess;
-import io.spillway.policy.access.AccessQuery;
-import com.fasterxml.jackson.databind.JsonNode;
-import io.spillway.cluster.api.name.ContainerName;
-import java.util.List;
-import io.spillway.cluster.api.account.AccessKeys;
-import io.spillway.cluster.api.object.RequestContext;
-import io.spillway.gateway.swift.request.SwiftException;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import io.spillway.policy.access.MalformedPolicyException;
-import java.util.Optional;
-import io.spillway.gateway.swift.request.SwiftPath;
-import io.spillway.cluster.api.object.Containers;
-import io.spillway.cluster.api.name.AccountName;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.spillway.cluster.api.access.BucketAccess;
 import io.spillway.cluster.api.access.Identity;
+import io.spillway.cluster.api.account.AccessKeys;
+import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.object.Containers;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.object.RequestContext;
+import io.spillway.gateway.swift.request.Json;
+import io.spillway.gateway.swift.request.SwiftCall;
+import io.spillway.gateway.swift.request.SwiftException;
+import io.spillway.gateway.swift.request.SwiftPath;
+import io.spillway.policy.access.AccessQuery;
+import io.spillway.policy.access.MalformedPolicyException;
 /** Turns container ACLs into statements of the bucket policy, so that the store enforces them for every API. */
 record ContainerAcls(Containers store, AccessKeys keys) {
     static final String READ = "x-container-read";
@@ -31,9 +32,12 @@ record ContainerAcls(Containers store, AccessKeys keys) {
     static String normalise(String header, String acl) throws SwiftException {
         List<String> elements = new ArrayList<>();
         for (String given : acl.split(",")) {
-            String element = given.strip().replaceFirst("^\\.(?:r|ref|referr?er)\\s*:\\s*(-?)\\s*(?:\\*(?=.))?", ".r:$1");
-            if (element.startsWith(".") && element.contains(":") && (header.equals(WRITE) || !element.matches("\\.r:-?(\\*|\\.?\\w[\\w.-]*)"))) {
-                throw new SwiftException(400, "Invalid ACL element " + element + "; referrers are written .r:HOST, in a read ACL only");
+            String element = given.strip().replaceFirst("^\\.(?:r|ref|referr?er)\\s*:\\s*(-?)\\s*(?:\\*(?=.))?",
+                    ".r:$1");
+            if (element.startsWith(".") && element.contains(":")
+                    && (header.equals(WRITE) || !element.matches("\\.r:-?(\\*|\\.?\\w[\\w.-]*)"))) {
+                throw new SwiftException(400,
+                        "Invalid ACL element " + element + "; referrers are written .r:HOST, in a read ACL only");
             }
             if (!element.isEmpty()) {
                 elements.add(element);
@@ -43,9 +47,11 @@ record ContainerAcls(Containers store, AccessKeys keys) {
     }
 
     /** Replaces the statements of one ACL, and keeps the rest of the policy. */
-    void apply(SwiftCall call, ContainerName bucket, String header, String acl) throws SwiftException, ObjectStoreException {
+    void apply(SwiftCall call, ContainerName bucket, String header, String acl)
+            throws SwiftException, ObjectStoreException {
         RequestContext context = call.needing("s3:PutBucketPolicy");
-        ObjectNode policy = (ObjectNode) Json.stored(store.setting(context, bucket, BucketAccess.POLICY).orElse("{\"Version\":\"2012-10-17\"}"));
+        ObjectNode policy = (ObjectNode) Json
+                .stored(store.setting(context, bucket, BucketAccess.POLICY).orElse("{\"Version\":\"2012-10-17\"}"));
         String sid = header.equals(READ) ? "SwiftRead" : "SwiftWrite";
         JsonNode old = policy.path("Statement");
         ArrayNode statements = policy.putArray("Statement");
@@ -56,21 +62,26 @@ record ContainerAcls(Containers store, AccessKeys keys) {
         }
         int number = 0;
         for (ObjectNode grant : grants(header, List.of(acl.split(",")))) {
-            grant.put("Sid", sid + number++).putArray("Resource").add("arn:aws:s3:::" + bucket).add("arn:aws:s3:::" + bucket + "/*");
+            grant.put("Sid", sid + number++).putArray("Resource").add("arn:aws:s3:::" + bucket)
+                    .add("arn:aws:s3:::" + bucket + "/*");
             statements.add(grant);
         }
         try {
-            if (number > 0 && BucketAccess.parse(policy.toString()).isPublic() && store.configuration(bucket).access().has(BucketAccess.Block.BlockPublicPolicy)) {
+            if (number > 0 && BucketAccess.parse(policy.toString()).isPublic()
+                    && store.configuration(bucket).access().has(BucketAccess.Block.BlockPublicPolicy)) {
                 throw new ObjectStoreException.PublicAccessBlocked(BucketAccess.Block.BlockPublicPolicy);
             }
         } catch (MalformedPolicyException e) {
             throw new SwiftException(400, "The ACL does not fit into the bucket policy: " + e.getMessage());
         }
-        store.configure(context, bucket, BucketAccess.POLICY, statements.isEmpty() ? Optional.empty() : Optional.of(policy.toString()));
+        store.configure(context, bucket, BucketAccess.POLICY,
+                statements.isEmpty() ? Optional.empty() : Optional.of(policy.toString()));
     }
 
     private List<ObjectNode> grants(String header, List<String> elements) {
-        List<String> actions = header.equals(READ) ? List.of("s3:GetObject", "s3:ListBucket") : List.of("s3:PutObject", "s3:DeleteObject");
+        List<String> actions = header.equals(READ)
+                ? List.of("s3:GetObject", "s3:ListBucket")
+                : List.of("s3:PutObject", "s3:DeleteObject");
         List<ObjectNode> grants = new ArrayList<>();
         List<String> named = elements.stream().flatMap(element -> arn(element).stream()).toList();
         if (!named.isEmpty()) {
@@ -85,8 +96,12 @@ record ContainerAcls(Containers store, AccessKeys keys) {
                 grants.add(allow(List.of("*"), actions));
                 condition(grants.getLast(), "StringEquals", "aws:userid").add(element.substring(2));
             } else if (element.startsWith(REFERRER) && !element.startsWith(".r:-")) {
-                grants.add(allow(List.of("*"), elements.contains(LISTINGS) ? List.of("s3:GetObject", "s3:ListBucket") : List.of("s3:GetObject")));
-                restrictReferrers(grants.getLast(), element.substring(REFERRER.length()), elements.subList(i, elements.size()));
+                grants.add(allow(List.of("*"),
+                        elements.contains(LISTINGS)
+                                ? List.of("s3:GetObject", "s3:ListBucket")
+                                : List.of("s3:GetObject")));
+                restrictReferrers(grants.getLast(), element.substring(REFERRER.length()),
+                        elements.subList(i, elements.size()));
             }
         }
         return grants;
@@ -98,7 +113,8 @@ record ContainerAcls(Containers store, AccessKeys keys) {
             addHost(condition(grant, "StringLike", "aws:Referer"), host);
         }
         later.stream().filter(element -> element.startsWith(".r:-"))
-                .forEach(denial -> addHost(condition(grant, "StringNotLike", "aws:Referer"), denial.substring(".r:-".length())));
+                .forEach(denial -> addHost(condition(grant, "StringNotLike", "aws:Referer"),
+                        denial.substring(".r:-".length())));
     }
 
     private static void addHost(ArrayNode patterns, String host) {
@@ -124,12 +140,16 @@ record ContainerAcls(Containers store, AccessKeys keys) {
         String[] parts = element.replaceFirst("^" + SwiftPath.ACCOUNT_PREFIX, "").split(":", 2);
         Optional<AccessKeys.AccessKey> key = keys.find(parts[parts.length - 1]);
         if (key.isPresent()) {
-            return Optional.of(key.get().identity() instanceof Identity.Iam user ? user.arns().getFirst() : AccessQuery.root(key.get().account().value()));
+            return Optional.of(key.get().identity() instanceof Identity.Iam user
+                    ? user.arns().getFirst()
+                    : AccessQuery.root(key.get().account().value()));
         }
         if (!AccountName.isLegal(parts[0])) {
             return Optional.empty();
         }
-        return parts.length == 1 || parts[1].equals("*") ? Optional.of(AccessQuery.root(parts[0]))
-                : Optional.of(parts[1]).filter(user -> user.matches("[\\w+=.@-]+")).map(user -> "arn:aws:iam::" + parts[0] + ":user/" + user);
+        return parts.length == 1 || parts[1].equals("*")
+                ? Optional.of(AccessQuery.root(parts[0]))
+                : Optional.of(parts[1]).filter(user -> user.matches("[\\w+=.@-]+"))
+                        .map(user -> "arn:aws:iam::" + parts[0] + ":user/" + user);
     }
 }

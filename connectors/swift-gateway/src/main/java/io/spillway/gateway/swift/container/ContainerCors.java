@@ -1,18 +1,19 @@
 package io.spillway.gateway.swift.container;
 
-import io.spillway.gateway.swift.request.SwiftCall;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
-import io.spillway.cluster.api.name.ContainerName;
-import io.spillway.gateway.swift.request.Metadata;
-import java.util.HashMap;
-import io.spillway.cluster.api.object.Containers;
-import java.util.Map;
-import java.util.List;
-import java.util.stream.Stream;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.object.Containers;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.gateway.s3.operation.S3Response;
+import io.spillway.gateway.swift.request.Metadata;
+import io.spillway.gateway.swift.request.SwiftCall;
 import io.spillway.gateway.swift.request.SwiftException;
 /** CORS, by a container's Access-Control metadata. */
 public record ContainerCors(Containers store, ContainerNames names) {
@@ -26,12 +27,16 @@ public record ContainerCors(Containers store, ContainerNames names) {
         }
         StoredHeaders rules = rules(call);
         Optional<String> origin = allowedOrigin(call, rules);
-        if (origin.isEmpty() || call.header("access-control-request-method").filter(List.of(METHODS.split(", "))::contains).isEmpty()) {
-            throw new SwiftException(401, "The origin or method is not allowed; set X-Container-Meta-Access-Control-Allow-Origin");
+        if (origin.isEmpty() || call.header("access-control-request-method")
+                .filter(List.of(METHODS.split(", "))::contains).isEmpty()) {
+            throw new SwiftException(401,
+                    "The origin or method is not allowed; set X-Container-Meta-Access-Control-Allow-Origin");
         }
-        Map<String, String> headers = new HashMap<>(Map.of("allow", METHODS, "access-control-allow-origin", origin.get(), "access-control-allow-methods", METHODS,
+        Map<String, String> headers = new HashMap<>(Map.of("allow", METHODS, "access-control-allow-origin",
+                origin.get(), "access-control-allow-methods", METHODS,
                 "access-control-allow-headers", call.header("access-control-request-headers").orElse(""),
-                "access-control-max-age", Metadata.wire(rules.get(META + "max-age")), "vary", "Origin, Access-Control-Request-Headers"));
+                "access-control-max-age", Metadata.wire(rules.get(META + "max-age")), "vary",
+                "Origin, Access-Control-Request-Headers"));
         headers.values().removeIf(String::isEmpty);
         return S3Response.of(200, headers);
     }
@@ -42,11 +47,15 @@ public record ContainerCors(Containers store, ContainerNames names) {
             return UnaryOperator.identity();
         }
         StoredHeaders rules = rules(call);
-        return response -> allowedOrigin(call, rules).map(origin -> response.with("access-control-allow-origin", origin).with("vary", "Origin")
+        return response -> allowedOrigin(call, rules).map(origin -> response.with("access-control-allow-origin", origin)
+                .with("vary", "Origin")
                 .with("access-control-expose-headers", Stream.concat(
-                        Stream.of(("cache-control content-language content-type expires last-modified pragma etag x-timestamp x-trans-id x-openstack-request-id "
-                                + Metadata.wire(rules.get(META + "expose-headers"))).split(" +")),
-                        response.headers().keySet().stream().filter(name -> name.contains("-meta-"))).collect(Collectors.joining(", ")))).orElse(response);
+                        Stream.of(
+                                ("cache-control content-language content-type expires last-modified pragma etag x-timestamp x-trans-id x-openstack-request-id "
+                                        + Metadata.wire(rules.get(META + "expose-headers"))).split(" +")),
+                        response.headers().keySet().stream().filter(name -> name.contains("-meta-")))
+                        .collect(Collectors.joining(", "))))
+                .orElse(response);
     }
 
     private StoredHeaders rules(SwiftCall call) throws ObjectStoreException {

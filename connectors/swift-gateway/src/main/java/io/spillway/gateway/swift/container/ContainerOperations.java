@@ -1,26 +1,27 @@
 package io.spillway.gateway.swift.container;
 
-import io.spillway.gateway.swift.request.SwiftCall;
-import io.spillway.gateway.swift.request.Json;
-import io.spillway.cluster.api.access.BucketAccess;
-import io.spillway.cluster.api.name.ContainerName;
-import io.spillway.cluster.api.object.Containers.Versioning;
-import io.spillway.gateway.swift.request.Metadata;
-import io.spillway.gateway.s3.date.HttpDates;
+import java.time.Instant;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
+
+import io.spillway.cluster.api.access.BucketAccess;
 import io.spillway.cluster.api.account.AccessKeys;
 import io.spillway.cluster.api.account.Usage;
-import io.spillway.cluster.api.object.RequestContext;
-import io.spillway.gateway.swift.request.SwiftException;
-import java.time.Instant;
-import java.util.Optional;
-import io.spillway.gateway.swift.request.SwiftPath;
+import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.object.Containers;
-import java.util.Map;
-import java.util.Set;
+import io.spillway.cluster.api.object.Containers.Versioning;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.object.RequestContext;
+import io.spillway.gateway.s3.date.HttpDates;
 import io.spillway.gateway.s3.operation.S3Response;
+import io.spillway.gateway.swift.request.Json;
+import io.spillway.gateway.swift.request.Metadata;
+import io.spillway.gateway.swift.request.SwiftCall;
+import io.spillway.gateway.swift.request.SwiftException;
+import io.spillway.gateway.swift.request.SwiftPath;
 /** Creates, describes, changes and deletes containers. */
 public final class ContainerOperations {
     public static final String VERSIONS_LOCATION = "x-versions-location";
@@ -44,7 +45,8 @@ public final class ContainerOperations {
     }
 
     /** The headers of GET and HEAD. */
-    public Map<String, String> describe(SwiftCall call, RequestContext context, ContainerName bucket) throws ObjectStoreException {
+    public Map<String, String> describe(SwiftCall call, RequestContext context, ContainerName bucket)
+            throws ObjectStoreException {
         Instant created = store.statContainer(context, bucket).created();
         Usage usage = directory.usage(bucket);
         Map<String, String> headers = StoredHeaders.of(store, bucket).shownTo(call);
@@ -71,7 +73,8 @@ public final class ContainerOperations {
         ContainerName bucket = existing.isPresent() ? existing.get() : create(call);
         RequestContext creating = call.needing("s3:CreateBucket");
         // A repeated PUT completes one that was interrupted here.
-        if (store.setting(creating, bucket, ContainerNames.DOCUMENT).isEmpty() && !bucket.value().equals(call.path().container())) {
+        if (store.setting(creating, bucket, ContainerNames.DOCUMENT).isEmpty()
+                && !bucket.value().equals(call.path().container())) {
             store.configure(creating, bucket, ContainerNames.DOCUMENT, Optional.of(call.path().container()));
         }
         if (!changes.isEmpty() || call.header(VERSIONS_ENABLED).isPresent()) {
@@ -83,11 +86,13 @@ public final class ContainerOperations {
     private ContainerName create(SwiftCall call) throws SwiftException, ObjectStoreException {
         String name = call.path().container();
         ContainerName derived = ContainerNames.derived(call.path());
-        for (ContainerName bucket : ContainerName.isLegal(name) ? List.of(new ContainerName(name), derived) : List.of(derived)) {
+        for (ContainerName bucket : ContainerName.isLegal(name)
+                ? List.of(new ContainerName(name), derived)
+                : List.of(derived)) {
             if (bucket.equals(derived)) {
-directory.requireUpgraded("A container name that is not a free bucket name");
-}
-try {
+                directory.requireUpgraded("A container name that is not a free bucket name");
+            }
+            try {
                 store.createContainer(call.needing("s3:CreateBucket"), bucket, Optional.empty());
                 permitPublicAcls(call, bucket);
                 return bucket;
@@ -104,7 +109,8 @@ try {
     private void permitPublicAcls(SwiftCall call, ContainerName bucket) throws ObjectStoreException {
         try {
             store.configure(call.needing("s3:PutBucketPublicAccessBlock"), bucket, BucketAccess.PUBLIC_ACCESS,
-                    Optional.of(BucketAccess.encode(Set.of(BucketAccess.Block.BlockPublicAcls, BucketAccess.Block.IgnorePublicAcls))));
+                    Optional.of(BucketAccess
+                            .encode(Set.of(BucketAccess.Block.BlockPublicAcls, BucketAccess.Block.IgnorePublicAcls))));
         } catch (ObjectStoreException.AccessDenied | ObjectStoreException.UpgradeUnfinished _) {
             // The bucket keeps the full block.
         }
@@ -145,14 +151,19 @@ try {
     }
 
     /** Synchronized because it rewrites whole documents. */
-    private synchronized void update(SwiftCall call, ContainerName bucket, Map<String, String> changes) throws SwiftException, ObjectStoreException {
+    private synchronized void update(SwiftCall call, ContainerName bucket, Map<String, String> changes)
+            throws SwiftException, ObjectStoreException {
         // An archive location makes other callers copy objects, which can disclose them as a policy can.
-        RequestContext context = changes.containsKey(VERSIONS_LOCATION) ? call.needing("s3:PutBucketTagging", "s3:PutBucketVersioning", "s3:PutBucketPolicy") : call.needing("s3:PutBucketTagging");
+        RequestContext context = changes.containsKey(VERSIONS_LOCATION)
+                ? call.needing("s3:PutBucketTagging", "s3:PutBucketVersioning", "s3:PutBucketPolicy")
+                : call.needing("s3:PutBucketTagging");
         Versioning versioning = store.versioning(context, bucket);
         StoredHeaders changed = StoredHeaders.of(store, bucket).with(call, changes, META);
         boolean enabled = call.header(VERSIONS_ENABLED).map(Metadata::isTrue).orElse(versioning == Versioning.ENABLED);
-        if (Stream.of(VERSIONS_LOCATION, HISTORY_LOCATION).filter(changed.values()::containsKey).count() > (enabled ? 0 : 1)) {
-            throw new SwiftException(400, "Use only one of X-Versions-Enabled, X-Versions-Location and X-History-Location");
+        if (Stream.of(VERSIONS_LOCATION, HISTORY_LOCATION).filter(changed.values()::containsKey)
+                .count() > (enabled ? 0 : 1)) {
+            throw new SwiftException(400,
+                    "Use only one of X-Versions-Enabled, X-Versions-Location and X-History-Location");
         }
         for (String header : ACLS) {
             if (changes.containsKey(header)) {
@@ -160,8 +171,10 @@ try {
             }
         }
         if (enabled != (versioning == Versioning.ENABLED)) {
-            store.setVersioning(call.needing("s3:PutBucketVersioning"), bucket, enabled ? Versioning.ENABLED : Versioning.SUSPENDED);
+            store.setVersioning(call.needing("s3:PutBucketVersioning"), bucket,
+                    enabled ? Versioning.ENABLED : Versioning.SUSPENDED);
         }
-        store.configure(context, bucket, StoredHeaders.DOCUMENT, Optional.of(changed.values()).filter(values -> !values.isEmpty()).map(Json::write));
+        store.configure(context, bucket, StoredHeaders.DOCUMENT,
+                Optional.of(changed.values()).filter(values -> !values.isEmpty()).map(Json::write));
     }
 }

@@ -1,32 +1,35 @@
 package io.spillway.gateway.swift.container;
 
-import io.spillway.gateway.swift.request.SwiftCall;
-import io.spillway.gateway.swift.request.Json;
-import java.time.format.DateTimeFormatter;
-import java.util.ArrayDeque;
-import io.spillway.gateway.swift.request.Format;
-import io.spillway.gateway.swift.request.Metadata;
-import java.util.Deque;
-import java.util.List;
-import java.util.Arrays;
-import java.util.stream.Collectors;
-import java.util.Comparator;
 import java.io.IOException;
-import io.spillway.gateway.swift.request.SwiftException;
-import io.spillway.cluster.api.object.ObjectReader.ListRequest;
 import java.time.Instant;
 import java.time.ZoneOffset;
-import io.spillway.gateway.swift.request.SwiftPath;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.List;
 import java.util.Map;
-import static java.nio.charset.StandardCharsets.UTF_8;
+import java.util.stream.Collectors;
+
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.spillway.cluster.api.object.ObjectReader.ListRequest;
 import io.spillway.gateway.s3.operation.S3Response;
+import io.spillway.gateway.swift.request.Format;
+import io.spillway.gateway.swift.request.Json;
+import io.spillway.gateway.swift.request.Metadata;
+import io.spillway.gateway.swift.request.SwiftCall;
+import io.spillway.gateway.swift.request.SwiftException;
+import io.spillway.gateway.swift.request.SwiftPath;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
 /** Selects one page from entries that arrive in ascending order, and writes it in the requested format. */
 public final class ListingPage {
     /** Clients take a shorter page for the last one. */
     public static final int MAX_LIMIT = 10_000;
     static final Comparator<String> ORDER = Comparator.comparing(name -> name.getBytes(UTF_8), Arrays::compareUnsigned);
-    private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSSSSS").withZone(ZoneOffset.UTC);
+    private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSSSSS")
+            .withZone(ZoneOffset.UTC);
     /** An entry and its copies in the response, apart from the name. */
     private static final int HEAP_PER_ENTRY = 1200;
     private static final int HEAP_PER_CHAR = 12;
@@ -36,7 +39,7 @@ public final class ListingPage {
     private final int limit;
     private final String after;
     private final String before;
-private final String beforeVersion;
+    private final String beforeVersion;
     private final Deque<ObjectNode> entries = new ArrayDeque<>();
     private boolean ended;
 
@@ -45,7 +48,7 @@ private final String beforeVersion;
         reverse = Metadata.isTrue(call.parameter("reverse"));
         after = call.parameter(reverse ? "end_marker" : "marker");
         before = call.parameter(reverse ? "marker" : "end_marker");
-beforeVersion = reverse ? call.parameter("version_marker") : "";
+        beforeVersion = reverse ? call.parameter("version_marker") : "";
         String asked = call.parameter("limit");
         limit = asked.matches("\\d+") ? (int) Double.parseDouble(asked) : MAX_LIMIT;
         if (limit > MAX_LIMIT) {
@@ -66,7 +69,8 @@ beforeVersion = reverse ? call.parameter("version_marker") : "";
     public void add(SwiftCall call, List<ObjectNode> batch) throws SwiftException, IOException {
         for (ObjectNode entry : batch.stream().sorted(Comparator.comparing(ListingPage::name, ORDER)).toList()) {
             int order = before.isEmpty() ? -1 : ORDER.compare(name(entry), before);
-ended |= order > 0 || order == 0 && (beforeVersion.isEmpty() || entry.path("version_id").asText().equals(beforeVersion));
+            ended |= order > 0 || order == 0
+                    && (beforeVersion.isEmpty() || entry.path("version_id").asText().equals(beforeVersion));
             if (wanted() > 0) {
                 entries.add(entry);
             }
@@ -74,7 +78,8 @@ ended |= order > 0 || order == 0 && (beforeVersion.isEmpty() || entry.path("vers
                 entries.removeFirst();
             }
         }
-        call.hold(entries.stream().mapToLong(entry -> HEAP_PER_ENTRY + (long) HEAP_PER_CHAR * name(entry).length()).sum());
+        call.hold(entries.stream().mapToLong(entry -> HEAP_PER_ENTRY + (long) HEAP_PER_CHAR * name(entry).length())
+                .sum());
     }
 
     public static ObjectNode subdir(String name) {
@@ -102,10 +107,14 @@ ended |= order > 0 || order == 0 && (beforeVersion.isEmpty() || entry.path("vers
     }
 
     private static String xml(String root, String name, String element, Deque<ObjectNode> entries) {
-        StringBuilder xml = new StringBuilder("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<" + root + " name=\"" + Format.escape(name) + "\">");
+        StringBuilder xml = new StringBuilder(
+                "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<" + root + " name=\"" + Format.escape(name) + "\">");
         for (ObjectNode entry : entries) {
-            xml.append(entry.has("subdir") ? "<subdir name=\"%1$s\"><name>%1$s</name></subdir>".formatted(Format.escape(name(entry)))
-                    : entry.properties().stream().map(field -> "<" + field.getKey() + ">" + Format.escape(field.getValue().asText()) + "</" + field.getKey() + ">")
+            xml.append(entry.has("subdir")
+                    ? "<subdir name=\"%1$s\"><name>%1$s</name></subdir>".formatted(Format.escape(name(entry)))
+                    : entry.properties().stream()
+                            .map(field -> "<" + field.getKey() + ">" + Format.escape(field.getValue().asText()) + "</"
+                                    + field.getKey() + ">")
                             .collect(Collectors.joining("", "<" + element + ">", "</" + element + ">")));
         }
         return xml.append("</").append(root).append('>').toString();

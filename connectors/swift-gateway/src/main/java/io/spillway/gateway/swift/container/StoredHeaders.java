@@ -1,17 +1,18 @@
 package io.spillway.gateway.swift.container;
 
-import io.spillway.gateway.swift.request.SwiftCall;
-import io.spillway.gateway.swift.request.Json;
-import io.spillway.cluster.api.name.ContainerName;
-import io.spillway.gateway.swift.request.Metadata;
-import io.spillway.cluster.api.object.Containers;
-import io.spillway.cluster.api.name.AccountName;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.List;
-import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.cluster.api.account.Secret;
 import java.util.regex.Pattern;
+
+import io.spillway.cluster.api.account.Secret;
+import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.object.Containers;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.gateway.swift.request.Json;
+import io.spillway.gateway.swift.request.Metadata;
+import io.spillway.gateway.swift.request.SwiftCall;
 import io.spillway.gateway.swift.request.SwiftException;
 /** The metadata of an account or container, stored as a JSON object of its headers. */
 public record StoredHeaders(Map<String, String> values) {
@@ -38,7 +39,8 @@ public record StoredHeaders(Map<String, String> values) {
     }
 
     public List<UrlKey> urlKeys() {
-        return values.keySet().stream().filter(URL_KEY.asMatchPredicate()).map(name -> new UrlKey(new Secret(get(name)), get(SETTER + name))).toList();
+        return values.keySet().stream().filter(URL_KEY.asMatchPredicate())
+                .map(name -> new UrlKey(new Secret(get(name)), get(SETTER + name))).toList();
     }
 
     StoredHeaders with(SwiftCall call, Map<String, String> changes, String prefix) throws SwiftException {
@@ -55,8 +57,10 @@ public record StoredHeaders(Map<String, String> values) {
     Map<String, String> shownTo(SwiftCall call) {
         Map<String, String> shown = new TreeMap<>();
         values.forEach((name, value) -> {
-            boolean privileged = URL_KEY.matcher(name).matches() || name.equals(ContainerAcls.READ) || name.equals(ContainerAcls.WRITE);
-            if (!name.startsWith(SETTER) && (!privileged || call.owner() || get(SETTER + name).equals(call.caller().accessKeyId()))) {
+            boolean privileged = URL_KEY.matcher(name).matches() || name.equals(ContainerAcls.READ)
+                    || name.equals(ContainerAcls.WRITE);
+            if (!name.startsWith(SETTER)
+                    && (!privileged || call.owner() || get(SETTER + name).equals(call.caller().accessKeyId()))) {
                 shown.put(name, Metadata.wire(value));
             }
         });

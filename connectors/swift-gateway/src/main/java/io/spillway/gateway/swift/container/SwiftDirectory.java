@@ -1,12 +1,13 @@
 package io.spillway.gateway.swift.container;
 
 import java.util.Optional;
-import io.spillway.cluster.api.name.ContainerName;
-import io.spillway.cluster.api.name.AccountName;
-import io.spillway.cluster.api.object.Authoriser.Action;
-import io.spillway.cluster.api.object.ObjectStoreException;
+
 import io.spillway.cluster.api.account.Usage;
+import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.object.Authoriser.Action;
 import io.spillway.cluster.api.object.ObjectRef;
+import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.object.RequestContext;
 /** What Swift needs from the metadata directory beyond the object store. Only {@link #authorise} checks permissions. */
 public interface SwiftDirectory {
@@ -22,6 +23,6 @@ public interface SwiftDirectory {
     /** Asks the store's authoriser about an action that happens later, or after other steps. */
     void authorise(RequestContext context, Action action, ObjectRef object) throws ObjectStoreException;
 
-/** Refuses a feature that format 23 would misread, until the upgrade is finished. */
-void requireUpgraded(String feature) throws ObjectStoreException;
+    /** Refuses a feature that format 23 would misread, until the upgrade is finished. */
+    void requireUpgraded(String feature) throws ObjectStoreException;
 }

@@ -1,26 +1,27 @@
 package io.spillway.gateway.swift.manifest;
 
-import org.slf4j.LoggerFactory;
-import io.spillway.cluster.api.name.ContainerName;
-import io.spillway.cluster.api.object.Containers.Versioning;
-import java.time.InstantSource;
-import io.spillway.cluster.api.object.ObjectStore;
-import java.time.Duration;
-import org.slf4j.Logger;
-import io.spillway.cluster.api.object.RequestContext;
 import java.time.Clock;
-import io.spillway.cluster.api.object.ObjectReader.ListRequest;
-import io.spillway.cluster.api.object.RequestContext.Principal.AccountPrincipal;
+import java.time.Duration;
+import java.time.InstantSource;
 import java.util.Optional;
-import io.spillway.cluster.api.object.ObjectWriter.WriteCondition;
-import io.spillway.cluster.api.object.ObjectStat;
-import io.spillway.cluster.api.object.Containers;
+
 import io.spillway.cluster.api.name.AccountName;
-import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.object.Containers;
+import io.spillway.cluster.api.object.Containers.Versioning;
 import io.spillway.cluster.api.object.KeyRights;
-import io.spillway.gateway.s3.report.BucketCatalog;
+import io.spillway.cluster.api.object.ObjectReader.ListRequest;
 import io.spillway.cluster.api.object.ObjectReader.Listing;
 import io.spillway.cluster.api.object.ObjectRef;
+import io.spillway.cluster.api.object.ObjectStat;
+import io.spillway.cluster.api.object.ObjectStore;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.object.ObjectWriter.WriteCondition;
+import io.spillway.cluster.api.object.RequestContext;
+import io.spillway.cluster.api.object.RequestContext.Principal.AccountPrincipal;
+import io.spillway.gateway.s3.report.BucketCatalog;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 /**
  * Deletes objects whose X-Delete-At has passed. It scans the buckets that ever had such an object, so it has no queue that a restart, a
  * restore or a failover could lose.
@@ -49,8 +50,7 @@ public final class Expirer {
     /** With versioning, expiry only adds a delete marker, so object lock does not bear on it. */
     public static boolean isExpired(ObjectStat object, InstantSource clock) {
         String at = object.attributes().headers().get(DELETE_AT);
-        return at != null && Long.parseLong(at) <= clock.instant().getEpochSecond()
-                ;
+        return at != null && Long.parseLong(at) <= clock.instant().getEpochSecond();
     }
 
     /** Marks a bucket for scanning. Call it before an expiry is stored there. */
@@ -70,12 +70,14 @@ public final class Expirer {
         for (ContainerName bucket : buckets.names()) {
             try {
                 long start = System.nanoTime();
-                Optional<BucketCatalog.Settings> watched = buckets.find(bucket).filter(found -> found.documents().containsKey(DOCUMENT));
+                Optional<BucketCatalog.Settings> watched = buckets.find(bucket)
+                        .filter(found -> found.documents().containsKey(DOCUMENT));
                 scanning += watched.isPresent() ? scan(watched.get().owner(), bucket) : System.nanoTime() - start;
             } catch (ObjectStoreException.NoSuchContainer _) {
                 // It was deleted during the scan.
             } catch (ObjectStoreException e) {
-                LOG.warn("Expired objects of bucket {} were not deleted; the next scan retries: {}", bucket, e.getMessage());
+                LOG.warn("Expired objects of bucket {} were not deleted; the next scan retries: {}", bucket,
+                        e.getMessage());
             }
         }
         nextScan = System.nanoTime() + scanning * REST_FACTOR;
@@ -89,7 +91,8 @@ public final class Expirer {
             // Read before the listing: an object that had expired by then can no longer be changed.
             InstantSource cutoff = InstantSource.fixed(delayed.instant());
             long start = System.nanoTime();
-            Listing page = store.list(context(owner), bucket, new ListRequest("", "", after.get(), ListRequest.MAX_LIMIT));
+            Listing page = store.list(context(owner), bucket,
+                    new ListRequest("", "", after.get(), ListRequest.MAX_LIMIT));
             listing += System.nanoTime() - start;
             for (ObjectStat object : page.objects()) {
                 if (isExpired(object, cutoff)) {
@@ -105,16 +108,17 @@ public final class Expirer {
         ObjectRef current = ObjectRef.current(object.ref().container(), object.ref().key());
         try {
             if (store.versioning(context, current.container()) == Versioning.OFF) {
-store.delete(context, object.ref(), WriteCondition.ALWAYS);
-} else if (store.stat(context, current).ref().equals(object.ref())) {
-store.delete(context, current, new WriteCondition.IfMatch(object.etag()));
-}
-        } catch (ObjectStoreException.NoSuchKey | ObjectStoreException.PreconditionFailed  _) {
+                store.delete(context, object.ref(), WriteCondition.ALWAYS);
+            } else if (store.stat(context, current).ref().equals(object.ref())) {
+                store.delete(context, current, new WriteCondition.IfMatch(object.etag()));
+            }
+        } catch (ObjectStoreException.NoSuchKey | ObjectStoreException.PreconditionFailed _) {
             // A client deleted or replaced it meanwhile.
         }
     }
 
     private RequestContext context(AccountName owner) {
-        return new RequestContext(new AccountPrincipal(owner, DOCUMENT, KeyRights.ALL), DOCUMENT, clock.instant().plus(TIMEOUT));
+        return new RequestContext(new AccountPrincipal(owner, DOCUMENT, KeyRights.ALL), DOCUMENT,
+                clock.instant().plus(TIMEOUT));
     }
 }

@@ -1,15 +1,16 @@
 package io.spillway.gateway.swift.manifest;
 
-import java.util.Iterator;
-import java.util.Optional;
+import java.io.IOException;
 import java.nio.ByteBuffer;
-import io.spillway.cluster.api.object.ObjectStat;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+
 import io.spillway.cluster.api.object.ObjectContent;
 import io.spillway.cluster.api.object.ObjectContent.ByteRange;
-import java.util.List;
+import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import org.jspecify.annotations.Nullable;
-import java.io.IOException;
 /** Content made of pieces, which are opened one at a time as the reader reaches them. */
 public final class JoinedContent implements ObjectContent {
     private final ObjectStat stat;

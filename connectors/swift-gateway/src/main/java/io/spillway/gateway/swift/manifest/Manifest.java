@@ -1,21 +1,22 @@
 package io.spillway.gateway.swift.manifest;
 
-import io.spillway.gateway.swift.request.Json;
-import com.fasterxml.jackson.databind.JsonNode;
+import java.io.EOFException;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Base64;
+import java.util.HexFormat;
+import java.util.Optional;
+
+import com.fasterxml.jackson.databind.JsonNode;
 import io.spillway.cluster.api.object.ObjectContent;
 import io.spillway.cluster.api.object.ObjectContent.ByteRange;
-import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
-import java.util.Base64;
-import java.io.IOException;
-import java.util.Optional;
 import io.spillway.cluster.api.object.ObjectFilters;
 import io.spillway.cluster.api.object.ObjectStat;
-import java.io.EOFException;
+import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
 import io.spillway.cluster.api.object.ObjectStoreException;
-import java.security.NoSuchAlgorithmException;
-import java.util.HexFormat;
+import io.spillway.gateway.swift.request.Json;
 /** The system metadata that makes an object stand for its segments. See docs/formats/swift.md. */
 public sealed interface Manifest {
     /** The object's bytes list the segments. The ETag ends with a dash and their number, so S3 clients do not take it for an MD5. */
@@ -26,7 +27,8 @@ public sealed interface Manifest {
 
     static Optional<Manifest> of(ObjectAttributes attributes) {
         return attributes.system(ObjectFilters.MANIFEST).map(text -> text.startsWith("static ")
-                ? new Static(Long.parseLong(text.split(" ")[1]), text.split(" ")[2]) : new Dynamic(text.substring("dynamic ".length())));
+                ? new Static(Long.parseLong(text.split(" ")[1]), text.split(" ")[2])
+                : new Dynamic(text.substring("dynamic ".length())));
     }
 
     static boolean isStatic(ObjectStat object) {

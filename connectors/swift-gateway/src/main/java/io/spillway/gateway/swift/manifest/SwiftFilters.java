@@ -1,42 +1,45 @@
 package io.spillway.gateway.swift.manifest;
 
-import io.spillway.cluster.api.access.AccessRequest;
-import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.time.Clock;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.spillway.cluster.api.access.AccessRequest;
+import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.object.Encryption;
 import io.spillway.cluster.api.object.ObjectContent;
 import io.spillway.cluster.api.object.ObjectContent.ByteRange;
-import java.util.List;
-import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
-import io.spillway.cluster.api.object.Encryption;
-import java.io.IOException;
-import io.spillway.cluster.api.object.RequestContext;
-import io.spillway.gateway.swift.request.SwiftException;
-import java.util.OptionalLong;
-import java.time.Clock;
-import io.spillway.cluster.api.object.ObjectReader.ListRequest;
-import io.spillway.gateway.swift.container.ContainerNames;
-import java.util.Optional;
-import io.spillway.gateway.swift.request.SwiftPath;
 import io.spillway.cluster.api.object.ObjectFilters;
-import io.spillway.cluster.api.object.ObjectStat;
-import java.util.Map;
-import io.spillway.cluster.api.name.AccountName;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import java.util.HashMap;
 import io.spillway.cluster.api.object.ObjectReader;
-import java.util.ArrayList;
-import io.spillway.cluster.api.object.ObjectWriter.PutRequest;
-import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.object.ObjectReader.ListRequest;
 import io.spillway.cluster.api.object.ObjectReader.Listing;
 import io.spillway.cluster.api.object.ObjectRef;
+import io.spillway.cluster.api.object.ObjectStat;
+import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.object.ObjectWriter.PutRequest;
+import io.spillway.cluster.api.object.RequestContext;
+import io.spillway.gateway.swift.container.ContainerNames;
+import io.spillway.gateway.swift.request.SwiftException;
+import io.spillway.gateway.swift.request.SwiftPath;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
 /**
  * Joins the segments of large objects and hides expired objects. It runs inside the store, so S3 reads what Swift wrote, even on a node
  * without a Swift port. Each segment is read with the caller's own permissions.
  *
  * @param next the filters of functions, which see the joined content
  */
-public record SwiftFilters(ObjectReader store, ContainerNames names, ObjectFilters next, Clock clock) implements ObjectFilters {
+public record SwiftFilters(ObjectReader store, ContainerNames names, ObjectFilters next,
+        Clock clock) implements ObjectFilters {
     /** How many manifests enclose the current call to the store. */
     private static final ScopedValue<Integer> DEPTH = ScopedValue.newInstance();
     private static final int MAX_DEPTH = 10;
@@ -60,7 +63,8 @@ public record SwiftFilters(ObjectReader store, ContainerNames names, ObjectFilte
 
     @Override
     public Optional<ReadFilter> onRead(RequestContext context, AccountName owner, ObjectStat object) {
-        if (Expirer.isExpired(object, clock) && !context.access().isOperator() && !(object.publicId().isPresent() && namesVersion(context.access()))) {
+        if (Expirer.isExpired(object, clock) && !context.access().isOperator()
+                && !(object.publicId().isPresent() && namesVersion(context.access()))) {
             return Optional.of(stored -> {
                 stored.close();
                 throw new ObjectStoreException.NoSuchKey(object.ref().container(), object.ref().key());
@@ -70,7 +74,8 @@ public record SwiftFilters(ObjectReader store, ContainerNames names, ObjectFilte
         if (manifest.isEmpty() || !joins(context) || DEPTH.isBound() && manifest.get() instanceof Manifest.Dynamic) {
             return next.onRead(context, owner, object);
         }
-        Segments segments = new Segments(store, names, context.needing("s3:GetObject").with(Encryption.Request.NONE), owner, DEPTH.orElse(0) + 1);
+        Segments segments = new Segments(store, names, context.needing("s3:GetObject").with(Encryption.Request.NONE),
+                owner, DEPTH.orElse(0) + 1);
         return Optional.of(stored -> {
             ObjectContent joined = segments.join(stored, manifest.get());
             Optional<ReadFilter> function = next.onRead(context, owner, joined.stat());
@@ -79,18 +84,21 @@ public record SwiftFilters(ObjectReader store, ContainerNames names, ObjectFilte
     }
 
     @Override
-    public Optional<WriteFilter> onWrite(RequestContext context, AccountName owner, PutRequest request, OptionalLong size) {
+    public Optional<WriteFilter> onWrite(RequestContext context, AccountName owner, PutRequest request,
+            OptionalLong size) {
         if (Manifest.of(request.attributes()).isEmpty()) {
             return next.onWrite(context, owner, request, size);
         }
         return next.onWrite(context, owner, request, OptionalLong.empty()).map(_ -> (_, _) -> {
-            throw new ObjectStoreException.FunctionRefused("a function checks uploads to " + request.container() + "/" + request.key() + "; send the object in a single PUT, not in segments");
+            throw new ObjectStoreException.FunctionRefused("a function checks uploads to " + request.container() + "/"
+                    + request.key() + "; send the object in a single PUT, not in segments");
         });
     }
 
     @Override
     public ObjectStat listed(RequestContext context, ObjectStat object) {
-        return Manifest.of(object.attributes()).orElse(null) instanceof Manifest.Static(long size, String etag) && joins(context) ? resized(object, size, etag) : object;
+        return Manifest.of(object.attributes()).orElse(null) instanceof Manifest.Static(long size, String etag)
+                && joins(context) ? resized(object, size, etag) : object;
     }
 
     @Override
@@ -104,20 +112,24 @@ public record SwiftFilters(ObjectReader store, ContainerNames names, ObjectFilte
     }
 
     private static boolean namesVersion(AccessRequest request) {
-return request.source().map(List::of).orElse(request.permissions()).contains("s3:GetObjectVersion");
-}
+        return request.source().map(List::of).orElse(request.permissions()).contains("s3:GetObjectVersion");
+    }
 
-private static ObjectStat resized(ObjectStat object, long size, String etag) {
-        return new ObjectStat(object.ref(), object.publicId(), size, etag, object.modified(), object.attributes(), object.tags(), List.of(),
+    private static ObjectStat resized(ObjectStat object, long size, String etag) {
+        return new ObjectStat(object.ref(), object.publicId(), size, etag, object.modified(), object.attributes(),
+                object.tags(), List.of(),
                 object.storagePolicy(), object.storageClass(), List.of(), object.lock(), object.expires());
     }
 
-    private record Segments(ObjectReader store, ContainerNames names, RequestContext context, AccountName owner, int depth) {
+    private record Segments(ObjectReader store, ContainerNames names, RequestContext context, AccountName owner,
+            int depth) {
         ObjectContent join(ObjectContent stored, Manifest manifest) throws ObjectStoreException {
             try {
                 return switch (manifest) {
-                    case Manifest.Static(long size, String etag) -> new JoinedContent(stored, resized(stored.stat(), size, etag), size, () -> named(stored));
-                    case Manifest.Dynamic(String location) -> listed(stored, SwiftPath.in(owner, SwiftPath.decode(location)));
+                    case Manifest.Static(long size, String etag) ->
+                        new JoinedContent(stored, resized(stored.stat(), size, etag), size, () -> named(stored));
+                    case Manifest.Dynamic(String location) ->
+                        listed(stored, SwiftPath.in(owner, SwiftPath.decode(location)));
                 };
             } catch (SwiftException e) {
                 stored.close();
@@ -131,30 +143,43 @@ private static ObjectStat resized(ObjectStat object, long size, String etag) {
         private List<JoinedContent.Piece> named(ObjectContent stored) throws IOException, ObjectStoreException {
             List<JoinedContent.Piece> pieces = new ArrayList<>();
             for (JsonNode segment : Manifest.segments(stored)) {
-                pieces.add(segment.has("data") ? new JoinedContent.Literal(ByteBuffer.wrap(Manifest.data(segment)))
-                        : new JoinedContent.Slice(opener(pieces.size() + 1, segment.path("name").asText(), segment.path("hash").asText(), segment.path("bytes").asLong()), Manifest.range(segment)));
+                pieces.add(segment.has("data")
+                        ? new JoinedContent.Literal(ByteBuffer.wrap(Manifest.data(segment)))
+                        : new JoinedContent.Slice(opener(pieces.size() + 1, segment.path("name").asText(),
+                                segment.path("hash").asText(), segment.path("bytes").asLong()),
+                                Manifest.range(segment)));
             }
             return pieces;
         }
 
-        private ObjectContent listed(ObjectContent stored, SwiftPath prefix) throws SwiftException, ObjectStoreException {
-            ContainerName bucket = names.find(prefix).orElseThrow(() -> new ObjectStoreException.NoSuchKey(stored.stat().ref().container(), stored.stat().ref().key()));
-            RequestContext listing = context.needing("s3:ListBucket").with(keys -> keys.replace(Map.of("s3:prefix", List.of(prefix.object()))));
+        private ObjectContent listed(ObjectContent stored, SwiftPath prefix)
+                throws SwiftException, ObjectStoreException {
+            ContainerName bucket = names.find(prefix)
+                    .orElseThrow(() -> new ObjectStoreException.NoSuchKey(stored.stat().ref().container(),
+                            stored.stat().ref().key()));
+            RequestContext listing = context.needing("s3:ListBucket")
+                    .with(keys -> keys.replace(Map.of("s3:prefix", List.of(prefix.object()))));
             List<JoinedContent.Piece> pieces = new ArrayList<>();
             StringBuilder hashes = new StringBuilder();
             for (Optional<String> after = Optional.of(""); after.isPresent();) {
                 if (pieces.size() >= MAX_DYNAMIC_SEGMENTS) {
-                    throw new SwiftException(409, "a dynamic large object has at most " + MAX_DYNAMIC_SEGMENTS + " segments; use larger ones");
+                    throw new SwiftException(409, "a dynamic large object has at most " + MAX_DYNAMIC_SEGMENTS
+                            + " segments; use larger ones");
                 }
-                Listing page = store.list(listing, bucket, new ListRequest(prefix.object(), "", after.get(), ListRequest.MAX_LIMIT));
+                Listing page = store.list(listing, bucket,
+                        new ListRequest(prefix.object(), "", after.get(), ListRequest.MAX_LIMIT));
                 for (ObjectStat segment : page.objects()) {
                     hashes.append(Manifest.hash(segment));
-                    pieces.add(new JoinedContent.Slice(opener(pieces.size() + 1, prefix.container() + "/" + segment.ref().key(), Manifest.hash(segment), segment.size()), new ByteRange(0, segment.size())));
+                    pieces.add(new JoinedContent.Slice(opener(pieces.size() + 1,
+                            prefix.container() + "/" + segment.ref().key(), Manifest.hash(segment), segment.size()),
+                            new ByteRange(0, segment.size())));
                 }
                 after = page.next();
             }
             long size = pieces.stream().mapToLong(JoinedContent::length).reduce(0, Math::addExact);
-            return new JoinedContent(stored, resized(stored.stat(), size, Manifest.md5(hashes.toString().getBytes(UTF_8)) + "-" + pieces.size()), size, () -> pieces);
+            return new JoinedContent(stored,
+                    resized(stored.stat(), size, Manifest.md5(hashes.toString().getBytes(UTF_8)) + "-" + pieces.size()),
+                    size, () -> pieces);
         }
 
         private JoinedContent.Opener opener(int number, String path, String hash, long size) {
@@ -166,9 +191,11 @@ private static ObjectStat resized(ObjectStat object, long size, String etag) {
                         return segment;
                     }
                     segment.close();
-                    throw new ObjectStoreException.InvalidPart(number, "the segment " + path + " has changed or is nested too deeply; upload the object again");
+                    throw new ObjectStoreException.InvalidPart(number,
+                            "the segment " + path + " has changed or is nested too deeply; upload the object again");
                 } catch (SwiftException | ObjectStoreException.NoSuchKey _) {
-                    throw new ObjectStoreException.InvalidPart(number, "the segment " + path + " is missing; upload the object again");
+                    throw new ObjectStoreException.InvalidPart(number,
+                            "the segment " + path + " is missing; upload the object again");
                 }
             };
         }

@@ -1,22 +1,23 @@
 package io.spillway.gateway.swift.object;
 
-import io.spillway.cluster.api.name.VersionId;
-import io.spillway.gateway.swift.request.SwiftCall;
-import java.util.Objects;
-import io.spillway.gateway.swift.request.Metadata;
-import io.spillway.gateway.s3.date.HttpDates;
-import java.util.List;
-import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
-import io.spillway.gateway.swift.request.SwiftException;
-import java.util.OptionalLong;
-import io.spillway.gateway.swift.manifest.Manifest;
 import java.net.URLConnection;
-import java.util.Optional;
-import io.spillway.gateway.swift.request.SwiftPath;
-import io.spillway.cluster.api.object.ObjectStat;
-import io.spillway.gateway.swift.manifest.Expirer;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+import io.spillway.cluster.api.name.VersionId;
+import io.spillway.cluster.api.object.ObjectStat;
+import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
+import io.spillway.gateway.s3.date.HttpDates;
+import io.spillway.gateway.swift.manifest.Expirer;
+import io.spillway.gateway.swift.manifest.Manifest;
+import io.spillway.gateway.swift.request.Metadata;
+import io.spillway.gateway.swift.request.SwiftCall;
+import io.spillway.gateway.swift.request.SwiftException;
+import io.spillway.gateway.swift.request.SwiftPath;
 /** Converts between Swift's object headers and the store's attributes. */
 final class ObjectMetadata {
     static final String TYPE = "content-type";
@@ -25,7 +26,8 @@ final class ObjectMetadata {
     static final String DELETE_MARKER = "application/x-deleted;swift_versions_deleted=1";
     private static final String META = "x-object-meta-";
     private static final String DEFAULT_TYPE = "application/octet-stream";
-    private static final List<String> KEPT = List.of(TYPE, "content-encoding", "content-disposition", "content-language", "cache-control", "expires", "x-robots-tag");
+    private static final List<String> KEPT = List.of(TYPE, "content-encoding", "content-disposition",
+            "content-language", "cache-control", "expires", "x-robots-tag");
     private static final long LATEST_EXPIRY = 9_999_999_999L;
 
     private ObjectMetadata() {}
@@ -36,17 +38,20 @@ final class ObjectMetadata {
         headers.keySet().removeIf(name -> !KEPT.contains(name) && !name.equals(Expirer.DELETE_AT));
         KEPT.forEach(name -> call.header(name).ifPresent(value -> headers.put(name, value)));
         if (!headers.containsKey(TYPE) || call.header("x-detect-content-type").filter(Metadata::isTrue).isPresent()) {
-            headers.put(TYPE, Objects.requireNonNullElse(URLConnection.guessContentTypeFromName(call.path().object()), DEFAULT_TYPE));
+            headers.put(TYPE, Objects.requireNonNullElse(URLConnection.guessContentTypeFromName(call.path().object()),
+                    DEFAULT_TYPE));
         }
         deleteAt(call).ifPresent(at -> headers.put(Expirer.DELETE_AT, Long.toString(at)));
         Map<String, String> changes = new HashMap<>();
         Metadata.changes(call, META).forEach((name, value) -> changes.put(name.substring(META.length()), value));
-        ObjectAttributes attributes = new ObjectAttributes(headers, changes.isEmpty() ? inherited.metadata() : Metadata.merge(inherited.metadata(), changes, ""));
+        ObjectAttributes attributes = new ObjectAttributes(headers,
+                changes.isEmpty() ? inherited.metadata() : Metadata.merge(inherited.metadata(), changes, ""));
         Optional<String> location = call.header(DYNAMIC);
         if (location.isEmpty()) {
             return attributes;
         }
-        if (!location.get().matches("[^/?&][^?&]*") || SwiftPath.in(call.path().account(), SwiftPath.decode(location.get())).object().isEmpty()) {
+        if (!location.get().matches("[^/?&][^?&]*")
+                || SwiftPath.in(call.path().account(), SwiftPath.decode(location.get())).object().isEmpty()) {
             throw new SwiftException(400, "X-Object-Manifest must be in the format container/prefix");
         }
         return new Manifest.Dynamic(location.get()).mark(attributes);
@@ -88,7 +93,8 @@ final class ObjectMetadata {
         Map<String, String> headers = new HashMap<>();
         headers.put("etag", isComposite(object) ? '"' + Manifest.hash(object) + '"' : object.etag());
         headers.put("last-modified", lastModified(object));
-        object.publicId().filter(version -> !version.equals(VersionId.NULL)).ifPresent(version -> headers.put(VERSION, version.toString()));
+        object.publicId().filter(version -> !version.equals(VersionId.NULL))
+                .ifPresent(version -> headers.put(VERSION, version.toString()));
         return headers;
     }
 

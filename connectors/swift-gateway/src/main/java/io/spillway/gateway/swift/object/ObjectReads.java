@@ -1,44 +1,47 @@
 package io.spillway.gateway.swift.object;
 
-import io.spillway.gateway.swift.request.SwiftCall;
-import io.spillway.gateway.swift.request.Json;
-import com.fasterxml.jackson.databind.JsonNode;
-import java.util.UUID;
-import io.spillway.gateway.swift.request.Format;
-import io.spillway.cluster.api.object.ObjectContent;
-import io.spillway.gateway.s3.date.HttpDates;
-import io.spillway.cluster.api.object.ObjectContent.ByteRange;
-import java.util.List;
-import java.util.stream.Stream;
-import java.time.Duration;
 import java.io.IOException;
-import io.spillway.cluster.api.encryption.Envelope;
-import io.spillway.gateway.swift.request.SwiftException;
-import io.spillway.gateway.swift.manifest.JoinedContent;
-import io.spillway.gateway.swift.manifest.SwiftFilters;
-import io.spillway.gateway.swift.manifest.Manifest;
-import io.spillway.gateway.swift.container.ContainerNames;
-import java.util.Optional;
-import io.spillway.cluster.api.object.ObjectStat;
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import java.util.Map;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import io.spillway.cluster.api.object.ObjectReader;
+import java.time.Duration;
 import java.util.ArrayList;
-import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.gateway.s3.operation.S3Response;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.stream.Stream;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.spillway.cluster.api.encryption.Envelope;
+import io.spillway.cluster.api.object.ObjectContent;
+import io.spillway.cluster.api.object.ObjectContent.ByteRange;
+import io.spillway.cluster.api.object.ObjectReader;
 import io.spillway.cluster.api.object.ObjectRef;
+import io.spillway.cluster.api.object.ObjectStat;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.gateway.s3.date.HttpDates;
+import io.spillway.gateway.s3.operation.S3Response;
+import io.spillway.gateway.swift.container.ContainerNames;
+import io.spillway.gateway.swift.manifest.JoinedContent;
+import io.spillway.gateway.swift.manifest.Manifest;
+import io.spillway.gateway.swift.manifest.SwiftFilters;
+import io.spillway.gateway.swift.request.Format;
+import io.spillway.gateway.swift.request.Json;
+import io.spillway.gateway.swift.request.SwiftCall;
+import io.spillway.gateway.swift.request.SwiftException;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
 /** GET and HEAD of an object. */
 public record ObjectReads(ObjectReader store, ContainerNames names) {
     public S3Response get(SwiftCall call) throws SwiftException, ObjectStoreException, IOException {
-try {
-return read(call);
-} catch (ObjectStoreException.IsDeleteMarker e) {
-return S3Response.of(404, Map.of(ObjectMetadata.VERSION, e.marker().id().toString(), ObjectMetadata.TYPE, ObjectMetadata.DELETE_MARKER));
-}
-}
+        try {
+            return read(call);
+        } catch (ObjectStoreException.IsDeleteMarker e) {
+            return S3Response.of(404, Map.of(ObjectMetadata.VERSION, e.marker().id().toString(), ObjectMetadata.TYPE,
+                    ObjectMetadata.DELETE_MARKER));
+        }
+    }
 
-private S3Response read(SwiftCall call) throws SwiftException, ObjectStoreException, IOException {
+    private S3Response read(SwiftCall call) throws SwiftException, ObjectStoreException, IOException {
         ObjectRef ref = call.versionOf(names.object(call.path()));
         if (call.isHead() && !wantsManifest(call)) {
             ObjectStat stat = store.stat(call.reading(ref), ref);
@@ -49,7 +52,8 @@ private S3Response read(SwiftCall call) throws SwiftException, ObjectStoreExcept
         boolean handedOn = false;
         try {
             ObjectStat stat = content.stat();
-            S3Response response = wantsManifest(call) && (Manifest.isStatic(stat) || ObjectMetadata.isComposite(stat)) ? manifest(call, content)
+            S3Response response = wantsManifest(call) && (Manifest.isStatic(stat) || ObjectMetadata.isComposite(stat))
+                    ? manifest(call, content)
                     : respond(call, ref, stat, call.isHead() ? Optional.empty() : Optional.of(content));
             handedOn = response.body() instanceof S3Response.Content;
             return response;
@@ -79,27 +83,32 @@ private S3Response read(SwiftCall call) throws SwiftException, ObjectStoreExcept
         String json = (raw ? StaticManifests.asUploaded(segments) : segments).toString();
         String etag = Manifest.md5(json.getBytes(UTF_8));
         int status = precondition(call, etag, stored.stat());
-        S3Response response = Format.JSON.response(status, ObjectMetadata.headers(stored.stat()), status == 200 ? json : "").with("etag", etag);
+        S3Response response = Format.JSON
+                .response(status, ObjectMetadata.headers(stored.stat()), status == 200 ? json : "").with("etag", etag);
         return raw ? response.with(ObjectMetadata.TYPE, ObjectMetadata.type(stored.stat())) : response;
     }
 
-    private S3Response respond(SwiftCall call, ObjectRef ref, ObjectStat stat, Optional<ObjectContent> content) throws SwiftException, ObjectStoreException, IOException {
+    private S3Response respond(SwiftCall call, ObjectRef ref, ObjectStat stat, Optional<ObjectContent> content)
+            throws SwiftException, ObjectStoreException, IOException {
         Map<String, String> headers = ObjectMetadata.headers(stat);
         if (Manifest.isStatic(stat)) {
-headers.put("x-manifest-etag", store.stat(call.internal(), stat.ref()).etag());
-}
-int status = precondition(call, Manifest.hash(stat), stat);
+            headers.put("x-manifest-etag", store.stat(call.internal(), stat.ref()).etag());
+        }
+        int status = precondition(call, Manifest.hash(stat), stat);
         if (status != 200) {
             return S3Response.of(status, headers);
         }
-        Optional<List<ByteRange>> ranges = wantsPart(call, stat) ? Optional.of(part(call, ref, headers))
-                : call.header("range").filter(_ -> !call.isHead() && isUnchanged(call, stat)).flatMap(range -> Ranges.parse(range, stat.size()));
+        Optional<List<ByteRange>> ranges = wantsPart(call, stat)
+                ? Optional.of(part(call, ref, headers))
+                : call.header("range").filter(_ -> !call.isHead() && isUnchanged(call, stat))
+                        .flatMap(range -> Ranges.parse(range, stat.size()));
         if (ranges.isEmpty()) {
             return new S3Response(200, headers, body(content, stat.size()));
         }
         if (ranges.get().isEmpty()) {
             headers.remove("content-encoding");
-            return Format.TEXT.response(416, headers, "The range is outside the object").with("content-range", "bytes */" + stat.size());
+            return Format.TEXT.response(416, headers, "The range is outside the object").with("content-range",
+                    "bytes */" + stat.size());
         }
         if (ranges.get().size() > 1) {
             return multipart(call, ref, content.orElseThrow(), ranges.get());
@@ -115,11 +124,12 @@ int status = precondition(call, Manifest.hash(stat), stat);
     }
 
     static boolean wantsPart(SwiftCall call, ObjectStat stat) {
-return call.head().query().has("part-number") && Manifest.isStatic(stat);
-}
+        return call.head().query().has("part-number") && Manifest.isStatic(stat);
+    }
 
-/** Returns no range for a part past the end. */
-List<ByteRange> part(SwiftCall call, ObjectRef ref, Map<String, String> headers) throws SwiftException, ObjectStoreException, IOException {
+    /** Returns no range for a part past the end. */
+    List<ByteRange> part(SwiftCall call, ObjectRef ref, Map<String, String> headers)
+            throws SwiftException, ObjectStoreException, IOException {
         if (!call.parameter("part-number").matches("[1-9]\\d{0,8}") || call.header("range").isPresent()) {
             throw new SwiftException(400, "part-number must be a positive integer, and excludes a Range header");
         }
@@ -130,7 +140,10 @@ List<ByteRange> part(SwiftCall call, ObjectRef ref, Map<String, String> headers)
                 Manifest.segments(stored).forEach(segment -> sizes.add(Manifest.range(segment).length()));
             }
             headers.put("x-parts-count", Integer.toString(sizes.size()));
-            return number > sizes.size() ? List.of() : List.of(new ByteRange(sizes.stream().limit(number - 1).reduce(0L, Long::sum), sizes.get(number - 1)));
+            return number > sizes.size()
+                    ? List.of()
+                    : List.of(new ByteRange(sizes.stream().limit(number - 1).reduce(0L, Long::sum),
+                            sizes.get(number - 1)));
         }
     }
 
@@ -147,31 +160,39 @@ List<ByteRange> part(SwiftCall call, ObjectRef ref, Map<String, String> headers)
         };
         List<JoinedContent.Piece> pieces = new ArrayList<>();
         for (ByteRange range : ranges) {
-            pieces.add(new JoinedContent.Literal(ISO_8859_1.encode((pieces.isEmpty() ? "--" : "\r\n--") + boundary + "\r\nContent-Type: " + ObjectMetadata.type(stat)
-                    + "\r\nContent-Range: " + Ranges.contentRange(range, stat.size()) + "\r\n\r\n")));
+            pieces.add(new JoinedContent.Literal(ISO_8859_1.encode(
+                    (pieces.isEmpty() ? "--" : "\r\n--") + boundary + "\r\nContent-Type: " + ObjectMetadata.type(stat)
+                            + "\r\nContent-Range: " + Ranges.contentRange(range, stat.size()) + "\r\n\r\n")));
             pieces.add(new JoinedContent.Slice(same, range));
         }
         pieces.add(new JoinedContent.Literal(ISO_8859_1.encode("\r\n--" + boundary + "--")));
         long length = pieces.stream().mapToLong(JoinedContent::length).sum();
-        return new S3Response(206, ObjectMetadata.headers(stat), new S3Response.Content(new JoinedContent(content, stat, length, () -> pieces), length))
+        return new S3Response(206, ObjectMetadata.headers(stat),
+                new S3Response.Content(new JoinedContent(content, stat, length, () -> pieces), length))
                 .with(ObjectMetadata.TYPE, "multipart/byteranges;boundary=" + boundary);
     }
 
     private static boolean isUnchanged(SwiftCall call, ObjectStat stat) {
-        return call.header("if-range").map(value -> matches(value, Manifest.hash(stat)) || value.equals(ObjectMetadata.lastModified(stat))).orElse(true);
+        return call.header("if-range")
+                .map(value -> matches(value, Manifest.hash(stat)) || value.equals(ObjectMetadata.lastModified(stat)))
+                .orElse(true);
     }
 
     /** Returns 200 if the request's conditions hold. */
     static int precondition(SwiftCall call, String etag, ObjectStat stat) {
         if (call.header("if-match").filter(tags -> !matches(tags, etag)).isPresent()
-                || call.header("if-unmodified-since").flatMap(HttpDates::parseAnyFormat).filter(stat.modified()::isAfter).isPresent()) {
+                || call.header("if-unmodified-since").flatMap(HttpDates::parseAnyFormat)
+                        .filter(stat.modified()::isAfter).isPresent()) {
             return 412;
         }
         return call.header("if-none-match").map(tags -> matches(tags, etag))
-                .or(() -> call.header("if-modified-since").flatMap(HttpDates::parseAnyFormat).map(since -> !stat.modified().isAfter(since))).orElse(false) ? 304 : 200;
+                .or(() -> call.header("if-modified-since").flatMap(HttpDates::parseAnyFormat)
+                        .map(since -> !stat.modified().isAfter(since)))
+                .orElse(false) ? 304 : 200;
     }
 
     private static boolean matches(String tags, String etag) {
-        return Stream.of(tags.split(",")).map(tag -> tag.strip().replace("\"", "")).anyMatch(tag -> tag.equals("*") || tag.equals(etag));
+        return Stream.of(tags.split(",")).map(tag -> tag.strip().replace("\"", ""))
+                .anyMatch(tag -> tag.equals("*") || tag.equals(etag));
     }
 }

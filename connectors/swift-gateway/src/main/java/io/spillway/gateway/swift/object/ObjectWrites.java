@@ -1,35 +1,37 @@
 package io.spillway.gateway.swift.object;
 
-import java.util.HashMap;
-import io.spillway.cluster.api.object.ObjectWriter;
-import io.spillway.gateway.swift.request.SwiftCall;
-import io.spillway.gateway.swift.request.Metadata;
-import io.spillway.cluster.api.object.ObjectContent;
-import io.spillway.cluster.api.object.ObjectContent.ByteRange;
-import io.spillway.gateway.s3.request.PercentCoding;
-import java.util.List;
-import io.spillway.cluster.api.object.ObjectStore;
-import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
-import io.spillway.gateway.swift.container.SwiftDirectory;
 import java.io.IOException;
-import io.spillway.gateway.swift.request.SwiftException;
-import io.spillway.gateway.swift.manifest.SwiftFilters;
-import io.spillway.gateway.swift.manifest.Manifest;
-import io.spillway.gateway.swift.container.ContainerNames;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Optional;
-import io.spillway.gateway.swift.request.SwiftPath;
-import io.spillway.cluster.api.object.ObjectWriter.WriteCondition;
-import io.spillway.cluster.api.object.ObjectStat;
-import io.spillway.cluster.api.object.ObjectWriter.CopyRequest;
-import io.spillway.gateway.swift.manifest.Expirer;
-import static java.nio.charset.StandardCharsets.UTF_8;
+import java.util.Set;
+
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.Authoriser.Action;
-import java.util.Set;
-import io.spillway.cluster.api.object.ObjectWriter.PutRequest;
-import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.gateway.s3.operation.S3Response;
+import io.spillway.cluster.api.object.ObjectContent;
+import io.spillway.cluster.api.object.ObjectContent.ByteRange;
 import io.spillway.cluster.api.object.ObjectRef;
+import io.spillway.cluster.api.object.ObjectStat;
+import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
+import io.spillway.cluster.api.object.ObjectStore;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.object.ObjectWriter;
+import io.spillway.cluster.api.object.ObjectWriter.CopyRequest;
+import io.spillway.cluster.api.object.ObjectWriter.PutRequest;
+import io.spillway.cluster.api.object.ObjectWriter.WriteCondition;
+import io.spillway.gateway.s3.operation.S3Response;
+import io.spillway.gateway.s3.request.PercentCoding;
+import io.spillway.gateway.swift.container.ContainerNames;
+import io.spillway.gateway.swift.container.SwiftDirectory;
+import io.spillway.gateway.swift.manifest.Expirer;
+import io.spillway.gateway.swift.manifest.Manifest;
+import io.spillway.gateway.swift.manifest.SwiftFilters;
+import io.spillway.gateway.swift.request.Metadata;
+import io.spillway.gateway.swift.request.SwiftCall;
+import io.spillway.gateway.swift.request.SwiftException;
+import io.spillway.gateway.swift.request.SwiftPath;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
 /** PUT, COPY, POST and DELETE of an object. */
 public final class ObjectWrites {
     private final ObjectStore store;
@@ -57,7 +59,8 @@ public final class ObjectWrites {
         if (call.head().query().has("version-id")) {
             requireNoBody(call);
             ObjectRef current = names.object(call.path());
-            return S3Response.of(201, ObjectMetadata.identity(archive.copy(call, current.at(call.version("version-id")), current)));
+            return S3Response.of(201,
+                    ObjectMetadata.identity(archive.copy(call, current.at(call.version("version-id")), current)));
         }
         ObjectAttributes attributes = ObjectMetadata.of(call, ObjectAttributes.NONE);
         if (call.parameter("multipart-manifest").equals("put")) {
@@ -65,17 +68,21 @@ public final class ObjectWrites {
             return writeManifest(call, call.path(), attributes, call.document(StaticManifests.MAX_BYTES));
         }
         if (call.header("x-static-large-object").isPresent()) {
-            throw new SwiftException(400, "X-Static-Large-Object is reserved; upload a manifest with ?multipart-manifest=put");
+            throw new SwiftException(400,
+                    "X-Static-Large-Object is reserved; upload a manifest with ?multipart-manifest=put");
         }
         return write(call, call.path(), attributes, Upload.of(call));
     }
 
-    private S3Response writeManifest(SwiftCall call, SwiftPath path, ObjectAttributes attributes, byte[] json) throws SwiftException, ObjectStoreException, IOException {
+    private S3Response writeManifest(SwiftCall call, SwiftPath path, ObjectAttributes attributes, byte[] json)
+            throws SwiftException, ObjectStoreException, IOException {
         StaticManifests.Checked checked = manifests.check(call, path, json);
-        return write(call, path, checked.manifest().mark(attributes), Upload.of(checked.json())).with("etag", '"' + checked.hash() + '"');
+        return write(call, path, checked.manifest().mark(attributes), Upload.of(checked.json())).with("etag",
+                '"' + checked.hash() + '"');
     }
 
-    private S3Response write(SwiftCall call, SwiftPath path, ObjectAttributes attributes, Upload upload) throws SwiftException, ObjectStoreException, IOException {
+    private S3Response write(SwiftCall call, SwiftPath path, ObjectAttributes attributes, Upload upload)
+            throws SwiftException, ObjectStoreException, IOException {
         if (upload.length().orElse(0) > ObjectWriter.MAX_PUT_BYTES) {
             throw new SwiftException(413, "An object over 5 GiB must be uploaded in segments");
         }
@@ -85,8 +92,11 @@ public final class ObjectWrites {
         if (condition.equals(WriteCondition.ALWAYS)) {
             archive.beforeWrite(call, path, ref);
         }
-        return S3Response.of(201, ObjectMetadata.identity(store.put(call.needing("s3:PutObject").with(keys -> keys.add("s3:ObjectCreationOperation", true)),
-                new PutRequest(ref.container(), ref.key(), attributes, Set.of(), Optional.empty(), condition), upload)));
+        return S3Response.of(201,
+                ObjectMetadata.identity(store.put(
+                        call.needing("s3:PutObject").with(keys -> keys.add("s3:ObjectCreationOperation", true)),
+                        new PutRequest(ref.container(), ref.key(), attributes, Set.of(), Optional.empty(), condition),
+                        upload)));
     }
 
     private WriteCondition condition(SwiftCall call, ObjectRef ref) throws SwiftException, ObjectStoreException {
@@ -97,15 +107,16 @@ public final class ObjectWrites {
         if (!noneMatch.get().equals("*")) {
             throw new SwiftException(400, "If-None-Match only supports *");
         }
-        return archive.find(call, ref).filter(old -> Expirer.isExpired(old, call::time)).<WriteCondition>map(old -> new WriteCondition.IfMatch(old.etag())).orElse(WriteCondition.IF_ABSENT);
+        return archive.find(call, ref).filter(old -> Expirer.isExpired(old, call::time))
+                .<WriteCondition>map(old -> new WriteCondition.IfMatch(old.etag())).orElse(WriteCondition.IF_ABSENT);
     }
 
     /** An expiry is a deferred delete, and needs that permission. */
     private void prepare(SwiftCall call, ObjectRef ref, ObjectAttributes attributes) throws ObjectStoreException {
         if (Manifest.of(attributes).isPresent()) {
-directory.requireUpgraded("A Swift large object");
-}
-if (attributes.headers().containsKey(Expirer.DELETE_AT)) {
+            directory.requireUpgraded("A Swift large object");
+        }
+        if (attributes.headers().containsKey(Expirer.DELETE_AT)) {
             directory.authorise(call.needing("s3:DeleteObject"), Action.DELETE_OBJECT, ref);
             expirer.watch(ref.container());
         }
@@ -117,11 +128,13 @@ if (attributes.headers().containsKey(Expirer.DELETE_AT)) {
 
     private SwiftPath other(SwiftCall call, String header) throws SwiftException, ObjectStoreException {
         Optional<String> account = call.header(header + "-account");
-        SwiftPath path = SwiftPath.in(account.isPresent() ? SwiftPath.account(SwiftPath.decode(account.get())) : call.path().account(), SwiftPath.decode(call.header(header).orElse("")));
+        SwiftPath path = SwiftPath.in(
+                account.isPresent() ? SwiftPath.account(SwiftPath.decode(account.get())) : call.path().account(),
+                SwiftPath.decode(call.header(header).orElse("")));
         var _ = path.key();
-if (!path.account().equals(call.caller().account()) && names.find(path).isEmpty()) {
-throw new SwiftException(403, "Access Denied");
-}
+        if (!path.account().equals(call.caller().account()) && names.find(path).isEmpty()) {
+            throw new SwiftException(403, "Access Denied");
+        }
         return path;
     }
 
@@ -131,28 +144,37 @@ throw new SwiftException(403, "Access Denied");
         }
     }
 
-    private S3Response copy(SwiftCall call, SwiftPath from, SwiftPath to) throws SwiftException, ObjectStoreException, IOException {
+    private S3Response copy(SwiftCall call, SwiftPath from, SwiftPath to)
+            throws SwiftException, ObjectStoreException, IOException {
         requireNoBody(call);
         ObjectRef ref = call.versionOf(names.object(from));
-try (ObjectContent content = reads.open(call, ref)) {
+        try (ObjectContent content = reads.open(call, ref)) {
             ObjectStat source = content.stat();
             if (ObjectReads.precondition(call, Manifest.hash(source), source) == 412) {
                 throw new SwiftException(412, "The source does not meet the request's conditions");
             }
-            ObjectAttributes attributes = ObjectMetadata.of(call, call.header("x-fresh-metadata").filter(Metadata::isTrue).isPresent()
-                    ? ObjectMetadata.onlyType(ObjectMetadata.type(source)) : source.attributes());
+            ObjectAttributes attributes = ObjectMetadata.of(call,
+                    call.header("x-fresh-metadata").filter(Metadata::isTrue).isPresent()
+                            ? ObjectMetadata.onlyType(ObjectMetadata.type(source))
+                            : source.attributes());
             Manifest kept = Manifest.of(source.attributes()).filter(_ -> ObjectReads.wantsManifest(call)).orElse(null);
             S3Response written = kept instanceof Manifest.Static
-                    ? writeManifest(call, to, attributes, StaticManifests.asUploaded(Manifest.segments(content)).toString().getBytes(UTF_8))
+                    ? writeManifest(call, to, attributes,
+                            StaticManifests.asUploaded(Manifest.segments(content)).toString().getBytes(UTF_8))
                     : write(call, to, kept == null ? attributes : kept.mark(attributes), selected(call, ref, content));
-            return written.with("x-copied-from", PercentCoding.encodeKey(from.withinAccount())).with("x-copied-from-account", SwiftPath.ACCOUNT_PREFIX + from.account())
+            return written.with("x-copied-from", PercentCoding.encodeKey(from.withinAccount()))
+                    .with("x-copied-from-account", SwiftPath.ACCOUNT_PREFIX + from.account())
                     .with("x-copied-from-last-modified", ObjectMetadata.lastModified(source));
         }
     }
 
-    private Upload selected(SwiftCall call, ObjectRef ref, ObjectContent content) throws SwiftException, ObjectStoreException, IOException {
+    private Upload selected(SwiftCall call, ObjectRef ref, ObjectContent content)
+            throws SwiftException, ObjectStoreException, IOException {
         long size = content.stat().size();
-        List<ByteRange> ranges = ObjectReads.wantsPart(call, content.stat()) ? reads.part(call, ref, new HashMap<>()) : call.header("range").flatMap(range -> Ranges.parse(range, size)).orElse(List.of(new ByteRange(0, size)));
+        List<ByteRange> ranges = ObjectReads.wantsPart(call, content.stat())
+                ? reads.part(call, ref, new HashMap<>())
+                : call.header("range").flatMap(range -> Ranges.parse(range, size))
+                        .orElse(List.of(new ByteRange(0, size)));
         if (ranges.size() != 1) {
             throw new SwiftException(416, "A copy takes one range inside its source");
         }
@@ -165,7 +187,8 @@ try (ObjectContent content = reads.open(call, ref)) {
         ObjectRef ref = names.object(call.path());
         directory.authorise(call.needing("s3:PutObject"), Action.TAG_OBJECT, ref);
         ObjectStat old = SwiftFilters.unjoined(() -> store.stat(call.reading(ref), ref));
-        if (call.head().query().has("version-id") && !old.publicId().orElse(VersionId.NULL).equals(call.version("version-id"))) {
+        if (call.head().query().has("version-id")
+                && !old.publicId().orElse(VersionId.NULL).equals(call.version("version-id"))) {
             throw new SwiftException(400, "Only the current version's metadata can change");
         }
         ObjectAttributes asked = ObjectMetadata.of(call, ObjectMetadata.onlyType(ObjectMetadata.type(old)));
@@ -173,16 +196,19 @@ try (ObjectContent content = reads.open(call, ref)) {
         Optional<Manifest> before = Manifest.of(old.attributes());
         Optional<Manifest> after = Manifest.isStatic(old) ? before : Manifest.of(asked);
         if (!after.equals(before) || !updateInPlace(call, ref, asked)) {
-            CopyRequest copy = new CopyRequest(old.ref(), ref.container(), ref.key(), Optional.of(after.map(manifest -> manifest.mark(asked)).orElse(asked)),
+            CopyRequest copy = new CopyRequest(old.ref(), ref.container(), ref.key(),
+                    Optional.of(after.map(manifest -> manifest.mark(asked)).orElse(asked)),
                     Set.of(), Optional.of(old.storagePolicy()), new WriteCondition.IfMatch(old.etag()));
             var _ = SwiftFilters.unjoined(() -> store.copy(call.copying(ref), copy));
         }
         return S3Response.of(202);
     }
 
-    private boolean updateInPlace(SwiftCall call, ObjectRef ref, ObjectAttributes attributes) throws ObjectStoreException {
+    private boolean updateInPlace(SwiftCall call, ObjectRef ref, ObjectAttributes attributes)
+            throws ObjectStoreException {
         try {
-            var _ = SwiftFilters.unjoined(() -> store.updateAttributes(call.needing("s3:PutObject"), ref.container(), ref.key(), _ -> attributes));
+            var _ = SwiftFilters.unjoined(() -> store.updateAttributes(call.needing("s3:PutObject"), ref.container(),
+                    ref.key(), _ -> attributes));
             return true;
         } catch (ObjectStoreException.CopyRequired _) {
             return false;
@@ -192,13 +218,17 @@ try (ObjectContent content = reads.open(call, ref)) {
     public S3Response delete(SwiftCall call, SwiftPath path) throws SwiftException, ObjectStoreException, IOException {
         ObjectRef current = names.object(path);
         ObjectRef ref = path.equals(call.path()) ? call.versionOf(current) : current;
-        if (ref.version().orElse(VersionId.NULL).equals(VersionId.NULL) && archive.restoreOnDelete(call, path, current)) {
+        if (ref.version().orElse(VersionId.NULL).equals(VersionId.NULL)
+                && archive.restoreOnDelete(call, path, current)) {
             return S3Response.of(204);
         }
-        boolean existed = archive.find(call, ref).filter(old -> ref.version().isPresent() || !Expirer.isExpired(old, call::time)).isPresent();
+        boolean existed = archive.find(call, ref)
+                .filter(old -> ref.version().isPresent() || !Expirer.isExpired(old, call::time)).isPresent();
         ObjectWriter.Deletion deletion = store.delete(call.needing("s3:DeleteObject"), ref, WriteCondition.ALWAYS);
         // Swift reports a missing object even where it writes a delete marker.
-S3Response response = existed || deletion.marker() && ref.version().isPresent() ? S3Response.of(204) : new SwiftException(404, "The object does not exist").response();
-return deletion.publicId().map(id -> response.with(ObjectMetadata.VERSION, id.toString())).orElse(response);
+        S3Response response = existed || deletion.marker() && ref.version().isPresent()
+                ? S3Response.of(204)
+                : new SwiftException(404, "The object does not exist").response();
+        return deletion.publicId().map(id -> response.with(ObjectMetadata.VERSION, id.toString())).orElse(response);
     }
 }

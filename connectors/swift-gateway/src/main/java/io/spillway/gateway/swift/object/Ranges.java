@@ -1,12 +1,13 @@
 package io.spillway.gateway.swift.object;
 
-import java.util.Optional;
-import java.util.Locale;
-import java.util.regex.Matcher;
-import io.spillway.cluster.api.object.ObjectContent.ByteRange;
-import java.util.List;
 import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+
+import io.spillway.cluster.api.object.ObjectContent.ByteRange;
 /** Byte ranges as in RFC 9110, section 14. */
 final class Ranges {
     private static final Pattern RANGE = Pattern.compile("(\\d{0,18})-(\\d{0,18})");
@@ -39,7 +40,10 @@ final class Ranges {
                 ranges.add(new ByteRange(first, Math.min(last, size - 1) - first + 1));
             }
         }
-        return Optional.of(ranges.size() > MAX_RANGES || ranges.stream().mapToDouble(ByteRange::length).sum() / MAX_AMPLIFICATION > size ? List.of() : ranges);
+        return Optional.of(ranges.size() > MAX_RANGES
+                || ranges.stream().mapToDouble(ByteRange::length).sum() / MAX_AMPLIFICATION > size
+                        ? List.of()
+                        : ranges);
     }
 
     static String text(ByteRange range) {

@@ -1,26 +1,28 @@
 package io.spillway.gateway.swift.object;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import io.spillway.cluster.api.object.ObjectContent.ByteRange;
-import io.spillway.gateway.s3.request.PercentCoding;
-import java.util.List;
-import java.util.stream.Collectors;
 import java.io.IOException;
-import io.spillway.gateway.swift.request.SwiftException;
-import io.spillway.gateway.swift.manifest.SwiftFilters;
-import io.spillway.gateway.swift.manifest.Manifest;
-import io.spillway.gateway.swift.container.ContainerNames;
-import io.spillway.gateway.swift.request.Json;
-import io.spillway.gateway.swift.request.SwiftPath;
-import io.spillway.cluster.api.object.ObjectStat;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.spillway.cluster.api.object.ObjectReader;
-import java.util.Set;
 import java.util.ArrayList;
-import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.gateway.swift.request.SwiftCall;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.spillway.cluster.api.object.ObjectContent.ByteRange;
+import io.spillway.cluster.api.object.ObjectReader;
 import io.spillway.cluster.api.object.ObjectRef;
+import io.spillway.cluster.api.object.ObjectStat;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.gateway.s3.request.PercentCoding;
+import io.spillway.gateway.swift.container.ContainerNames;
+import io.spillway.gateway.swift.manifest.Manifest;
+import io.spillway.gateway.swift.manifest.SwiftFilters;
+import io.spillway.gateway.swift.request.Json;
+import io.spillway.gateway.swift.request.SwiftCall;
+import io.spillway.gateway.swift.request.SwiftException;
+import io.spillway.gateway.swift.request.SwiftPath;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
 /** Checks an uploaded manifest against its segments. */
 public record StaticManifests(ObjectReader store, ContainerNames names) {
     public static final int MAX_SEGMENTS = 1000;
@@ -40,14 +42,19 @@ public record StaticManifests(ObjectReader store, ContainerNames names) {
             try {
                 segments.add(entry.has("data") ? inline(entry) : segment(call, target, entry));
             } catch (SwiftException e) {
-                errors.append('\n').append(PercentCoding.encodeKey(entry.path("path").asText())).append(", ").append(e.status() == 400 ? e.getMessage() : e.statusLine());
+                errors.append('\n').append(PercentCoding.encodeKey(entry.path("path").asText())).append(", ")
+                        .append(e.status() == 400 ? e.getMessage() : e.statusLine());
             }
         }
         if (!errors.isEmpty()) {
             throw new SwiftException(400, "Errors:" + errors);
         }
-        String hash = Manifest.md5(segments.stream().map(segment -> segment.has("data") ? Manifest.md5(Manifest.data(segment))
-                : segment.path("hash").asText() + (segment.has("range") ? ":" + segment.path("range").asText() + ";" : "")).collect(Collectors.joining()).getBytes(UTF_8));
+        String hash = Manifest.md5(segments
+                .stream().map(segment -> segment.has("data")
+                        ? Manifest.md5(Manifest.data(segment))
+                        : segment.path("hash").asText()
+                                + (segment.has("range") ? ":" + segment.path("range").asText() + ";" : ""))
+                .collect(Collectors.joining()).getBytes(UTF_8));
         long size = segments.stream().mapToLong(segment -> Manifest.range(segment).length()).sum();
         String stored = Json.write(segments);
         if (size > MAX_SIZE || stored.length() > 2 * MAX_BYTES) {
@@ -77,26 +84,31 @@ public record StaticManifests(ObjectReader store, ContainerNames names) {
 
     private static JsonNode inline(JsonNode entry) throws SwiftException {
         try {
-            require(entry.size() == 1 && entry.path("data").isTextual() && Manifest.data(entry).length > 0, "A data segment has at least one byte and no other field");
+            require(entry.size() == 1 && entry.path("data").isTextual() && Manifest.data(entry).length > 0,
+                    "A data segment has at least one byte and no other field");
             return entry;
         } catch (IllegalArgumentException _) {
             throw new SwiftException(400, "A data segment must be Base64");
         }
     }
 
-    private JsonNode segment(SwiftCall call, SwiftPath target, JsonNode entry) throws SwiftException, ObjectStoreException {
-        require(entry.properties().stream().allMatch(field -> FIELDS.contains(field.getKey())), "Only path, etag, size_bytes and range are allowed");
+    private JsonNode segment(SwiftCall call, SwiftPath target, JsonNode entry)
+            throws SwiftException, ObjectStoreException {
+        require(entry.properties().stream().allMatch(field -> FIELDS.contains(field.getKey())),
+                "Only path, etag, size_bytes and range are allowed");
         SwiftPath path = SwiftPath.in(target.account(), entry.path("path").asText());
         require(!path.equals(target), "A manifest must not include itself");
         ObjectStat stat = stat(call, names.object(path));
         require(!entry.hasNonNull("size_bytes") || entry.path("size_bytes").asLong(-1) == stat.size(), "Size Mismatch");
-        require(!entry.hasNonNull("etag") || entry.path("etag").asText().replace("\"", "").equals(Manifest.hash(stat)), "Etag Mismatch");
+        require(!entry.hasNonNull("etag") || entry.path("etag").asText().replace("\"", "").equals(Manifest.hash(stat)),
+                "Etag Mismatch");
         ObjectNode segment = ObjectListings.entry("/" + path.withinAccount(), stat);
         if (Manifest.isStatic(stat)) {
             segment.put("sub_slo", true);
         }
         if (entry.hasNonNull("range")) {
-            List<ByteRange> ranges = Ranges.parse("bytes=" + entry.path("range").asText(), stat.size()).orElse(List.of());
+            List<ByteRange> ranges = Ranges.parse("bytes=" + entry.path("range").asText(), stat.size())
+                    .orElse(List.of());
             require(ranges.size() == 1, "Unsatisfiable Range");
             if (ranges.getFirst().length() < stat.size()) {
                 segment.put("range", Ranges.text(ranges.getFirst()));
@@ -108,7 +120,8 @@ public record StaticManifests(ObjectReader store, ContainerNames names) {
     private ObjectStat stat(SwiftCall call, ObjectRef ref) throws SwiftException, ObjectStoreException {
         try {
             return SwiftFilters.asSegment(() -> store.stat(call.reading(ref), ref));
-        } catch (ObjectStoreException.NoSuchKey | ObjectStoreException.AccessDenied | ObjectStoreException.BeyondKeyRights e) {
+        } catch (ObjectStoreException.NoSuchKey | ObjectStoreException.AccessDenied
+                | ObjectStoreException.BeyondKeyRights e) {
             throw SwiftException.of(e);
         }
     }
@@ -124,7 +137,8 @@ public record StaticManifests(ObjectReader store, ContainerNames names) {
         JsonNode copy = segments.deepCopy();
         for (JsonNode segment : copy) {
             if (segment instanceof ObjectNode entry && entry.has("name")) {
-                entry.put("path", entry.path("name").asText()).put("etag", entry.path("hash").asText()).put("size_bytes", entry.path("bytes").asLong()).retain(FIELDS);
+                entry.put("path", entry.path("name").asText()).put("etag", entry.path("hash").asText())
+                        .put("size_bytes", entry.path("bytes").asLong()).retain(FIELDS);
             }
         }
         return copy;

@@ -1,23 +1,25 @@
 package io.spillway.gateway.swift.object;
 
-import java.nio.channels.Channels;
-import io.spillway.gateway.swift.request.SwiftCall;
-import java.util.Optional;
-import java.nio.ByteBuffer;
-import io.spillway.gateway.s3.body.BodyException;
-import io.spillway.cluster.api.object.Checksum.ChecksumAlgorithm;
-import io.spillway.gateway.s3.body.BodyReader;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import java.util.Map;
-import io.spillway.cluster.api.object.ObjectContent;
-import io.spillway.gateway.s3.error.StoreErrors;
 import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
+import java.util.HexFormat;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+import io.spillway.cluster.api.object.Checksum.ChecksumAlgorithm;
+import io.spillway.cluster.api.object.ObjectContent;
 import io.spillway.cluster.api.object.ObjectSource;
 import io.spillway.cluster.api.object.ObjectStoreException;
-import java.util.HexFormat;
-import java.io.IOException;
+import io.spillway.gateway.s3.body.BodyException;
+import io.spillway.gateway.s3.body.BodyReader;
+import io.spillway.gateway.s3.error.StoreErrors;
+import io.spillway.gateway.swift.request.SwiftCall;
 import io.spillway.gateway.swift.request.SwiftException;
-import java.util.OptionalLong;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
 /** The bytes of a write. */
 record Upload(BodyReader body, OptionalLong length, Map<ChecksumAlgorithm, byte[]> expected) implements ObjectSource {
     static Upload of(SwiftCall call) throws SwiftException {
@@ -25,12 +27,14 @@ record Upload(BodyReader body, OptionalLong length, Map<ChecksumAlgorithm, byte[
         if (etag.isPresent() && (etag.get().length() != 32 || !etag.get().chars().allMatch(HexFormat::isHexDigit))) {
             throw new SwiftException(422, "The ETag must be the MD5 of the body, in hexadecimal");
         }
-        return new Upload(call.body(), call.length(), etag.map(md5 -> Map.of(ChecksumAlgorithm.MD5, HexFormat.of().parseHex(md5))).orElse(Map.of()));
+        return new Upload(call.body(), call.length(),
+                etag.map(md5 -> Map.of(ChecksumAlgorithm.MD5, HexFormat.of().parseHex(md5))).orElse(Map.of()));
     }
 
     static Upload of(String text) {
         byte[] bytes = text.getBytes(UTF_8);
-        return new Upload(Channels.newChannel(new ByteArrayInputStream(bytes))::read, OptionalLong.of(bytes.length), Map.of());
+        return new Upload(Channels.newChannel(new ByteArrayInputStream(bytes))::read, OptionalLong.of(bytes.length),
+                Map.of());
     }
 
     static Upload of(ObjectContent content, long length) {

@@ -1,33 +1,34 @@
 package io.spillway.gateway.swift.object;
 
-import java.util.ArrayList;
-import io.spillway.gateway.swift.request.SwiftCall;
-import io.spillway.gateway.swift.container.StoredHeaders;
-import io.spillway.cluster.api.name.ObjectKey;
-import io.spillway.cluster.api.name.ContainerName;
-import io.spillway.gateway.swift.container.ContainerOperations;
-import io.spillway.gateway.swift.request.Metadata;
-import java.util.List;
-import io.spillway.cluster.api.object.ObjectStore;
-import io.spillway.gateway.swift.container.SwiftDirectory;
 import java.io.IOException;
-import io.spillway.gateway.swift.request.SwiftException;
-import io.spillway.cluster.api.object.ObjectReader.ListRequest;
 import java.time.Instant;
-import io.spillway.gateway.swift.manifest.SwiftFilters;
-import io.spillway.gateway.swift.container.ContainerNames;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
-import io.spillway.gateway.swift.request.SwiftPath;
-import io.spillway.cluster.api.object.ObjectWriter.WriteCondition;
-import io.spillway.cluster.api.object.ObjectStat;
-import io.spillway.cluster.api.object.ObjectWriter.CopyRequest;
-import io.spillway.gateway.swift.manifest.Expirer;
-import io.spillway.cluster.api.object.Authoriser.Action;
 import java.util.Set;
-import io.spillway.cluster.api.object.ObjectWriter.PutRequest;
-import io.spillway.cluster.api.object.ObjectStoreException;
+
+import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.object.Authoriser.Action;
+import io.spillway.cluster.api.object.ObjectReader.ListRequest;
 import io.spillway.cluster.api.object.ObjectReader.Listing;
 import io.spillway.cluster.api.object.ObjectRef;
+import io.spillway.cluster.api.object.ObjectStat;
+import io.spillway.cluster.api.object.ObjectStore;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.object.ObjectWriter.CopyRequest;
+import io.spillway.cluster.api.object.ObjectWriter.PutRequest;
+import io.spillway.cluster.api.object.ObjectWriter.WriteCondition;
+import io.spillway.gateway.swift.container.ContainerNames;
+import io.spillway.gateway.swift.container.ContainerOperations;
+import io.spillway.gateway.swift.container.StoredHeaders;
+import io.spillway.gateway.swift.container.SwiftDirectory;
+import io.spillway.gateway.swift.manifest.Expirer;
+import io.spillway.gateway.swift.manifest.SwiftFilters;
+import io.spillway.gateway.swift.request.Metadata;
+import io.spillway.gateway.swift.request.SwiftCall;
+import io.spillway.gateway.swift.request.SwiftException;
+import io.spillway.gateway.swift.request.SwiftPath;
 /** Swift's older versioning, which copies replaced objects to another container. The caller needs permissions on both. */
 record VersionArchive(ObjectStore store, ContainerNames names, SwiftDirectory directory, Expirer expirer) {
     void beforeWrite(SwiftCall call, SwiftPath path, ObjectRef ref) throws SwiftException, ObjectStoreException {
@@ -39,7 +40,8 @@ record VersionArchive(ObjectStore store, ContainerNames names, SwiftDirectory di
     }
 
     /** Returns true if the previous version has replaced the object, so that nothing is left to delete. */
-    boolean restoreOnDelete(SwiftCall call, SwiftPath path, ObjectRef ref) throws SwiftException, ObjectStoreException, IOException {
+    boolean restoreOnDelete(SwiftCall call, SwiftPath path, ObjectRef ref)
+            throws SwiftException, ObjectStoreException, IOException {
         StoredHeaders settings = StoredHeaders.of(store, ref.container());
         Optional<ContainerName> archive = location(path, settings);
         if (archive.isEmpty()) {
@@ -52,43 +54,53 @@ record VersionArchive(ObjectStore store, ContainerNames names, SwiftDirectory di
         keep(call, ref, archive.get());
         // The offset sorts the marker after a version of the same millisecond.
         store.put(call.needing("s3:PutObject"), new PutRequest(archive.get(), key(ref, call.time().plusNanos(10_000)),
-                ObjectMetadata.onlyType(ObjectMetadata.DELETE_MARKER), Set.of(), Optional.empty(), WriteCondition.ALWAYS), Upload.of(""));
+                ObjectMetadata.onlyType(ObjectMetadata.DELETE_MARKER), Set.of(), Optional.empty(),
+                WriteCondition.ALWAYS), Upload.of(""));
         return false;
     }
 
     private boolean restore(SwiftCall call, ObjectRef ref, ContainerName archive) throws ObjectStoreException {
         List<ObjectStat> newest = new ArrayList<>();
-for (Optional<String> after = Optional.of(""); after.isPresent();) {
-Listing page = store.list(call.listing(prefix(ref)), archive, new ListRequest(prefix(ref), "", after.get(), ListRequest.MAX_LIMIT));
-page.objects().stream().filter(version -> !Expirer.isExpired(version, call::time)).forEach(newest::add);
-newest.subList(0, Math.max(0, newest.size() - 2)).clear();
-after = page.next();
-}
-if (newest.isEmpty() || isMarker(newest.getLast()) && find(call, ref).isPresent()) {
-return false;
-}
-// Removing a delete marker restores the version before it.
-for (ObjectStat version : isMarker(newest.getLast()) && !isMarker(newest.getFirst()) ? newest : List.of(newest.getLast())) {
-ObjectRef archived = ObjectRef.current(archive, version.ref().key());
-if (!isMarker(version)) {
-copy(call, archived, ref);
-}
-store.delete(call.needing("s3:DeleteObject"), archived, WriteCondition.ALWAYS);
-}
-return true;
-}
-
-private static boolean isMarker(ObjectStat version) {
-return ObjectMetadata.type(version).equals(ObjectMetadata.DELETE_MARKER);
-}
-
-    private Optional<ContainerName> location(SwiftPath path, StoredHeaders settings) throws SwiftException, ObjectStoreException {
-        String name = settings.get(ContainerOperations.VERSIONS_LOCATION) + settings.get(ContainerOperations.HISTORY_LOCATION);
-        return name.isEmpty() ? Optional.empty() : Optional.of(names.find(SwiftPath.in(path.account(), SwiftPath.decode(Metadata.wire(name))))
-                .orElseThrow(() -> new SwiftException(412, "The container for old versions does not exist; create it, or remove the container's versions location")));
+        for (Optional<String> after = Optional.of(""); after.isPresent();) {
+            Listing page = store.list(call.listing(prefix(ref)), archive,
+                    new ListRequest(prefix(ref), "", after.get(), ListRequest.MAX_LIMIT));
+            page.objects().stream().filter(version -> !Expirer.isExpired(version, call::time)).forEach(newest::add);
+            newest.subList(0, Math.max(0, newest.size() - 2)).clear();
+            after = page.next();
+        }
+        if (newest.isEmpty() || isMarker(newest.getLast()) && find(call, ref).isPresent()) {
+            return false;
+        }
+        // Removing a delete marker restores the version before it.
+        for (ObjectStat version : isMarker(newest.getLast()) && !isMarker(newest.getFirst())
+                ? newest
+                : List.of(newest.getLast())) {
+            ObjectRef archived = ObjectRef.current(archive, version.ref().key());
+            if (!isMarker(version)) {
+                copy(call, archived, ref);
+            }
+            store.delete(call.needing("s3:DeleteObject"), archived, WriteCondition.ALWAYS);
+        }
+        return true;
     }
 
-    private void keep(SwiftCall call, ObjectRef ref, ContainerName archive) throws SwiftException, ObjectStoreException {
+    private static boolean isMarker(ObjectStat version) {
+        return ObjectMetadata.type(version).equals(ObjectMetadata.DELETE_MARKER);
+    }
+
+    private Optional<ContainerName> location(SwiftPath path, StoredHeaders settings)
+            throws SwiftException, ObjectStoreException {
+        String name = settings.get(ContainerOperations.VERSIONS_LOCATION)
+                + settings.get(ContainerOperations.HISTORY_LOCATION);
+        return name.isEmpty()
+                ? Optional.empty()
+                : Optional.of(names.find(SwiftPath.in(path.account(), SwiftPath.decode(Metadata.wire(name))))
+                        .orElseThrow(() -> new SwiftException(412,
+                                "The container for old versions does not exist; create it, or remove the container's versions location")));
+    }
+
+    private void keep(SwiftCall call, ObjectRef ref, ContainerName archive)
+            throws SwiftException, ObjectStoreException {
         Optional<ObjectStat> current = find(call, ref).filter(old -> !Expirer.isExpired(old, call::time));
         if (current.isPresent()) {
             copy(call, ref, ObjectRef.current(archive, key(ref, current.get().modified())));
@@ -98,7 +110,8 @@ return ObjectMetadata.type(version).equals(ObjectMetadata.DELETE_MARKER);
     /** Copies an object as it is stored, with its manifest and expiry. */
     ObjectStat copy(SwiftCall call, ObjectRef from, ObjectRef to) throws ObjectStoreException {
         ObjectStat copy = SwiftFilters.unjoined(() -> store.copy(call.copying(from),
-                new CopyRequest(from, to.container(), to.key(), Optional.empty(), Set.of(), Optional.empty(), WriteCondition.ALWAYS)));
+                new CopyRequest(from, to.container(), to.key(), Optional.empty(), Set.of(), Optional.empty(),
+                        WriteCondition.ALWAYS)));
         if (copy.attributes().headers().containsKey(Expirer.DELETE_AT)) {
             expirer.watch(to.container());
         }
@@ -109,7 +122,8 @@ return ObjectMetadata.type(version).equals(ObjectMetadata.DELETE_MARKER);
     Optional<ObjectStat> find(SwiftCall call, ObjectRef ref) throws ObjectStoreException {
         try {
             return Optional.of(store.stat(call.internal(), ref));
-        } catch (ObjectStoreException.NoSuchKey | ObjectStoreException.NoSuchVersion | ObjectStoreException.IsDeleteMarker _) {
+        } catch (ObjectStoreException.NoSuchKey | ObjectStoreException.NoSuchVersion
+                | ObjectStoreException.IsDeleteMarker _) {
             return Optional.empty();
         }
     }
@@ -122,7 +136,8 @@ return ObjectMetadata.type(version).equals(ObjectMetadata.DELETE_MARKER);
         try {
             return new ObjectKey(prefix(ref) + Metadata.timestamp(time));
         } catch (IllegalArgumentException _) {
-            throw new SwiftException(400, "The name is too long for an archived version; use X-Versions-Enabled instead");
+            throw new SwiftException(400,
+                    "The name is too long for an archived version; use X-Versions-Enabled instead");
         }
     }
 }

@@ -1,14 +1,15 @@
 package io.spillway.gateway.swift.request;
 
 import java.time.Instant;
-import java.util.Optional;
+import java.util.Arrays;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
-import java.util.Map;
-import java.util.TreeMap;
-import java.util.Set;
-import java.util.Arrays;
 /** Metadata headers, with Swift's default limits. */
 public final class Metadata {
     public static final int MAX_NAME = 128;
@@ -33,7 +34,8 @@ public final class Metadata {
     }
 
     /** Applies changes, and checks the limits of the entries with this prefix. */
-    public static Map<String, String> merge(Map<String, String> old, Map<String, String> changes, String prefix) throws SwiftException {
+    public static Map<String, String> merge(Map<String, String> old, Map<String, String> changes, String prefix)
+            throws SwiftException {
         Map<String, String> merged = new TreeMap<>(old);
         merged.putAll(changes);
         merged.values().removeIf(String::isEmpty);
@@ -44,14 +46,16 @@ public final class Metadata {
                 int name = entry.getKey().length() - prefix.length();
                 int value = entry.getValue().getBytes(UTF_8).length;
                 if (name == 0 || name > MAX_NAME || value > MAX_VALUE) {
-                    throw new SwiftException(400, "Metadata names have 1 to %d bytes, and values at most %d: %s".formatted(MAX_NAME, MAX_VALUE, entry.getKey()));
+                    throw new SwiftException(400, "Metadata names have 1 to %d bytes, and values at most %d: %s"
+                            .formatted(MAX_NAME, MAX_VALUE, entry.getKey()));
                 }
                 count++;
                 total += name + value;
             }
         }
         if (count > MAX_COUNT || total > MAX_TOTAL) {
-            throw new SwiftException(400, "Too much metadata; the limits are %d items and %d bytes".formatted(MAX_COUNT, MAX_TOTAL));
+            throw new SwiftException(400,
+                    "Too much metadata; the limits are %d items and %d bytes".formatted(MAX_COUNT, MAX_TOTAL));
         }
         return merged;
     }

@@ -1,29 +1,31 @@
 package io.spillway.gateway.swift.request;
 
 import java.io.ByteArrayOutputStream;
-import java.nio.ByteBuffer;
-import io.spillway.cluster.api.object.RequestContext.Principal.SystemPrincipal;
-import java.util.List;
 import java.io.IOException;
-import io.spillway.cluster.api.object.RequestContext;
-import java.util.OptionalLong;
-import io.spillway.cluster.api.object.RequestContext.Principal.AccountPrincipal;
+import java.nio.ByteBuffer;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
-import io.spillway.gateway.s3.error.S3Exception;
+import java.util.OptionalLong;
+
 import io.spillway.cluster.api.access.AccessRequest;
-import io.spillway.gateway.s3.request.RequestHead;
-import io.spillway.gateway.s3.body.BodyReader;
 import io.spillway.cluster.api.name.VersionId;
-import io.spillway.gateway.s3.body.HeapBudget;
 import io.spillway.cluster.api.object.ObjectRef;
+import io.spillway.cluster.api.object.RequestContext;
+import io.spillway.cluster.api.object.RequestContext.Principal.AccountPrincipal;
+import io.spillway.cluster.api.object.RequestContext.Principal.SystemPrincipal;
+import io.spillway.gateway.s3.body.BodyReader;
+import io.spillway.gateway.s3.body.HeapBudget;
+import io.spillway.gateway.s3.error.S3Exception;
+import io.spillway.gateway.s3.request.RequestHead;
 /**
  * An authenticated request.
  *
  * @param context has no permissions, so the store denies it; see {@link #needing}
  * @param owner whether the caller has unrestricted access to the path's account
  */
-public record SwiftCall(RequestHead head, SwiftPath path, AccountPrincipal caller, boolean owner, RequestContext context, Instant time,
+public record SwiftCall(RequestHead head, SwiftPath path, AccountPrincipal caller, boolean owner,
+        RequestContext context, Instant time,
         BodyReader body, HeapBudget.Share heap) {
     /** A document, its parsed form and the response about it. */
     private static final int HEAP_PER_BYTE = 16;
@@ -37,11 +39,13 @@ public record SwiftCall(RequestHead head, SwiftPath path, AccountPrincipal calle
     }
 
     public RequestContext copying(ObjectRef source) {
-return new RequestContext(caller, context.requestId(), context.client(), context.deadline(), new AccessRequest(List.of("s3:PutObject"),
-Optional.of(reading(source).access().permissions().getFirst()), context.access().keys(), Optional.empty()));
-}
+        return new RequestContext(caller, context.requestId(), context.client(), context.deadline(),
+                new AccessRequest(List.of("s3:PutObject"),
+                        Optional.of(reading(source).access().permissions().getFirst()), context.access().keys(),
+                        Optional.empty()));
+    }
 
-public RequestContext listing(String prefix) {
+    public RequestContext listing(String prefix) {
         return needing("s3:ListBucket").with(keys -> keys.add("s3:prefix", prefix));
     }
 
@@ -79,8 +83,11 @@ public RequestContext listing(String prefix) {
 
     /** Returns empty for a chunked body. */
     public OptionalLong length() throws SwiftException {
-        return header("transfer-encoding").isPresent() ? OptionalLong.empty() : OptionalLong.of(Long.parseLong(
-                header("content-length").orElseThrow(() -> new SwiftException(411, "Send Content-Length or a chunked body"))));
+        return header("transfer-encoding").isPresent()
+                ? OptionalLong.empty()
+                : OptionalLong.of(Long.parseLong(
+                        header("content-length")
+                                .orElseThrow(() -> new SwiftException(411, "Send Content-Length or a chunked body"))));
     }
 
     /** Reads the whole body into the request's share of the heap. */

@@ -1,10 +1,11 @@
 package io.spillway.gateway.swift.request;
 
-import io.spillway.gateway.s3.http.Frontend;
-import io.spillway.gateway.s3.error.S3Exception;
 import java.util.Map;
-import io.spillway.gateway.s3.error.StoreErrors;
+
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.gateway.s3.error.S3Exception;
+import io.spillway.gateway.s3.error.StoreErrors;
+import io.spillway.gateway.s3.http.Frontend;
 import io.spillway.gateway.s3.operation.S3Response;
 /** An error response. */
 public final class SwiftException extends Exception {
@@ -43,6 +44,7 @@ public final class SwiftException extends Exception {
     }
 
     public S3Response response() {
-        return Format.TEXT.response(status, Map.of(), Format.escape(String.valueOf(getMessage()))).with("content-type", "text/html; charset=UTF-8");
+        return Format.TEXT.response(status, Map.of(), Format.escape(String.valueOf(getMessage()))).with("content-type",
+                "text/html; charset=UTF-8");
     }
 }

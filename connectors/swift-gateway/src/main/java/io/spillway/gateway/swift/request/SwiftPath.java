@@ -1,10 +1,11 @@
 package io.spillway.gateway.swift.request;
 
+import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.gateway.s3.error.S3Exception;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import io.spillway.cluster.api.name.AccountName;
 import io.spillway.gateway.s3.request.PercentCoding;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
 /** An account, a container or an object. The parts below the named one are empty. */
 public record SwiftPath(AccountName account, String container, String object) {
     public static final String ACCOUNT_PREFIX = "AUTH_";
@@ -17,9 +18,9 @@ public record SwiftPath(AccountName account, String container, String object) {
             throw new SwiftException(parts.length > 3 ? 404 : 412, "Bad URL");
         }
         if (parts.length > 3 && parts[3].startsWith("/") && parts[3].length() > 1) {
-throw new SwiftException(404, "The container name is empty");
-}
-if (!parts[1].equals("v1") && !parts[1].equals("v1.0")) {
+            throw new SwiftException(404, "The container name is empty");
+        }
+        if (!parts[1].equals("v1") && !parts[1].equals("v1.0")) {
             throw new SwiftException(parts[1].isEmpty() ? 404 : 400, "Paths begin with /v1/AUTH_ and the account");
         }
         return in(account(parts[2]), parts.length > 3 ? "/" + parts[3] : "");
@@ -27,7 +28,8 @@ if (!parts[1].equals("v1") && !parts[1].equals("v1.0")) {
 
     public static AccountName account(String name) throws SwiftException {
         if (!name.startsWith(ACCOUNT_PREFIX) || !AccountName.isLegal(name.substring(ACCOUNT_PREFIX.length()))) {
-            throw new SwiftException(name.contains("/") ? 412 : 403, "Unknown account; use the storage URL that came with the token");
+            throw new SwiftException(name.contains("/") ? 412 : 403,
+                    "Unknown account; use the storage URL that came with the token");
         }
         return new AccountName(name.substring(ACCOUNT_PREFIX.length()));
     }

@@ -15,19 +15,19 @@ public interface ObjectFilters {
     };
 
     /** The system metadata of an object whose content a read filter joins from other objects. */
-String MANIFEST = "manifest";
+    String MANIFEST = "manifest";
 
-/** How a listing describes an object. */
-default ObjectStat listed(RequestContext context, ObjectStat object) {
-return object;
-}
+    /** How a listing describes an object. */
+    default ObjectStat listed(RequestContext context, ObjectStat object) {
+        return object;
+    }
 
-/** The attributes that a copy inherits. They lack {@link #MANIFEST} if the copy gets the joined content. */
-default ObjectStat.ObjectAttributes copied(RequestContext context, ObjectStat.ObjectAttributes source) {
-return source;
-}
+    /** The attributes that a copy inherits. They lack {@link #MANIFEST} if the copy gets the joined content. */
+    default ObjectStat.ObjectAttributes copied(RequestContext context, ObjectStat.ObjectAttributes source) {
+        return source;
+    }
 
-default Optional<ReadFilter> onRead(RequestContext context, AccountName owner, ObjectStat object) {
+    default Optional<ReadFilter> onRead(RequestContext context, AccountName owner, ObjectStat object) {
         return Optional.empty();
     }
 

@@ -577,11 +577,11 @@ public final class DirectoryEngine implements Directory, AutoCloseable {
     }
 
     /** What a container holds, exactly. */
-public Usage usage(ContainerRef container) throws ObjectStoreException {
-return group.read(container, reads -> reads.counted().usage());
-}
+    public Usage usage(ContainerRef container) throws ObjectStoreException {
+        return group.read(container, reads -> reads.counted().usage());
+    }
 
-/** What a container holds and may hold. */
+    /** What a container holds and may hold. */
     public ContainerQuota quota(ContainerRef container) throws ObjectStoreException {
         return group.read(container, reads -> reads.quota());
     }
