@@ -63,7 +63,8 @@ def large_objects():
         assert s3.head_object(Bucket=kind, Key="file")["Metadata"]["colour"] == "red"
         assert s3.list_objects_v2(Bucket=kind)["Contents"][0]["Size"] == (len(data) if kind == "slo" else 0)
         expect(403, login(account_key("default", bucket=kind)), "GET", kind + "/file")
-        s3.copy_object(Bucket=kind, Key="copy", CopySource=kind + "/file")
+        s3.copy_object(Bucket=kind, Key="copy", CopySource=kind + "/file",
+                       CopySourceIfMatch=s3.head_object(Bucket=kind, Key="file")["ETag"])
         cli("delete", kind, "file")
         assert names(kind + "_segments") == []
         cli("download", kind, "copy")
@@ -75,6 +76,7 @@ def large_objects():
     root.put_object("slo", "part", b"two")
     expect(409, root, "GET", "slo/broken")
     assert read("slo", "flattened") == b"one"
+    root.delete_object("slo", "broken")
     cli("delete", "slo")
 
 
@@ -113,6 +115,7 @@ def versions():
     assert read("versions", "key", VersionId=oldest) == b"old"
     s3.create_bucket(Bucket="locked", ObjectLockEnabledForBucket=True)
     version = s3.put_object(Bucket="locked", Key="key", ObjectLockLegalHoldStatus="ON")["VersionId"]
+    expect(409, root, "PUT", "locked/large", {"X-Object-Manifest": "stack/k"})
     expect(403, root, "DELETE", "locked/key?version-id=" + version)
 
 
@@ -130,6 +133,7 @@ def permissions():
         expect(403, reader, "POST", path)
     assert "x-container-meta-temp-url-key" not in reader.head_container("shared")
     expect(200, None, "GET", temporary("shared/key", "secret"))
+    expect(400, None, "DELETE", temporary("shared/key", "secret", "DELETE") + "&version-id=null")
     expect(401, None, "PUT", temporary("shared/key", "secret"))
     expect(401, None, "GET", temporary("shared/key", "secret", seconds="2020-01-01T00:00:00Z"))
     admin(f"keys/{key['AccessKeyId']}/disable", {})
@@ -142,6 +146,7 @@ def permissions():
     expect(200, None, "GET", "shared/key")
     expect(401, None, "GET", "shared")
     expect(201, guest, "PUT", "shared/gift")
+    expect(403, guest, "PUT", "shared/gift", {"X-Object-Manifest": "photos/w"})
     expect(403, guest, "PUT", "shared/gift", {"X-Delete-After": "60"})
     s3.put_public_access_block(Bucket="shared", PublicAccessBlockConfiguration={
         "BlockPublicPolicy": True, "RestrictPublicBuckets": True})

@@ -81,7 +81,7 @@ final class SwiftFactory {
                 new SwiftService.Settings(secure, configuration.s3().region(),
                         configuration.gatewayLimits().patience().transfer()),
                 cluster.store(), names, new NodeDirectory(cluster.directory(), rows),
-                new Tokens(keys, keystone(), clock), expirer, clock);
+                new Tokens(keys, keys::expires, keystone(), clock), expirer, clock);
         RequestLog log = new RequestLog(Map.of("api", "swift"));
         try {
             int port = gateway.listen(new InetSocketAddress(address.host(), address.port()), service, request -> {

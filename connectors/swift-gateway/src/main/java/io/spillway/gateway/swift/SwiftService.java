@@ -154,7 +154,7 @@ public final class SwiftService implements Frontend {
         }
         return new Routed(caller, Optional.of(route.equivalent()), bucket,
                 path.object().isEmpty() ? Optional.empty() : Optional.of(path.key()), (body, heap) -> {
-                    SwiftCall call = new SwiftCall(effective, path, caller, Tokens.owns(caller, path.account()),
+                    SwiftCall call = new SwiftCall(effective, path, caller, () -> tokens.owns(caller, path.account()),
                             context, now, body, heap);
                     S3Response response = cors.headers(call).apply(run(route, call, temporary || caller.isAnonymous()));
                     return temporary ? TemporaryUrls.decorate(head, path, response) : response;

@@ -1,5 +1,6 @@
 package io.spillway.cluster.directory;
 
+import io.spillway.cluster.api.object.ObjectFilters;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -74,7 +75,7 @@ public record Section(List<Epoch> epochs, long from, long to, Instant complete, 
     public FormatLevel minimumLevel() {
         if (renamed.isPresent() || items.stream().anyMatch(
                 item -> item instanceof Item.Version version && (Checksum.needLevel24(version.head().checksums())
-                        || version.origin().isPresent() || hasLongSystemAttribute(version.head().attributes())))) {
+                        || version.origin().isPresent() || version.head().attributes().system(ObjectFilters.MANIFEST).isPresent() || hasLongSystemAttribute(version.head().attributes())))) {
             return FormatLevel.V24;
         }
         boolean namesTarget = settings.flatMap(Settings::lifecycle).filter(StoredLifecycle::namesTarget).isPresent();

@@ -1,5 +1,6 @@
 package io.spillway.gateway.swift.auth;
 
+import java.util.function.Predicate;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.time.Clock;
@@ -27,7 +28,7 @@ import io.spillway.gateway.swift.request.SwiftPath;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 /** Issues and verifies tokens. A token is signed with its access key's secret, so it works on every node and dies with the key. */
-public record Tokens(AccessKeys keys, Optional<Keystone> keystone, Clock clock) {
+public record Tokens(AccessKeys keys, Predicate<AccessKeys.AccessKey> expires, Optional<Keystone> keystone, Clock clock) {
     private static final String PREFIX = "AUTH_tk";
     private static final Pattern TOKEN = Pattern.compile("(" + PREFIX + "(\\d{1,12})_(.+))_(\\p{XDigit}{64})");
     private static final Duration LIFETIME = Duration.ofDays(1);
@@ -80,11 +81,11 @@ public record Tokens(AccessKeys keys, Optional<Keystone> keystone, Clock clock) 
                 : key(id).map(AccessKeys.AccessKey::principal);
     }
 
-    /** Whether a principal has unrestricted access to an account. */
-    public static boolean owns(AccountPrincipal caller, AccountName account) {
+    /** Whether a principal has unrestricted and lasting access to an account. */
+    public boolean owns(AccountPrincipal caller, AccountName account) {
         return caller.account().equals(account) && caller.rights().container().isEmpty()
                 && caller.rights().access() != KeyRights.Access.READ_ONLY
-                && (caller.identity() instanceof Identity.Account
+                && (caller.identity() instanceof Identity.Account && keys.find(caller.accessKeyId()).filter(expires.negate()).isPresent()
                         || caller.accessKeyId().startsWith(Keystone.OPERATOR));
     }
 

@@ -61,7 +61,7 @@ record ContainerAcls(Containers store, AccessKeys keys) {
             }
         }
         int number = 0;
-        for (ObjectNode grant : grants(header, List.of(acl.split(",")))) {
+        for (ObjectNode grant : grants(call.path().account(), header, List.of(acl.split(",")))) {
             grant.put("Sid", sid + number++).putArray("Resource").add("arn:aws:s3:::" + bucket)
                     .add("arn:aws:s3:::" + bucket + "/*");
             statements.add(grant);
@@ -78,7 +78,7 @@ record ContainerAcls(Containers store, AccessKeys keys) {
                 statements.isEmpty() ? Optional.empty() : Optional.of(policy.toString()));
     }
 
-    private List<ObjectNode> grants(String header, List<String> elements) {
+    private List<ObjectNode> grants(AccountName owner, String header, List<String> elements) {
         List<String> actions = header.equals(READ)
                 ? List.of("s3:GetObject", "s3:ListBucket")
                 : List.of("s3:PutObject", "s3:DeleteObject");
@@ -92,7 +92,11 @@ record ContainerAcls(Containers store, AccessKeys keys) {
             if (element.equals("*:*")) {
                 grants.add(allow(List.of("*"), actions));
                 condition(grants.getLast(), "StringNotEquals", "aws:PrincipalType").add("Anonymous");
-            } else if (element.matches("\\*:\\w+")) {
+            } else if (element.equals(owner + ":*")) {
+// Naming the owner's root would grant its users nothing.
+grants.add(allow(List.of("*"), actions));
+condition(grants.getLast(), "StringEquals", "aws:PrincipalAccount").add(owner.value());
+} else if (element.matches("\\*:\\w+")) {
                 grants.add(allow(List.of("*"), actions));
                 condition(grants.getLast(), "StringEquals", "aws:userid").add(element.substring(2));
             } else if (element.startsWith(REFERRER) && !element.startsWith(".r:-")) {
@@ -144,7 +148,8 @@ record ContainerAcls(Containers store, AccessKeys keys) {
                     ? user.arns().getFirst()
                     : AccessQuery.root(key.get().account().value()));
         }
-        if (!AccountName.isLegal(parts[0])) {
+        // A bare word is a Keystone role, which must not be taken for an account.
+if (!AccountName.isLegal(parts[0]) || element.equals(parts[0])) {
             return Optional.empty();
         }
         return parts.length == 1 || parts[1].equals("*")

@@ -15,11 +15,12 @@ import org.jspecify.annotations.Nullable;
 public final class JoinedContent implements ObjectContent {
     private final ObjectStat stat;
     private final Pieces pieces;
-    private final ObjectContent origin;
+    private final Runnable release;
     private @Nullable Iterator<Piece> remaining;
     private @Nullable ObjectContent open;
     private ByteBuffer literal = ByteBuffer.allocate(0);
-    private long skip;
+    private boolean closed;
+private long skip;
     private long unopened;
 
     public sealed interface Piece {}
@@ -37,9 +38,9 @@ public final class JoinedContent implements ObjectContent {
         List<Piece> load() throws IOException, ObjectStoreException;
     }
 
-    /** @param origin is closed with this content */
-    public JoinedContent(ObjectContent origin, ObjectStat stat, long size, Pieces pieces) {
-        this.origin = origin;
+    /** @param release runs once, when this content is closed */
+    public JoinedContent(Runnable release, ObjectStat stat, long size, Pieces pieces) {
+        this.release = release;
         this.stat = stat;
         this.pieces = pieces;
         this.unopened = size;
@@ -118,6 +119,9 @@ public final class JoinedContent implements ObjectContent {
     @Override
     public void close() {
         closePiece();
-        origin.close();
+        if (!closed) {
+closed = true;
+release.run();
+}
     }
 }

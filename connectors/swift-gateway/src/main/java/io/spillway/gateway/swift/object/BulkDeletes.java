@@ -63,7 +63,8 @@ public record BulkDeletes(ContainerNames names, ContainerOperations containers, 
     /** Keeps the manifest if a segment cannot be deleted, so that the request can be repeated. */
     public S3Response withSegments(SwiftCall call) throws SwiftException, ObjectStoreException, IOException {
         Format format = Format.of(call);
-        Set<String> segments = new LinkedHashSet<>();
+        writes.authoriseDelete(call, call.versionOf(names.object(call.path())));
+Set<String> segments = new LinkedHashSet<>();
         Deque<String> nested = new ArrayDeque<>();
         collect(call, call.versionOf(names.object(call.path())), segments, nested);
         while (!nested.isEmpty()) {
@@ -108,8 +109,11 @@ public record BulkDeletes(ContainerNames names, ContainerOperations containers, 
     private Optional<Failure> delete(SwiftCall call, String encoded) {
         try {
             SwiftPath path = SwiftPath.in(call.path().account(), SwiftPath.decode(encoded));
-            var _ = path.object().isEmpty() ? containers.delete(call, path) : writes.delete(call, path);
-            return Optional.empty();
+            writes.requireVisible(call, path);
+S3Response response = path.object().isEmpty() ? containers.delete(call, path) : writes.delete(call, path);
+            return response.status() == 404
+                    ? Optional.of(new Failure(encoded, new SwiftException(404, "The object does not exist")))
+                    : Optional.empty();
         } catch (SwiftException e) {
             return Optional.of(new Failure(encoded, e));
         } catch (ObjectStoreException e) {

@@ -168,7 +168,7 @@ public record ObjectReads(ObjectReader store, ContainerNames names) {
         pieces.add(new JoinedContent.Literal(ISO_8859_1.encode("\r\n--" + boundary + "--")));
         long length = pieces.stream().mapToLong(JoinedContent::length).sum();
         return new S3Response(206, ObjectMetadata.headers(stat),
-                new S3Response.Content(new JoinedContent(content, stat, length, () -> pieces), length))
+                new S3Response.Content(new JoinedContent(content::close, stat, length, () -> pieces), length))
                 .with(ObjectMetadata.TYPE, "multipart/byteranges;boundary=" + boundary);
     }
 

@@ -1,5 +1,6 @@
 package io.spillway.gateway.swift.request;
 
+import java.util.function.BooleanSupplier;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -22,9 +23,9 @@ import io.spillway.gateway.s3.request.RequestHead;
  * An authenticated request.
  *
  * @param context has no permissions, so the store denies it; see {@link #needing}
- * @param owner whether the caller has unrestricted access to the path's account
+ * @param ownership whether the caller has unrestricted access to the path's account
  */
-public record SwiftCall(RequestHead head, SwiftPath path, AccountPrincipal caller, boolean owner,
+public record SwiftCall(RequestHead head, SwiftPath path, AccountPrincipal caller, BooleanSupplier ownership,
         RequestContext context, Instant time,
         BodyReader body, HeapBudget.Share heap) {
     /** A document, its parsed form and the response about it. */
@@ -64,7 +65,11 @@ public record SwiftCall(RequestHead head, SwiftPath path, AccountPrincipal calle
         return head.query().get(name).orElse("");
     }
 
-    public boolean isHead() {
+    public boolean owner() {
+return ownership.getAsBoolean();
+}
+
+public boolean isHead() {
         return head.method().equals("HEAD");
     }
 
