@@ -75,6 +75,7 @@ class SwiftIT {
                     .asText();
             CommandProcess.within("site", "add", "b", "--endpoint", secondary.s3(), "--invitation", invitation,
                     "--data", data());
+            assertThat(CommandProcess.within("site", "replicate", "--buckets", "*", "--data", data()).code()).isZero();
             Files.writeString(folder.resolve("secondary"), login(secondary));
             IdentityScripts.run(PythonTool.installed("swift", "/clients/swift.lock"), "swift_api.py", node, data(),
                     login(node), "secondary_site");
