@@ -1,6 +1,5 @@
 package io.spillway.cluster.directory;
 
-import io.spillway.cluster.api.object.ObjectFilters;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -18,6 +17,7 @@ import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.Checksum;
 import io.spillway.cluster.api.object.Containers.StoredLifecycle;
 import io.spillway.cluster.api.object.Containers.Versioning;
+import io.spillway.cluster.api.object.ObjectFilters;
 import io.spillway.cluster.api.object.ObjectLock;
 import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
 import io.spillway.cluster.api.object.Tags;
@@ -75,7 +75,9 @@ public record Section(List<Epoch> epochs, long from, long to, Instant complete, 
     public FormatLevel minimumLevel() {
         if (renamed.isPresent() || items.stream().anyMatch(
                 item -> item instanceof Item.Version version && (Checksum.needLevel24(version.head().checksums())
-                        || version.origin().isPresent() || version.head().attributes().system(ObjectFilters.MANIFEST).isPresent() || hasLongSystemAttribute(version.head().attributes())))) {
+                        || version.origin().isPresent()
+                        || version.head().attributes().system(ObjectFilters.MANIFEST).isPresent()
+                        || hasLongSystemAttribute(version.head().attributes())))) {
             return FormatLevel.V24;
         }
         boolean namesTarget = settings.flatMap(Settings::lifecycle).filter(StoredLifecycle::namesTarget).isPresent();

@@ -145,8 +145,10 @@ public final class ClusterObjectStore extends ClusterContainers implements Objec
         StoredAccess target = access.enter(context, Action.READ_OBJECT, ref);
         ContainerEntry container = target.container();
         ObjectStat stat = resolve(target, ref).stat(ref.container());
-        boolean copiesSegments = context.access().source().isPresent() && stat.attributes().system(ObjectFilters.MANIFEST).isPresent();
-if ((context.access().readsContent() || copiesSegments) && filters.onRead(context, container.account(), stat).isPresent()) {
+        boolean copiesSegments = context.access().source().isPresent()
+                && stat.attributes().system(ObjectFilters.MANIFEST).isPresent();
+        if ((context.access().readsContent() || copiesSegments)
+                && filters.onRead(context, container.account(), stat).isPresent()) {
             // Clients size their range requests by HEAD, so it must describe the function's output.
             try (ObjectContent filtered = get(context, ref)) {
                 return filtered.stat();

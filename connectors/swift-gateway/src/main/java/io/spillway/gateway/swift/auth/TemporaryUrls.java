@@ -60,10 +60,12 @@ public record TemporaryUrls(Containers store, ContainerNames names, SwiftDirecto
                         + " is not allowed with a temporary URL, since it reaches other objects");
             }
         }
-        if (Stream.of("version-id", "multipart-manifest", "part-number", "extract-archive", "bulk-delete").anyMatch(head.query()::has)) {
-throw new SwiftException(400, "A temporary URL reaches only the whole current object; use a token for this request");
-}
-return signer;
+        if (Stream.of("version-id", "multipart-manifest", "part-number", "extract-archive", "bulk-delete")
+                .anyMatch(head.query()::has)) {
+            throw new SwiftException(400,
+                    "A temporary URL reaches only the whole current object; use a token for this request");
+        }
+        return signer;
     }
 
     private AccountPrincipal ofContainer(SwiftPath path, Predicate<StoredHeaders.UrlKey> signs)

@@ -1,6 +1,5 @@
 package io.spillway.gateway.swift.auth;
 
-import java.util.function.Predicate;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.time.Clock;
@@ -8,6 +7,7 @@ import java.time.Duration;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.crypto.Mac;
@@ -28,7 +28,8 @@ import io.spillway.gateway.swift.request.SwiftPath;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 /** Issues and verifies tokens. A token is signed with its access key's secret, so it works on every node and dies with the key. */
-public record Tokens(AccessKeys keys, Predicate<AccessKeys.AccessKey> expires, Optional<Keystone> keystone, Clock clock) {
+public record Tokens(AccessKeys keys, Predicate<AccessKeys.AccessKey> expires, Optional<Keystone> keystone,
+        Clock clock) {
     private static final String PREFIX = "AUTH_tk";
     private static final Pattern TOKEN = Pattern.compile("(" + PREFIX + "(\\d{1,12})_(.+))_(\\p{XDigit}{64})");
     private static final Duration LIFETIME = Duration.ofDays(1);
@@ -85,7 +86,8 @@ public record Tokens(AccessKeys keys, Predicate<AccessKeys.AccessKey> expires, O
     public boolean owns(AccountPrincipal caller, AccountName account) {
         return caller.account().equals(account) && caller.rights().container().isEmpty()
                 && caller.rights().access() != KeyRights.Access.READ_ONLY
-                && (caller.identity() instanceof Identity.Account && keys.find(caller.accessKeyId()).filter(expires.negate()).isPresent()
+                && (caller.identity() instanceof Identity.Account
+                        && keys.find(caller.accessKeyId()).filter(expires.negate()).isPresent()
                         || caller.accessKeyId().startsWith(Keystone.OPERATOR));
     }
 

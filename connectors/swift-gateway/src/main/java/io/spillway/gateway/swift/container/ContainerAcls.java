@@ -93,10 +93,10 @@ record ContainerAcls(Containers store, AccessKeys keys) {
                 grants.add(allow(List.of("*"), actions));
                 condition(grants.getLast(), "StringNotEquals", "aws:PrincipalType").add("Anonymous");
             } else if (element.equals(owner + ":*")) {
-// Naming the owner's root would grant its users nothing.
-grants.add(allow(List.of("*"), actions));
-condition(grants.getLast(), "StringEquals", "aws:PrincipalAccount").add(owner.value());
-} else if (element.matches("\\*:\\w+")) {
+                // Naming the owner's root would grant its users nothing.
+                grants.add(allow(List.of("*"), actions));
+                condition(grants.getLast(), "StringEquals", "aws:PrincipalAccount").add(owner.value());
+            } else if (element.matches("\\*:\\w+")) {
                 grants.add(allow(List.of("*"), actions));
                 condition(grants.getLast(), "StringEquals", "aws:userid").add(element.substring(2));
             } else if (element.startsWith(REFERRER) && !element.startsWith(".r:-")) {
@@ -149,7 +149,7 @@ condition(grants.getLast(), "StringEquals", "aws:PrincipalAccount").add(owner.va
                     : AccessQuery.root(key.get().account().value()));
         }
         // A bare word is a Keystone role, which must not be taken for an account.
-if (!AccountName.isLegal(parts[0]) || element.equals(parts[0])) {
+        if (!AccountName.isLegal(parts[0]) || element.equals(parts[0])) {
             return Optional.empty();
         }
         return parts.length == 1 || parts[1].equals("*")

@@ -20,7 +20,7 @@ public final class JoinedContent implements ObjectContent {
     private @Nullable ObjectContent open;
     private ByteBuffer literal = ByteBuffer.allocate(0);
     private boolean closed;
-private long skip;
+    private long skip;
     private long unopened;
 
     public sealed interface Piece {}
@@ -120,8 +120,8 @@ private long skip;
     public void close() {
         closePiece();
         if (!closed) {
-closed = true;
-release.run();
-}
+            closed = true;
+            release.run();
+        }
     }
 }

@@ -1,16 +1,16 @@
 package io.spillway.gateway.swift.manifest;
 
-import java.util.concurrent.Semaphore;
-import java.time.Duration;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.Semaphore;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.spillway.cluster.api.access.AccessRequest;
@@ -47,9 +47,9 @@ public record SwiftFilters(ObjectReader store, ContainerNames names, ObjectFilte
     private static final int MAX_DEPTH = 10;
     /** A reader keeps their names in memory. */
     private static final int MAX_DYNAMIC_SEGMENTS = 10_000;
-private static final int BYTES_PER_SEGMENT = 200;
-/** The KiB of manifests that open reads may hold: a sixteenth of the heap. */
-private static final Semaphore MEMORY = new Semaphore((int) (Runtime.getRuntime().maxMemory() / 16 / 1024));
+    private static final int BYTES_PER_SEGMENT = 200;
+    /** The KiB of manifests that open reads may hold: a sixteenth of the heap. */
+    private static final Semaphore MEMORY = new Semaphore((int) (Runtime.getRuntime().maxMemory() / 16 / 1024));
 
     /** Calls the store so that it reads and copies manifests themselves. */
     public static <T> T unjoined(ScopedValue.CallableOp<T, ObjectStoreException> call) throws ObjectStoreException {
@@ -121,18 +121,19 @@ private static final Semaphore MEMORY = new Semaphore((int) (Runtime.getRuntime(
     }
 
     /** Returns what frees the memory and closes the manifest. */
-private static Runnable reserve(ObjectContent stored, long bytes) throws ObjectStoreException {
-int permits = (int) (bytes / 1024);
-if (!MEMORY.tryAcquire(permits)) {
-throw new ObjectStoreException.Unavailable("too many large objects are being read; retry", Duration.ofSeconds(1));
-}
-return () -> {
-MEMORY.release(permits);
-stored.close();
-};
-}
+    private static Runnable reserve(ObjectContent stored, long bytes) throws ObjectStoreException {
+        int permits = (int) (bytes / 1024);
+        if (!MEMORY.tryAcquire(permits)) {
+            throw new ObjectStoreException.Unavailable("too many large objects are being read; retry",
+                    Duration.ofSeconds(1));
+        }
+        return () -> {
+            MEMORY.release(permits);
+            stored.close();
+        };
+    }
 
-private static ObjectStat resized(ObjectStat object, long size, String etag) {
+    private static ObjectStat resized(ObjectStat object, long size, String etag) {
         return new ObjectStat(object.ref(), object.publicId(), size, etag, object.modified(), object.attributes(),
                 object.tags(), List.of(),
                 object.storagePolicy(), object.storageClass(), List.of(), object.lock(), object.expires());
@@ -144,7 +145,8 @@ private static ObjectStat resized(ObjectStat object, long size, String etag) {
             try {
                 return switch (manifest) {
                     case Manifest.Static(long size, String etag) ->
-                        new JoinedContent(reserve(stored, stored.stat().size()), resized(stored.stat(), size, etag), size, () -> named(stored));
+                        new JoinedContent(reserve(stored, stored.stat().size()), resized(stored.stat(), size, etag),
+                                size, () -> named(stored));
                     case Manifest.Dynamic(String location) ->
                         listed(stored, SwiftPath.in(owner, SwiftPath.decode(location)));
                 };
@@ -178,7 +180,7 @@ private static ObjectStat resized(ObjectStat object, long size, String etag) {
                     .with(keys -> keys.replace(Map.of("s3:prefix", List.of(prefix.object()))));
             List<JoinedContent.Piece> pieces = new ArrayList<>();
             long held = 0;
-StringBuilder hashes = new StringBuilder();
+            StringBuilder hashes = new StringBuilder();
             for (Optional<String> after = Optional.of(""); after.isPresent();) {
                 if (pieces.size() >= MAX_DYNAMIC_SEGMENTS) {
                     throw new SwiftException(409, "a dynamic large object has at most " + MAX_DYNAMIC_SEGMENTS
@@ -188,7 +190,7 @@ StringBuilder hashes = new StringBuilder();
                         new ListRequest(prefix.object(), "", after.get(), ListRequest.MAX_LIMIT));
                 for (ObjectStat segment : page.objects()) {
                     held += BYTES_PER_SEGMENT + segment.ref().key().value().length();
-hashes.append(Manifest.hash(segment));
+                    hashes.append(Manifest.hash(segment));
                     pieces.add(new JoinedContent.Slice(opener(pieces.size() + 1,
                             prefix.container() + "/" + segment.ref().key(), Manifest.hash(segment), segment.size()),
                             new ByteRange(0, segment.size())));

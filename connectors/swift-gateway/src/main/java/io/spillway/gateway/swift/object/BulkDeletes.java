@@ -64,7 +64,7 @@ public record BulkDeletes(ContainerNames names, ContainerOperations containers, 
     public S3Response withSegments(SwiftCall call) throws SwiftException, ObjectStoreException, IOException {
         Format format = Format.of(call);
         writes.authoriseDelete(call, call.versionOf(names.object(call.path())));
-Set<String> segments = new LinkedHashSet<>();
+        Set<String> segments = new LinkedHashSet<>();
         Deque<String> nested = new ArrayDeque<>();
         collect(call, call.versionOf(names.object(call.path())), segments, nested);
         while (!nested.isEmpty()) {
@@ -110,7 +110,7 @@ Set<String> segments = new LinkedHashSet<>();
         try {
             SwiftPath path = SwiftPath.in(call.path().account(), SwiftPath.decode(encoded));
             writes.requireVisible(call, path);
-S3Response response = path.object().isEmpty() ? containers.delete(call, path) : writes.delete(call, path);
+            S3Response response = path.object().isEmpty() ? containers.delete(call, path) : writes.delete(call, path);
             return response.status() == 404
                     ? Optional.of(new Failure(encoded, new SwiftException(404, "The object does not exist")))
                     : Optional.empty();

@@ -1,12 +1,12 @@
 package io.spillway.gateway.swift.object;
 
-import io.spillway.cluster.api.name.AccountName;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
+import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.Authoriser.Action;
 import io.spillway.cluster.api.object.ObjectContent;
@@ -113,31 +113,35 @@ public final class ObjectWrites {
     }
 
     void authoriseDelete(SwiftCall call, ObjectRef ref) throws ObjectStoreException {
-directory.authorise(call.needing("s3:DeleteObject"), Action.DELETE_OBJECT, ref);
-}
+        directory.authorise(call.needing("s3:DeleteObject"), Action.DELETE_OBJECT, ref);
+    }
 
-private void checkManifest(SwiftCall call, ObjectRef ref, Manifest manifest) throws SwiftException, ObjectStoreException {
-directory.authorise(call.needing("s3:PutObject"), Action.WRITE_OBJECT, ref);
-directory.requireUpgraded("A Swift large object");
-if (store.objectLock(call.internal(), ref.container()).isPresent()) {
-throw new SwiftException(409, "Object lock cannot protect segments; use a single PUT or an S3 multipart upload");
-}
-AccountName owner = store.configuration(ref.container()).owner();
-if (manifest instanceof Manifest.Dynamic(String location) && !(call.owner() && owner.equals(call.caller().account()))) {
-// Otherwise the writer could have a more privileged reader fetch objects for it.
-ObjectRef prefix = names.object(SwiftPath.in(owner, SwiftPath.decode(location)));
-directory.authorise(call.reading(prefix), Action.READ_OBJECT, prefix);
-}
-}
+    private void checkManifest(SwiftCall call, ObjectRef ref, Manifest manifest)
+            throws SwiftException, ObjectStoreException {
+        directory.authorise(call.needing("s3:PutObject"), Action.WRITE_OBJECT, ref);
+        directory.requireUpgraded("A Swift large object");
+        if (store.objectLock(call.internal(), ref.container()).isPresent()) {
+            throw new SwiftException(409,
+                    "Object lock cannot protect segments; use a single PUT or an S3 multipart upload");
+        }
+        AccountName owner = store.configuration(ref.container()).owner();
+        if (manifest instanceof Manifest.Dynamic(String location)
+                && !(call.owner() && owner.equals(call.caller().account()))) {
+            // Otherwise the writer could have a more privileged reader fetch objects for it.
+            ObjectRef prefix = names.object(SwiftPath.in(owner, SwiftPath.decode(location)));
+            directory.authorise(call.reading(prefix), Action.READ_OBJECT, prefix);
+        }
+    }
 
-/** An expiry is a deferred delete, and needs that permission. */
-private void prepare(SwiftCall call, ObjectRef ref, ObjectAttributes attributes) throws SwiftException, ObjectStoreException {
-Optional<Manifest> manifest = Manifest.of(attributes);
-if (manifest.isPresent()) {
-checkManifest(call, ref, manifest.get());
-}
-if (attributes.headers().containsKey(Expirer.DELETE_AT)) {
-authoriseDelete(call, ref);
+    /** An expiry is a deferred delete, and needs that permission. */
+    private void prepare(SwiftCall call, ObjectRef ref, ObjectAttributes attributes)
+            throws SwiftException, ObjectStoreException {
+        Optional<Manifest> manifest = Manifest.of(attributes);
+        if (manifest.isPresent()) {
+            checkManifest(call, ref, manifest.get());
+        }
+        if (attributes.headers().containsKey(Expirer.DELETE_AT)) {
+            authoriseDelete(call, ref);
             expirer.watch(ref.container());
         }
     }
@@ -152,16 +156,16 @@ authoriseDelete(call, ref);
                 account.isPresent() ? SwiftPath.account(SwiftPath.decode(account.get())) : call.path().account(),
                 SwiftPath.decode(call.header(header).orElse("")));
         var _ = path.key();
-requireVisible(call, path);
-return path;
-}
+        requireVisible(call, path);
+        return path;
+    }
 
-/** Other accounts must not learn which containers exist. */
-void requireVisible(SwiftCall call, SwiftPath path) throws SwiftException, ObjectStoreException {
-if (!path.account().equals(call.caller().account()) && names.find(path).isEmpty()) {
-throw new SwiftException(403, "Access Denied");
-}
-}
+    /** Other accounts must not learn which containers exist. */
+    void requireVisible(SwiftCall call, SwiftPath path) throws SwiftException, ObjectStoreException {
+        if (!path.account().equals(call.caller().account()) && names.find(path).isEmpty()) {
+            throw new SwiftException(403, "Access Denied");
+        }
+    }
 
     private static void requireNoBody(SwiftCall call) throws SwiftException {
         if (!call.header("content-length").orElse("0").equals("0")) {

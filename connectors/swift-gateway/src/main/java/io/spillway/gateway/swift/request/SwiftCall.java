@@ -1,6 +1,5 @@
 package io.spillway.gateway.swift.request;
 
-import java.util.function.BooleanSupplier;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -8,6 +7,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.BooleanSupplier;
 
 import io.spillway.cluster.api.access.AccessRequest;
 import io.spillway.cluster.api.name.VersionId;
@@ -66,10 +66,10 @@ public record SwiftCall(RequestHead head, SwiftPath path, AccountPrincipal calle
     }
 
     public boolean owner() {
-return ownership.getAsBoolean();
-}
+        return ownership.getAsBoolean();
+    }
 
-public boolean isHead() {
+    public boolean isHead() {
         return head.method().equals("HEAD");
     }
 
