@@ -27,6 +27,8 @@ install -m 755 "$top/spillway" "$tree/spillway"
 install -m 755 "$sources/mount-helper.sh" "$tree/mount.spillway"
 install -m 644 "$sources"/{spillway,spillway-mount@}.service "$tree"
 install -m 644 "$top"/{README.md,CHANGELOG.md,SECURITY.md,LICENSE} "$tree/doc"
+# For jfuse. The LGPL requires both texts.
+install -m 644 "$sources"/licenses/* "$tree/doc"
 cp -r "$top"/docs "$tree/doc"
 chmod -R u=rwX,go=rX "$tree/doc"
 "$tree/runtime/bin/java" -XX:+UseSerialGC -Xmx512m "-XX:AOTCacheOutput=$tree/startup.aot" -Xlog:disable -Xlog:all=error:stderr \

@@ -10,7 +10,7 @@ Name: spillway
 Version: %{spillway_version}
 Release: 1
 Summary: S3 object store that moves cold data to the cloud
-License: Apache-2.0
+License: Apache-2.0 AND LGPL-3.0-or-later
 AutoReqProv: no
 Requires: bash, coreutils, gawk, glibc
 Requires(pre): /usr/sbin/useradd, sed

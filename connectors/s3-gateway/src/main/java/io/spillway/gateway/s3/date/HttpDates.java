@@ -6,8 +6,11 @@ import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
+import java.util.Date;
 import java.util.Locale;
 import java.util.Optional;
+
+import io.netty.handler.codec.DateFormatter;
 
 /** Times as headers and as XML write them. */
 public final class HttpDates {
@@ -32,5 +35,10 @@ public final class HttpDates {
         } catch (DateTimeException _) {
             return Optional.empty();
         }
+    }
+
+    /** Also accepts the obsolete formats of RFC 850 and asctime. */
+    public static Optional<Instant> parseAnyFormat(String text) {
+        return Optional.ofNullable(DateFormatter.parseHttpDate(text)).map(Date::toInstant);
     }
 }

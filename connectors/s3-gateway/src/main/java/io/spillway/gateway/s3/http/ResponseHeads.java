@@ -3,6 +3,7 @@ package io.spillway.gateway.s3.http;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.Map;
+import java.util.Optional;
 
 import io.netty.handler.codec.http.DefaultHttpResponse;
 import io.netty.handler.codec.http.HttpHeaderNames;
@@ -26,9 +27,15 @@ final class ResponseHeads {
 
     private final SiteDoor site;
     private final Clock clock;
+    private final Optional<Frontend> frontend;
     private final Map<String, String> extra;
 
     ResponseHeads(SiteDoor site, Clock clock, Map<String, String> extra) {
+        this(site, clock, extra, Optional.empty());
+    }
+
+    private ResponseHeads(SiteDoor site, Clock clock, Map<String, String> extra, Optional<Frontend> frontend) {
+        this.frontend = frontend;
         this.extra = extra;
         this.site = site;
         this.clock = clock;
@@ -37,6 +44,10 @@ final class ResponseHeads {
     /** Returns heads that also carry these headers, on success and on failure. */
     ResponseHeads with(Map<String, String> headers) {
         return headers.isEmpty() ? this : new ResponseHeads(site, clock, headers);
+    }
+
+    ResponseHeads of(Frontend other) {
+        return new ResponseHeads(site, clock, extra, Optional.of(other));
     }
 
     private String date() {
@@ -52,7 +63,12 @@ final class ResponseHeads {
     HttpResponse head(S3Response response, String requestId, boolean keepAlive) {
         HttpResponse head = new DefaultHttpResponse(HttpVersion.HTTP_1_1,
                 HttpResponseStatus.valueOf(response.status()));
-        head.headers().set("x-amz-request-id", requestId).set("x-amz-id-2", HOST_ID)
+        if (frontend.isPresent()) {
+            frontend.get().commonHeaders(requestId).forEach(head.headers()::set);
+        } else {
+            head.headers().set("x-amz-request-id", requestId).set("x-amz-id-2", HOST_ID);
+        }
+        head.headers()
                 .set(HttpHeaderNames.DATE, date()).set(HttpHeaderNames.SERVER, "Spillway");
         extra.forEach(head.headers()::set);
         site.asOf().ifPresent(time -> head.headers().set("x-spillway-as-of", time));
@@ -78,7 +94,24 @@ final class ResponseHeads {
         }
         head.headers().set(HttpHeaderNames.CONNECTION,
                 keepAlive ? HttpHeaderValues.KEEP_ALIVE : HttpHeaderValues.CLOSE);
-        return head;
+        return frontend.isPresent() ? forSwiftClients(head) : head;
+    }
+
+    /** Some Swift clients match header names by case, and expect a length even with 204. */
+    private static HttpResponse forSwiftClients(HttpResponse head) {
+        HttpResponse copy = new DefaultHttpResponse(HttpVersion.HTTP_1_1, head.status());
+        for (Map.Entry<String, String> header : head.headers()) {
+            char[] name = header.getKey().toCharArray();
+            for (int i = 0; i < name.length; i++) {
+                name[i] = i == 0 || name[i - 1] == '-' ? Character.toUpperCase(name[i]) : name[i];
+            }
+            copy.headers().add(new String(name), header.getValue());
+        }
+        if (head.status().equals(HttpResponseStatus.NO_CONTENT)) {
+            copy.headers().set("Content-Length", 0);
+        }
+
+        return copy;
     }
 
     /** Of a document whose length shows at its end only. */
