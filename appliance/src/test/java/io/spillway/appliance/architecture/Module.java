@@ -19,7 +19,7 @@ record Module(String root, Set<String> known) {
             module("cloud.ec2", "cloud.api"),
             module("gateway.s3", "cluster.api", "policy"), module("tier", "cluster.api", "cloud.api", "policy"),
             module("gateway.swift", "gateway.s3", "cluster.api", "policy"),
-            module("transfer", "cluster.api", "policy"),
+            module("transfer", "cluster.api", "policy"), module("mount", "transfer"),
             module("replication", "cluster.api", "cluster", "cloud.api"),
             module("membership", "cluster.api", "cluster"), module("format1", "cluster.api", "cluster"),
             module("tiering", "policy", "cloud.api", "cluster.api", "cluster", "tier"),
@@ -31,7 +31,7 @@ record Module(String root, Set<String> known) {
             module("appliance", "policy", "cloud.api", "cluster.api", "cluster", "membership", "tiering", "format1",
                     "identity", "notifications", "gateway.s3", "gateway.swift", "tier", "transfer", "replication",
                     "admin",
-                    "dashboard", "functions"));
+                    "dashboard", "functions", "mount"));
 
     /** The module with the longest matching root: the cluster's API is not the cluster. */
     static Optional<Module> of(JavaClass type) {
