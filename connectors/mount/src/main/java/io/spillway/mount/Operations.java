@@ -68,10 +68,10 @@ final class Operations implements FuseOperations {
         return EnumSet.complementOf(EnumSet.of(Operation.ACCESS, Operation.DESTROY, Operation.FSYNCDIR));
     }
 
-    /** Has the kernel send reads in order, ask for attributes in every listing, and clear setuid bits itself. */
+    /** Has the kernel ask for attributes in every listing, and clear setuid bits itself. */
     @Override
     public void init(FuseConnInfo connection, @Nullable FuseConfig configuration) {
-        connection.setWant(connection.want() & ~(FuseConnInfo.FUSE_CAP_ASYNC_READ | FuseConnInfo.FUSE_CAP_ASYNC_DIO
+        connection.setWant(connection.want() & ~(FuseConnInfo.FUSE_CAP_ASYNC_DIO
                 | FuseConnInfo.FUSE_CAP_READDIRPLUS_AUTO | FuseConnInfo.FUSE_CAP_HANDLE_KILLPRIV));
     }
 

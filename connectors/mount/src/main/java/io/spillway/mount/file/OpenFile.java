@@ -3,6 +3,7 @@ package io.spillway.mount.file;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Instant;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
 import io.spillway.mount.s3.Bucket;
@@ -14,6 +15,11 @@ import io.spillway.mount.tree.Inode;
 import io.spillway.mount.tree.Tree;
 /** The state that all descriptors of one file share. Changes stay local until a commit stores the file as a whole. */
 public final class OpenFile {
+    private static final int MIN_READ_AHEAD = 128 << 10;
+    /** The kernel has two windows of read-ahead in flight. */
+    private static final int REORDER_BYTES = 2 << 20;
+    private static final long REORDER_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
     /** libfuse renames a file to this when it is unlinked while open, and unlinks that name after the last close. */
     private static final Pattern HIDDEN = Pattern.compile("\\.fuse_hidden[0-9a-f]{16}");
 
@@ -77,6 +83,7 @@ public final class OpenFile {
     }
 
     synchronized int read(RangeReader reader, long offset, ByteBuffer into) throws IOException {
+        awaitEarlierReads(offset, into.remaining());
         int count = Math.clamp(inode.size() - offset, 0, into.remaining());
         reclaim(offset, offset + count);
         if (offset != readEnd && offset / BlockCache.BLOCK == readEnd / BlockCache.BLOCK) {
@@ -84,8 +91,22 @@ public final class OpenFile {
             contents.load(offset, offset + count);
         }
         readEnd = offset + count;
+        notifyAll();
         contents.read(reader, offset, into.slice(0, count));
         return count;
+    }
+
+    /** The kernel's read-ahead arrives on several threads. A request that overtakes another would restart the GET. */
+    private void awaitEarlierReads(long offset, int count) {
+        long deadline = System.nanoTime() + REORDER_NANOS;
+        try {
+            while (count >= MIN_READ_AHEAD && offset > readEnd && offset - readEnd <= REORDER_BYTES
+                    && System.nanoTime() - deadline < 0) {
+                TimeUnit.NANOSECONDS.timedWait(this, deadline - System.nanoTime());
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     /** Writes up to the end of a block, and returns the count. */
