@@ -2,13 +2,11 @@ package io.spillway.gateway.s3.http;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.ByteBuffer;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 
 import io.netty.handler.codec.http.HttpHeaderNames;
@@ -43,17 +41,6 @@ final class RequestRunner {
     private static final Logger LOG = LoggerFactory.getLogger(RequestRunner.class);
     /** How long a verified request waits while too many others are in progress, before it is told to slow down. */
     private static final Duration TURN = Duration.ofSeconds(5);
-    /** A section, or a piece of an object of 1 MiB, with what belongs to it; all access keys may take more. */
-    private static final int MAX_SITE_CALL = 16 << 20;
-    private static final int FIRST_OF_SITE_CALL = 8 << 10;
-    /** What has come is copied each time. A piece of an object, which is most of what comes, is copied once. */
-    private static final long GROWTH_OF_SITE_CALL = 16;
-    /** A call is there as it came, opened, and read. */
-    private static final long SITE_CALL_COPIES = 3;
-    /** Far more than another site makes at once. */
-    private static final int SITE_CALLS = 32;
-    /** Whose part of the heap the calls of another site take. */
-    private static final AccountName SITE = new AccountName("other.site");
     /** Odd, so that the products of counting up by one are all different (the golden ratio of SplitMix64). */
     private static final long ID_STEP = 0x9e37_79b9_7f4a_7c15L;
 
@@ -66,7 +53,7 @@ final class RequestRunner {
     /** A target that hangs keeps its readers waiting, and nobody else. */
     private final FairShares remotePlaces;
     private final HeapBudget documents = new HeapBudget(Runtime.getRuntime().maxMemory() / 4, TURN);
-    private final Semaphore siteCalls = new Semaphore(SITE_CALLS);
+    private final SiteEndpoint siteEndpoint = new SiteEndpoint(documents, TURN);
 
     RequestRunner(GatewayServer.Operations operations, GatewayLimits limits, Clock clock) {
         this.operations = operations;
@@ -227,43 +214,7 @@ final class RequestRunner {
                     () -> new S3Exception(S3ErrorCode.ACCESS_DENIED, "This is for another site, and you are none."));
             otherSite = true;
             exchange.connection().known();
-            if (!siteCalls.tryAcquire()) {
-                throw StoreErrors.retryLater(S3ErrorCode.SLOW_DOWN, "Another site calls too often.", TURN);
-            }
-            try (HeapBudget.Share heap = documents.new Share(SITE)) {
-                byte[] call = visit.isNew() ? siteCall(heap) : new byte[0];
-                exchange.connection().begins();
-                return send(new S3Response(200, Map.of(), new S3Response.Sealed(answerOf(visit, call))));
-            } finally {
-                exchange.connection().ended();
-                siteCalls.release();
-            }
-        }
-
-        /** Takes memory for what has come, not for what is announced. */
-        private byte[] siteCall(HeapBudget.Share heap) throws S3Exception, IOException {
-            long length = exchange.announcedLength().orElse(0L);
-            if (length > MAX_SITE_CALL) {
-                throw new S3Exception(S3ErrorCode.ENTITY_TOO_LARGE, "A call has at most " + MAX_SITE_CALL + " bytes.");
-            }
-            ByteBuffer call = ByteBuffer.allocate((int) Math.min(length, FIRST_OF_SITE_CALL));
-            heap.hold(call.capacity() * SITE_CALL_COPIES);
-            while (call.position() < length && exchange.body().read(call) >= 0) {
-                if (!call.hasRemaining() && call.position() < length) {
-                    int more = (int) Math.min(length, GROWTH_OF_SITE_CALL * call.capacity());
-                    heap.hold(more * SITE_CALL_COPIES);
-                    call = ByteBuffer.allocate(more).put(call.flip());
-                }
-            }
-            return call.array();
-        }
-
-        private byte[] answerOf(SiteDoor.Visit visit, byte[] call) throws S3Exception {
-            try {
-                return visit.answer(call);
-            } catch (IOException e) {
-                throw new S3Exception(S3ErrorCode.SERVICE_UNAVAILABLE, String.valueOf(e.getMessage()));
-            }
+            return siteEndpoint.answer(exchange, visit, this::send);
         }
 
         private boolean perform(S3Call routed) throws S3Exception, ObjectStoreException, IOException {

@@ -1,0 +1,85 @@
+package io.spillway.gateway.s3.http;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.Semaphore;
+
+import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.gateway.s3.body.HeapBudget;
+import io.spillway.gateway.s3.error.S3ErrorCode;
+import io.spillway.gateway.s3.error.S3Exception;
+import io.spillway.gateway.s3.error.StoreErrors;
+import io.spillway.gateway.s3.operation.S3Response;
+
+/** Reads and answers the calls of another site, and limits their number and memory. */
+final class SiteEndpoint {
+    /** A section, or a piece of an object of 1 MiB, with what belongs to it; all access keys may take more. */
+    private static final int MAX_SITE_CALL = 16 << 20;
+    private static final int FIRST_OF_SITE_CALL = 8 << 10;
+    /** What has come is copied each time. A piece of an object, which is most of what comes, is copied once. */
+    private static final long GROWTH_OF_SITE_CALL = 16;
+    /** A call is there as it came, opened, and read. */
+    private static final long SITE_CALL_COPIES = 3;
+    /** Far more than another site makes at once. */
+    private static final int SITE_CALLS = 32;
+    /** Whose part of the heap the calls of another site take. */
+    private static final AccountName SITE = new AccountName("other.site");
+
+    private final Semaphore slots = new Semaphore(SITE_CALLS);
+    private final HeapBudget budget;
+    private final Duration retryAfter;
+
+    SiteEndpoint(HeapBudget budget, Duration retryAfter) {
+        this.budget = budget;
+        this.retryAfter = retryAfter;
+    }
+
+    interface Sender {
+        boolean send(S3Response response) throws S3Exception, ObjectStoreException, IOException;
+    }
+
+    /** Holds the call's slot and memory until the response is sent, and returns the sender's result. */
+    boolean answer(Exchange exchange, SiteDoor.Visit visit, Sender sender)
+            throws S3Exception, ObjectStoreException, IOException {
+        if (!slots.tryAcquire()) {
+            throw StoreErrors.retryLater(S3ErrorCode.SLOW_DOWN, "Another site calls too often.", retryAfter);
+        }
+        try (HeapBudget.Share heap = budget.new Share(SITE)) {
+            byte[] call = visit.isNew() ? read(exchange, heap) : new byte[0];
+            exchange.connection().begins();
+            return sender.send(new S3Response(200, Map.of(), new S3Response.Sealed(answerOf(visit, call))));
+        } finally {
+            exchange.connection().ended();
+            slots.release();
+        }
+    }
+
+    /** Takes memory for what has come, not for what is announced. */
+    private static byte[] read(Exchange exchange, HeapBudget.Share heap) throws S3Exception, IOException {
+        long length = exchange.announcedLength().orElse(0L);
+        if (length > MAX_SITE_CALL) {
+            throw new S3Exception(S3ErrorCode.ENTITY_TOO_LARGE, "A call has at most " + MAX_SITE_CALL + " bytes.");
+        }
+        ByteBuffer call = ByteBuffer.allocate((int) Math.min(length, FIRST_OF_SITE_CALL));
+        heap.hold(call.capacity() * SITE_CALL_COPIES);
+        while (call.position() < length && exchange.body().read(call) >= 0) {
+            if (!call.hasRemaining() && call.position() < length) {
+                int more = (int) Math.min(length, GROWTH_OF_SITE_CALL * call.capacity());
+                heap.hold(more * SITE_CALL_COPIES);
+                call = ByteBuffer.allocate(more).put(call.flip());
+            }
+        }
+        return call.array();
+    }
+
+    private static byte[] answerOf(SiteDoor.Visit visit, byte[] call) throws S3Exception {
+        try {
+            return visit.answer(call);
+        } catch (IOException e) {
+            throw new S3Exception(S3ErrorCode.SERVICE_UNAVAILABLE, String.valueOf(e.getMessage()));
+        }
+    }
+}
