@@ -130,6 +130,8 @@ class FolderImportIT {
                 "escaped-name caf\u201BE2\u201B80\u201B9BE9");
         assertThat(s3.getObjectAsBytes(request -> request.bucket("odd").key("caf\u00e9 %41\nb")).asUtf8String())
                 .isEqualTo("3\n");
+        assertThat(s3.headObject(request -> request.bucket("odd").key("linked")).metadata())
+                .containsEntry("link-target", "YQ==");
         assertThat(objects(operator.ask("import", share, "odd", "--all-folders", "--wait"), "/progress/copied"))
                 .isZero();
         operator.ask("export", "odd", out, "--wait", "--checksum");

@@ -3,7 +3,6 @@ package io.spillway.mount.tree;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Base64;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -32,9 +31,6 @@ public final class Tree {
     public static final int MAX_KEY_BYTES = 1024;
     public static final int PATH_MAX = 4096;
     private static final int SET_GID = 02000;
-    private static final String LINK_TARGET = "link-target";
-    /** Fits the user metadata in Base64. */
-    private static final int MAX_LINK_TARGET_BYTES = 1024;
 
     private final Bucket bucket;
     private final String root;
@@ -229,16 +225,14 @@ public final class Tree {
         return inode.withEtag(etag);
     }
 
-    /** Repeats the target in the metadata, so that ls -l reads no object, which might be tiered. */
     public void createLink(String key, Inode inode, byte[] target) throws IOException {
-        String copy = target.length > MAX_LINK_TARGET_BYTES ? null : Base64.getEncoder().encodeToString(target);
-        create(key, AttributeChange.extra(LINK_TARGET, copy).applyTo(inode).written(target.length, Instant.now()),
-                target);
+        Inode link = new Inode(inode.status(), inode.etag(), FileMetadata.writeLinkTarget(target));
+        create(key, link.written(target.length, Instant.now()), target);
     }
 
     public byte[] readLink(String key) throws IOException {
-        String copy = get(key).extra().get(LINK_TARGET);
-        return copy == null ? bucket.get(key, PATH_MAX) : Base64.getDecoder().decode(copy);
+        Optional<byte[]> copy = FileMetadata.readLinkTarget(get(key).extra());
+        return copy.isPresent() ? copy.get() : bucket.get(key, PATH_MAX);
     }
 
     /** The ETag of the object, if the write with this id made it. */

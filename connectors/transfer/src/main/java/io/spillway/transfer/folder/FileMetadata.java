@@ -6,6 +6,7 @@ import java.net.URLConnection;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.OffsetDateTime;
+import java.util.Base64;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -24,6 +25,9 @@ public record FileMetadata(Optional<Integer> mode, Optional<Integer> uid, Option
     private static final Set<Integer> TYPES = Set.of(FileStatus.FILE, FileStatus.FOLDER, FileStatus.LINK);
     private static final int NANO_DIGITS = 9;
     private static final int MILLI_DIGITS = 3;
+    private static final String LINK_TARGET = "link-target";
+    /** Fits the user metadata in Base64. */
+    private static final int MAX_LINK_TARGET_BYTES = 1024;
 
     public static Map<String, String> write(FileStatus file) {
         String mode = Integer.toOctalString(file.mode());
@@ -34,6 +38,17 @@ public record FileMetadata(Optional<Integer> mode, Optional<Integer> uid, Option
                 "file-mtime", seconds(file.modified()).unscaledValue() + "ns",
                 "file-atime", seconds(file.accessed()).unscaledValue() + "ns",
                 "file-permissions", mode, "file-owner", uid, "file-group", gid);
+    }
+
+    /** Repeats a link's target if it fits, so that ls -l in a mount reads no object, which might be tiered. */
+    public static Map<String, String> writeLinkTarget(byte[] target) {
+        return target.length > MAX_LINK_TARGET_BYTES
+                ? Map.of()
+                : Map.of(LINK_TARGET, Base64.getEncoder().encodeToString(target));
+    }
+
+    public static Optional<byte[]> readLinkTarget(Map<String, String> metadata) {
+        return parse(metadata, LINK_TARGET, Base64.getDecoder()::decode);
     }
 
     public static String contentType(String name, FileStatus file) {
@@ -100,7 +115,7 @@ public record FileMetadata(Optional<Integer> mode, Optional<Integer> uid, Option
     private static <T> Optional<T> parse(Map<String, String> all, String name, Function<String, T> parser) {
         try {
             return Optional.ofNullable(all.get(name)).map(parser);
-        } catch (NumberFormatException | ArithmeticException | DateTimeException _) {
+        } catch (IllegalArgumentException | ArithmeticException | DateTimeException _) {
             return Optional.empty();
         }
     }

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -220,11 +221,10 @@ public final class FolderImport implements Transfer {
             } else {
                 WriteCondition unchanged = object.<WriteCondition>map(stat -> new WriteCondition.IfMatch(stat.etag()))
                         .orElse(WriteCondition.IF_ABSENT);
-                PutRequest put = new PutRequest(writer.name(), key, attributes(file), tags(object), Set.of(),
-                        Optional.empty(),
-                        unchanged, ObjectLock.NONE);
                 try (BucketWriter.Write write = writer.begin(file.length());
                         SourceFile source = SourceFile.open(entry.path(), file)) {
+                    PutRequest put = new PutRequest(writer.name(), key, attributes(file, source), tags(object),
+                            Set.of(), Optional.empty(), unchanged, ObjectLock.NONE);
                     tally.add(Count.COPIED, write.put(put, SourceHistory.of(file.modified()), source).size());
                 }
             }
@@ -310,9 +310,10 @@ public final class FolderImport implements Transfer {
             }
         }
 
-        private ObjectAttributes attributes(FileStatus file) {
-            return new ObjectAttributes(Map.of("content-type", FileMetadata.contentType(name(), file)),
-                    FileMetadata.write(file));
+        private ObjectAttributes attributes(FileStatus file, SourceFile source) {
+            Map<String, String> metadata = new HashMap<>(FileMetadata.write(file));
+            metadata.putAll(source.metadata());
+            return new ObjectAttributes(Map.of("content-type", FileMetadata.contentType(name(), file)), metadata);
         }
 
         private Facts facts(FileStatus file) {

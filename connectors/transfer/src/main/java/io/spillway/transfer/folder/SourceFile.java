@@ -47,6 +47,11 @@ abstract class SourceFile implements ObjectSource, Closeable {
             }
 
             @Override
+            Map<String, String> metadata() {
+                return listed.type() == FileStatus.LINK ? FileMetadata.writeLinkTarget(bytes.array()) : Map.of();
+            }
+
+            @Override
             public void close() {}
         };
     }
@@ -62,6 +67,11 @@ abstract class SourceFile implements ObjectSource, Closeable {
             }
         }
         return digest.finish();
+    }
+
+    /** The user metadata that derives from these bytes. */
+    Map<String, String> metadata() {
+        return Map.of();
     }
 
     @Override
