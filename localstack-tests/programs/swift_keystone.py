@@ -64,4 +64,5 @@ while status(bob.get_token()) != 401:
     time.sleep(0.1)
 server.shutdown()
 server.server_close()
+assert status(bob.get_token()) == 401, "the refusal was not cached"
 assert status("unknown") == 503

@@ -34,6 +34,8 @@ public final class Keystone implements AutoCloseable {
     static final String OPERATOR = ID_PREFIX + "operator:";
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final int MAX_CACHED = 10_000;
+    private static final int MAX_REFUSED = 1000;
+    private static final Duration REFUSAL_CACHE_TIME = Duration.ofSeconds(10);
     /** Anybody can cause a validation, so Keystone is shielded from floods. */
     private static final int MAX_PARALLEL = 16;
     private static final Pattern TOKEN = Pattern.compile("[!-~]{1,4096}");
@@ -42,6 +44,9 @@ public final class Keystone implements AutoCloseable {
     private final HttpClient http;
     private final Clock clock;
     private final Cache<String, Validated> cache;
+    /** A cache of its own, so that bad tokens cannot evict good ones. */
+    private final Cache<String, Boolean> refused = Caffeine.newBuilder().maximumSize(MAX_REFUSED)
+            .expireAfterWrite(REFUSAL_CACHE_TIME).executor(Runnable::run).build();
     private final Semaphore calls = new Semaphore(MAX_PARALLEL);
 
     /** @param cacheTime how long a revoked token can still be accepted */
@@ -59,7 +64,7 @@ public final class Keystone implements AutoCloseable {
 
     Optional<AccountPrincipal> validate(String token) throws SwiftException {
         Optional<Validated> known = Optional.ofNullable(cache.getIfPresent(token));
-        if (known.isEmpty() && TOKEN.matcher(token).matches()) {
+        if (known.isEmpty() && refused.getIfPresent(token) == null && TOKEN.matcher(token).matches()) {
             try {
                 known = ask(token);
             } catch (IOException | DateTimeParseException e) {
@@ -69,7 +74,7 @@ public final class Keystone implements AutoCloseable {
                 Thread.currentThread().interrupt();
                 throw new SwiftException(503, "The node is stopping; retry");
             }
-            known.ifPresent(valid -> cache.put(token, valid));
+            known.ifPresentOrElse(valid -> cache.put(token, valid), () -> refused.put(token, true));
         }
         return known.filter(valid -> valid.expires().isAfter(clock.instant())).map(Validated::principal);
     }
