@@ -120,6 +120,11 @@ public sealed interface ContainerCommand extends Command {
                 WriteCondition condition, VersionId marker, Graces graces) {
             this(container, key, version, condition, marker, graces, Bypass.NONE);
         }
+
+        @Override
+        public FormatLevel minimumLevel() {
+            return condition instanceof WriteCondition.IfVersion ? FormatLevel.V24 : FormatLevel.BASE;
+        }
     }
 
     /**

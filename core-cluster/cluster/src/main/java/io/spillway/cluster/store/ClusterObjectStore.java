@@ -368,7 +368,7 @@ public final class ClusterObjectStore extends ClusterContainers implements Objec
         if (from.ref().equals(to.ref()) && request.source().key().equals(request.key())
                 && request.checksums().isEmpty() && request.lock().equals(ObjectLock.NONE)
                 && policy.name().equals(source.head().storagePolicy())
-                && !joins(context, source)
+                && !joins(context, source) && !filters.isExpired(source.stat(from.name()))
                 && encryption.staysAsItIs(to, source.head().attributes(), context.encryption())
                 && replaceAttributes(context, to, source, request)) {
             return stat(context, ObjectRef.current(to.name(), source.key()));

@@ -8,7 +8,6 @@ import java.util.Optional;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.object.Containers;
-import io.spillway.cluster.api.object.Containers.Versioning;
 import io.spillway.cluster.api.object.KeyRights;
 import io.spillway.cluster.api.object.ObjectReader.ListRequest;
 import io.spillway.cluster.api.object.ObjectReader.Listing;
@@ -107,11 +106,7 @@ public final class Expirer {
     private void delete(RequestContext context, ObjectStat object) throws ObjectStoreException {
         ObjectRef current = ObjectRef.current(object.ref().container(), object.ref().key());
         try {
-            if (store.versioning(context, current.container()) == Versioning.OFF) {
-                store.delete(context, object.ref(), WriteCondition.ALWAYS);
-            } else if (store.stat(context, current).ref().equals(object.ref())) {
-                store.delete(context, current, new WriteCondition.IfMatch(object.etag()));
-            }
+            store.delete(context, current, new WriteCondition.IfVersion(object.version()));
         } catch (ObjectStoreException.NoSuchKey | ObjectStoreException.PreconditionFailed _) {
             // A client deleted or replaced it meanwhile.
         }

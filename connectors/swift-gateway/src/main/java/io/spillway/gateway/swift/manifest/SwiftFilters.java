@@ -68,7 +68,7 @@ public record SwiftFilters(ObjectReader store, ContainerNames names, ObjectFilte
 
     @Override
     public Optional<ReadFilter> onRead(RequestContext context, AccountName owner, ObjectStat object) {
-        if (Expirer.isExpired(object, clock) && !context.access().isOperator()
+        if (isExpired(object) && !context.access().isOperator()
                 && !(object.publicId().isPresent() && namesVersion(context.access()))) {
             return Optional.of(stored -> {
                 stored.close();
@@ -98,6 +98,11 @@ public record SwiftFilters(ObjectReader store, ContainerNames names, ObjectFilte
             throw new ObjectStoreException.FunctionRefused("a function checks uploads to " + request.container() + "/"
                     + request.key() + "; send the object in a single PUT, not in segments");
         });
+    }
+
+    @Override
+    public boolean isExpired(ObjectStat object) {
+        return Expirer.isExpired(object, clock);
     }
 
     @Override

@@ -17,6 +17,11 @@ public interface ObjectFilters {
     /** The system metadata of an object whose content a read filter joins from other objects. */
     String MANIFEST = "manifest";
 
+    /** Whether the object has expired, and only awaits its deletion. */
+    default boolean isExpired(ObjectStat object) {
+        return false;
+    }
+
     /** How a listing describes an object. */
     default ObjectStat listed(RequestContext context, ObjectStat object) {
         return object;

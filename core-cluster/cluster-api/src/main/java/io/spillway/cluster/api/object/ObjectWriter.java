@@ -163,5 +163,8 @@ public interface ObjectWriter {
 
         /** There is a current object, whatever it is ({@code If-Match: *}). */
         record IfPresent() implements WriteCondition {}
+
+        /** The current object is this version, not a later upload of the same bytes. Only for deletes; needs format level 24. */
+        record IfVersion(VersionId version) implements WriteCondition {}
     }
 }

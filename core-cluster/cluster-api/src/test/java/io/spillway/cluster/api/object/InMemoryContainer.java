@@ -223,6 +223,7 @@ final class InMemoryContainer {
             case WriteCondition.Always _ -> true;
             case WriteCondition.IfAbsent _ -> current == null;
             case WriteCondition.IfPresent _ -> current != null;
+            case WriteCondition.IfVersion(var version) -> current != null && current.stat().version().equals(version);
             case WriteCondition.IfMatch match -> current != null && current.stat().etag().equals(match.etag());
         };
         if (!holds && current == null) {

@@ -267,6 +267,22 @@ public interface VersionsContract extends StoreFixture {
     }
 
     @Test
+    default void aDeleteIfVersionSparesALaterUploadOfTheSameBytes() throws Exception {
+        Tenant tenant = versioned();
+        tenant.put("a", "older");
+        for (Versioning versioning : List.of(Versioning.ENABLED, Versioning.SUSPENDED)) {
+            set(tenant, versioning);
+            WriteCondition first = new WriteCondition.IfVersion(tenant.put("a", "same").version());
+            WriteCondition second = new WriteCondition.IfVersion(tenant.put("a", "same").version());
+
+            assertThatExceptionOfType(ObjectStoreException.PreconditionFailed.class)
+                    .isThrownBy(() -> store().delete(tenant.context(), tenant.ref("a"), first));
+            store().delete(tenant.context(), tenant.ref("a"), second);
+            assertThat(tenant.keys()).isEmpty();
+        }
+    }
+
+    @Test
     default void aRemovalOfAVersionAsksForTheTagOfThatOne() throws Exception {
         Tenant tenant = versioned();
         ObjectStat one = tenant.put("a", "one");

@@ -241,6 +241,7 @@ final class ObjectCommands {
             case WriteCondition.Always _ -> true;
             case WriteCondition.IfAbsent _ -> current.isEmpty();
             case WriteCondition.IfPresent _ -> current.isPresent();
+            case WriteCondition.IfVersion(var version) -> current.filter(found -> found.is(version)).isPresent();
             case WriteCondition.IfMatch(String etag) ->
                 current.filter(found -> found.value().etag().equals(etag)).isPresent();
         };
