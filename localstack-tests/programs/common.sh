@@ -61,8 +61,8 @@ connect() {
 
 # Drops the user's configuration for the scripts of SwiftIT, which get ST_AUTH, ST_USER and ST_KEY.
 connect_swift() {
-    unset "${!OS_@}" "${!XDG_@}" "${!RESTIC_@}" "${!RCLONE_@}" {http,https,all}_proxy {HTTP,HTTPS,ALL}_PROXY
-    export HOME=$PWD TMPDIR=$PWD
+    unset "${!AWS_@}" "${!OS_@}" "${!XDG_@}" "${!RESTIC_@}" "${!RCLONE_@}" {http,https,all}_proxy {HTTP,HTTPS,ALL}_PROXY
+    export HOME=$PWD TMPDIR=$PWD AWS_EC2_METADATA_DISABLED=true
 }
 
 # s3 BUCKET[/KEY] [CURL OPTION]...

@@ -19,3 +19,18 @@ for container in Plain segmented; do
     rclone purge ":swift:$container"
 done
 [[ -z $(rclone ls :swift:segmented_segments) ]]
+
+# An S3 multipart object has no segments for rclone to copy. The attempt must fail, and change neither object.
+rclone copyto original/large :s3:parts/large --s3-provider Other --s3-endpoint "$S3_ENDPOINT" \
+    --s3-access-key-id "$ST_USER" --s3-secret-access-key "$ST_KEY" --s3-upload-cutoff 5M
+echo old | rclone rcat :swift:parts/existing
+for command in copyto moveto; do
+    for name in new existing; do
+        if rclone "$command" --retries 1 :swift:parts/large ":swift:parts/$name"; then
+            exit 1
+        fi
+    done
+done
+[[ $(rclone lsf :swift:parts | xargs) == "existing large" && $(rclone cat :swift:parts/existing) == old ]]
+rclone moveto --disable copy :swift:parts/large :swift:parts/new
+rclone cat :swift:parts/new | cmp - original/large

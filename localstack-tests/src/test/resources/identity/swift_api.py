@@ -7,7 +7,7 @@ import sys
 import time
 
 import requests
-from support import DATA, ROOT, account_key, admin, client, policy
+from support import DATA, ROOT, account_key, admin, client, policy, refused
 from swiftclient import Connection, shell
 from swiftclient.utils import generate_temp_url
 
@@ -78,6 +78,9 @@ def large_objects():
     assert read("slo", "flattened") == b"one"
     root.delete_object("slo", "broken")
     cli("delete", "slo")
+    for kind in "slo", "dlo":
+        cli("upload", "--use-" + kind, "--segment-size", "200000", "--object-name", kind, "exported", "file")
+    root.put_object("exported", "plain", b"data")
 
 
 def objects():
@@ -161,6 +164,10 @@ def before_restart():
         root.put_object(container, "soon", b"old")
         root.put_object(container, "soon", b"new", headers={"X-Delete-After": "1"})
         root.put_object(container, "later", b"", headers={"X-Delete-After": "3600"})
+    while call(root, "HEAD", "expiring/soon").ok:
+        time.sleep(0.1)
+    refused("NoSuchKey", s3.copy_object, Bucket="expiring", Key="soon", CopySource="expiring/soon",
+            MetadataDirective="REPLACE")
     pathlib.Path("token").write_text(root.token)
 
 

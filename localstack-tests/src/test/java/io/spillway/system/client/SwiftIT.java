@@ -38,6 +38,11 @@ class SwiftIT {
         }
         try (ApplianceProcess node = start()) {
             IdentityScripts.run(python, "swift_api.py", node, data(), login(node), "after_restart");
+            Path exported = folder.resolve("exported");
+            CommandProcess export = CommandProcess.within("export", "exported", exported, "--wait", "--data", data());
+            assertThat(export.code()).as(export.toString()).isNotZero();
+            assertThat(export.toString()).contains("Swift large object");
+            assertThat(exported.toFile().list()).containsExactly("plain");
         }
     }
 
@@ -45,7 +50,7 @@ class SwiftIT {
     @Tag("programs")
     void rcloneAndResticReadBackWhatTheyWrote() throws Exception {
         try (ApplianceProcess node = start()) {
-            run("rclone", node, Map.of());
+            run("rclone", node, Map.of("S3_ENDPOINT", node.s3().toString()));
             run("restic", node, Map.of());
         }
     }

@@ -11,6 +11,7 @@ import java.util.Set;
 
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.ObjectContent;
+import io.spillway.cluster.api.object.ObjectFilters;
 import io.spillway.cluster.api.object.ObjectReader.Listing;
 import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStoreException;
@@ -147,6 +148,9 @@ public final class FolderExport implements Transfer {
                 tally.report(Kind.UNWRITABLE, name, "it would be inside a folder of the appliance");
                 return Optional.empty();
             }
+            if (reportManifest(object, tally)) {
+                return Optional.empty();
+            }
             Optional<FileStatus> existing = file.existing();
             if (existing.isEmpty()) {
                 return Optional.of(Count.NEW);
@@ -159,6 +163,16 @@ public final class FolderExport implements Transfer {
                 return Optional.empty();
             }
             return Optional.of(Count.CHANGED);
+        }
+
+        /** Returns whether the object is a manifest, whose stored bytes are not its content. */
+        private boolean reportManifest(ObjectStat object, Tally tally) {
+            boolean manifest = object.attributes().system(ObjectFilters.MANIFEST).isPresent();
+            if (manifest) {
+                tally.report(Kind.UNREADABLE, name,
+                        "it is a Swift large object; download it with a Swift or S3 client");
+            }
+            return manifest;
         }
 
         private boolean isKept(ExportedFile file, FileStatus existing) {
@@ -218,6 +232,9 @@ public final class FolderExport implements Transfer {
         private void write(Tally tally) throws IOException, ObjectStoreException {
             // A client may have replaced the object since it was examined.
             try (ObjectContent content = bucket.open(key)) {
+                if (reportManifest(content.stat(), tally)) {
+                    return;
+                }
                 ExportedFile file = file(content.stat());
                 if (!file.write(content, throttle)) {
                     tally.report(Kind.OWNER_NOT_SET, name, "");
