@@ -13,11 +13,13 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
-/** A TCP proxy that counts uploaded bytes, and can lose a response after the server has acted. */
+/** A TCP proxy that counts uploaded bytes, and can corrupt a request, or lose a response after the server has acted. */
 final class LossyProxy implements AutoCloseable {
     final AtomicLong uploaded = new AtomicLong();
     /** The response to the next request that contains this text is lost. Null again once that has happened. */
     final AtomicReference<String> lose = new AtomicReference<>();
+    /** The next occurrence of this text gets a bit flipped. Null again once that has happened. */
+    final AtomicReference<String> corrupt = new AtomicReference<>();
     private final ServerSocket listener = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
 
@@ -48,6 +50,11 @@ final class LossyProxy implements AutoCloseable {
                 int count;
                 while ((count = from.getInputStream().read(buffer)) > 0
                         && passes.test(new String(buffer, 0, count, ISO_8859_1))) {
+                    String marker = corrupt.get();
+                    int at = marker == null ? -1 : new String(buffer, 0, count, ISO_8859_1).indexOf(marker);
+                    if (at >= 0 && corrupt.compareAndSet(marker, null)) {
+                        buffer[at] ^= 1;
+                    }
                     to.getOutputStream().write(buffer, 0, count);
                 }
                 return count;

@@ -113,6 +113,21 @@ class MountFaultsIT extends MountScenario {
         }
     }
 
+    @Test
+    void anUploadThatIsCorruptedInTransitIsSentAgain() throws IOException {
+        try (LossyProxy proxy = new LossyProxy(appliance.s3());
+                MountProcess noisy = new MountProcess(BUCKET + "/noisy", folder.resolve("noisy"), data(),
+                        proxy.endpoint())) {
+            for (int repeats : List.of(10, MIB)) {
+                byte[] contents = "contents ".repeat(repeats).getBytes(UTF_8);
+                proxy.corrupt.set("contents ");
+                Files.write(noisy.path("file"), contents);
+                assertThat(proxy.corrupt).hasValue(null);
+                assertThat(bucket.read("noisy/file").orElseThrow()).isEqualTo(contents);
+            }
+        }
+    }
+
     private static S3Client s3() throws IOException {
         return S3Client.builder().endpointOverride(appliance.s3()).region(Region.US_EAST_1).forcePathStyle(true)
                 .credentialsProvider(ApplianceCredentials.of(data())).build();

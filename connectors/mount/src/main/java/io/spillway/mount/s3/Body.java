@@ -2,10 +2,10 @@ package io.spillway.mount.s3;
 
 import java.io.IOException;
 import java.io.OutputStream;
-import java.security.DigestOutputStream;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
+import java.nio.ByteBuffer;
 import java.util.Base64;
+import java.util.zip.CRC32C;
+import java.util.zip.CheckedOutputStream;
 
 import org.apache.hc.core5.io.IOCallback;
 /** The body of a request. A retry writes it again. */
@@ -16,13 +16,10 @@ public record Body(long length, IOCallback<OutputStream> writer) {
         return new Body(bytes.length, out -> out.write(bytes));
     }
 
-    String md5() throws IOException {
-        try {
-            MessageDigest digest = MessageDigest.getInstance("MD5");
-            writer.execute(new DigestOutputStream(OutputStream.nullOutputStream(), digest));
-            return Base64.getEncoder().encodeToString(digest.digest());
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java has MD5", e);
-        }
+    String crc32c() throws IOException {
+        CRC32C crc = new CRC32C();
+        writer.execute(new CheckedOutputStream(OutputStream.nullOutputStream(), crc));
+        return Base64.getEncoder()
+                .encodeToString(ByteBuffer.allocate(Integer.BYTES).putInt((int) crc.getValue()).array());
     }
 }

@@ -22,7 +22,6 @@ public final class Bucket {
 
     final Endpoints endpoints;
     private final String name;
-    private volatile boolean digestRequired;
 
     public Bucket(Endpoints endpoints, String name) {
         this.endpoints = endpoints;
@@ -64,20 +63,9 @@ public final class Bucket {
         return upload(request("PUT", key).expecting(expected).headers(headers).body(body));
     }
 
-    /** A digest costs a second pass over the body, so it is sent only once the bucket has demanded one, as object lock does. */
+    /** The server verifies the checksum before it commits, and the signature covers it. */
     String upload(Request request) throws IOException {
-        if (!digestRequired) {
-            try {
-                return endpoints.send(request);
-            } catch (ErrnoException e) {
-                if (!e.isInvalidRequest()) {
-                    throw e;
-                }
-            }
-        }
-        String etag = endpoints.send(request.header("content-md5", request.body.md5()));
-        digestRequired = true;
-        return etag;
+        return endpoints.send(request.header("x-amz-checksum-crc32c", request.body.crc32c()));
     }
 
     /** A server that ignores unknown parameters would take a rename or a metadata update for the PUT of an empty object. */

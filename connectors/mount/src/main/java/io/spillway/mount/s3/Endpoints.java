@@ -20,7 +20,7 @@ public final class Endpoints {
     private static final long MAX_BACKOFF_MILLIS = 1000;
     private static final Set<Integer> TRANSIENT = Set.of(408, 429, 500, 502, 503, 504);
     private static final Set<String> TRANSIENT_CODES = Set.of("InternalError", "ServiceUnavailable", "SlowDown",
-            "RequestTimeout", "ConditionalRequestConflict", "OperationAborted");
+            "RequestTimeout", "ConditionalRequestConflict", "OperationAborted", "BadDigest");
 
     private final List<URI> nodes;
     private final Signer signer;

@@ -65,8 +65,4 @@ public final class ErrnoException extends IOException {
     boolean requiresCopy() {
         return code.equals("CopyRequired") || code.equals("NotImplemented");
     }
-
-    boolean isInvalidRequest() {
-        return code.equals("InvalidRequest");
-    }
 }
