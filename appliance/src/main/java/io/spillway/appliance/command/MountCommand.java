@@ -124,8 +124,11 @@ final class MountCommand implements Callable<Integer> {
             tls.init(null, new Network(Route.SDK_DEFAULT, Network.certificates(Files.readString(certificate.get())))
                     .trustManagers(), null);
             return Optional.of(tls);
-        } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
-            throw new RefusedException("--certificate must name a PEM file with certificates: " + e);
+        } catch (IOException _) {
+            throw new RefusedException(
+                    "cannot read " + certificate.get() + "; --certificate must name a readable PEM file");
+        } catch (GeneralSecurityException | IllegalArgumentException e) {
+            throw new RefusedException("--certificate must name a PEM file with certificates: " + e.getMessage());
         }
     }
 

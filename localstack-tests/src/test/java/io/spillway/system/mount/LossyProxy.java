@@ -13,13 +13,15 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
-/** A TCP proxy that counts uploaded bytes, and can corrupt a request, or lose a response after the server has acted. */
+/** A TCP proxy that counts uploaded bytes, and can corrupt or refuse a request, or lose a response after the server has acted. */
 final class LossyProxy implements AutoCloseable {
     final AtomicLong uploaded = new AtomicLong();
     /** The response to the next request that contains this text is lost. Null again once that has happened. */
     final AtomicReference<String> lose = new AtomicReference<>();
     /** The next occurrence of this text gets a bit flipped. Null again once that has happened. */
     final AtomicReference<String> corrupt = new AtomicReference<>();
+    /** The next request that contains this text gets a 412 without reaching the server. */
+    final AtomicReference<String> refuse = new AtomicReference<>();
     private final ServerSocket listener = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
 
@@ -50,6 +52,13 @@ final class LossyProxy implements AutoCloseable {
                 int count;
                 while ((count = from.getInputStream().read(buffer)) > 0
                         && passes.test(new String(buffer, 0, count, ISO_8859_1))) {
+                    String refused = refuse.get();
+                    if (refused != null && new String(buffer, 0, count, ISO_8859_1).contains(refused)) {
+                        refuse.set(null);
+                        from.getOutputStream().write(
+                                "HTTP/1.1 412 Precondition Failed\r\nContent-Length: 0\r\n\r\n".getBytes(ISO_8859_1));
+                        continue;
+                    }
                     String marker = corrupt.get();
                     int at = marker == null ? -1 : new String(buffer, 0, count, ISO_8859_1).indexOf(marker);
                     if (at >= 0 && corrupt.compareAndSet(marker, null)) {

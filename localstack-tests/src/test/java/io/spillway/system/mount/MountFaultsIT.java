@@ -6,12 +6,16 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
 import io.spillway.system.appliance.ApplianceCredentials;
+import io.spillway.system.appliance.ApplianceProcess;
+import io.spillway.system.command.CommandProcess;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
 
@@ -126,6 +130,75 @@ class MountFaultsIT extends MountScenario {
                 assertThat(bucket.read("noisy/file").orElseThrow()).isEqualTo(contents);
             }
         }
+    }
+
+    @Test
+    void aRenameFailsIfItsSourceStays() throws IOException {
+        bucket.createAnother("copied");
+        try (S3Client s3 = s3();
+                LossyProxy proxy = new LossyProxy(appliance.s3());
+                MountProcess copied = new MountProcess("copied", folder.resolve("copied"), data(), proxy.endpoint())) {
+            s3.putBucketVersioning(
+                    put -> put.bucket("copied").versioningConfiguration(versioning -> versioning.status("Enabled")));
+            proxy.refuse.set("DELETE ");
+            copied.sh("echo 1 >a");
+            assertThatThrownBy(() -> Files.move(copied.path("a"), copied.path("b")))
+                    .hasMessageContaining("Input/output error");
+            assertThat(copied.sh("mv a b; ls")).isEqualTo("b");
+        }
+    }
+
+    @Test
+    void aPutFunctionGetsALargeFileWholeOrNotAtAll() throws IOException {
+        CommandProcess deploy = CommandProcess.within("function", "deploy", "../functions/examples/wasm/redact.wasm",
+                "--name", "redact", "--on", "put:" + BUCKET + "/checked/", "--data", data());
+        assertThat(deploy.code()).as(deploy.toString()).isZero();
+        mount.sh("mkdir checked; yes $(seq 100) | head -c 20M >../text; dd if=../text of=checked/fits bs=1M count=9");
+
+        assertThat(bucket.read("checked/fits").orElseThrow()).hasSize(9 * MIB);
+        assertThat(mount.sh("! cp ../text checked/large")).contains("No space");
+        assertThatThrownBy(() -> Files.write(mount.path("checked/binary"), bytes(9 * MIB)))
+                .hasMessageContaining("not permitted");
+        assertThat(bucket.keys()).doesNotContain("checked/large", "checked/binary");
+        assertThat(mount.sh("! chmod 600 checked/fits")).contains("not permitted");
+    }
+
+    @Test
+    void aSwiftDirectoryMarkerDoesNotHideItsFolder() throws IOException {
+        try (S3Client s3 = s3()) {
+            for (String key : List.of("swift/found", "swift/listed")) {
+                s3.putObject(put -> put.bucket(BUCKET).key(key).contentType("application/directory"),
+                        RequestBody.empty());
+                bucket.put(key + "/file", bytes(1));
+            }
+        }
+        assertThat(mount.path("swift/found/file")).hasBinaryContent(bytes(1));
+        assertThat(mount.sh("ls -p swift; mv swift/found swift/moved; rm -r swift/listed; ls -p swift").lines())
+                .containsExactly("found/", "listed/", "moved/");
+    }
+
+    @Test
+    void aWrongEndpointOrCertificateNamesTheRemedy() throws Exception {
+        assertThat(refusal(appliance.admin())).contains("S3 port");
+        mount.sh("cd ..; openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=node -keyout key.pem -out cert.pem");
+        assertThat(refusal(appliance.s3(), "--certificate", folder.resolve("key.pem"))).contains("no certificate");
+        try (var secure = ApplianceProcess.start(ApplianceProcess.Launch.on(folder.resolve("secure"))
+                .with("s3.tls.certificate=" + folder.resolve("cert.pem"), "s3.tls.key=" + folder.resolve("key.pem")))) {
+            String address = secure.s3().getAuthority();
+            assertThat(refusal("https://" + address)).contains("--certificate");
+            assertThat(refusal("http://" + address)).contains(address, "https://");
+        }
+    }
+
+    private static String refusal(Object... endpointAndOptions) throws Exception {
+        List<Object> arguments = new ArrayList<>(
+                List.of("mount", BUCKET, Files.createDirectories(folder.resolve("unused")),
+                        "--credentials", data().resolve("credentials"), "--endpoint"));
+        arguments.addAll(List.of(endpointAndOptions));
+        CommandProcess command = CommandProcess.run(arguments.toArray());
+        assertThat(command.code()).isNotZero();
+        assertThat(command.err()).doesNotContain("Exception");
+        return command.err().replaceAll("\\s+", " ");
     }
 
     private static S3Client s3() throws IOException {

@@ -30,7 +30,9 @@ abstract class MountScenario {
     @BeforeAll
     static void start() throws Exception {
         MountProcess.assumeFuse();
-        appliance = ApplianceProcess.start(ApplianceProcess.Launch.on(data()));
+        // With this heap, a function takes bodies larger than one part.
+        appliance = ApplianceProcess
+                .start(ApplianceProcess.Launch.on(data()).withJvmOptions("-XX:+UseSerialGC", "-Xmx640m"));
         bucket = new Bucket(appliance.s3(), ApplianceCredentials.of(data()), BUCKET);
         bucket.create();
         mount = mount(BUCKET, "mount");

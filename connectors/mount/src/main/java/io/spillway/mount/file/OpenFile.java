@@ -34,6 +34,8 @@ public final class OpenFile {
     /** The file lost a conflict, and now writes to its conflict copy. */
     private volatile boolean conflicted;
     private volatile boolean unlinked;
+    /** The file needs a single PUT and did not fit the cache, so its truncated contents must not be stored. */
+    private boolean overflowed;
     /** The current run of sequential writes. */
     private long runStart;
     private long runEnd;
@@ -135,6 +137,7 @@ public final class OpenFile {
         requireSize(size);
         reclaim(size, Long.MAX_VALUE);
         contents.truncate(size);
+        overflowed &= size > 0;
         dirty = true;
         inode = inode.written(size, Instant.now());
     }
@@ -172,9 +175,26 @@ public final class OpenFile {
         }
     }
 
+    /** Commits to free the cache, for a write to this file or to another. */
+    synchronized void commitEarly(boolean ownWrite) throws IOException {
+        if (publisher.needsSinglePut()) {
+            overflowed |= ownWrite;
+            throw overflow();
+        }
+        commit();
+    }
+
+    private ErrnoException overflow() {
+        return new ErrnoException(Errno.ENOSPC,
+                "a function checks uploads to " + key + ", so the whole file must fit the cache; raise --cache-size");
+    }
+
     synchronized void commit() throws IOException {
         if (!dirty) {
             return;
+        }
+        if (overflowed) {
+            throw overflow();
         }
         try {
             publisher.publish(inode);

@@ -144,7 +144,7 @@ public final class OpenFiles {
             OpenFile largest = Collections.max(candidates, Comparator.comparingInt(OpenFile::cachedBlocks));
             candidates.remove(largest);
             try {
-                largest.commit();
+                largest.commitEarly(largest.equals(writer));
                 largest.trim();
             } catch (IOException e) {
                 // Another file's error recurs at its own close.

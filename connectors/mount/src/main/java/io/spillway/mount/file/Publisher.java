@@ -10,6 +10,7 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 
 import io.spillway.mount.s3.Bucket;
+import io.spillway.mount.s3.Errno;
 import io.spillway.mount.s3.ErrnoException;
 import io.spillway.mount.s3.MultipartUpload;
 import io.spillway.mount.s3.RangeReader;
@@ -35,6 +36,8 @@ final class Publisher {
     private String writeId = "";
     /** The last write failed with an unknown outcome. It must be repeated, with its id, before the file changes again. */
     private boolean unconfirmed;
+    /** A function checks uploads to the key, and has refused a multipart upload. */
+    private boolean singlePut;
 
     Publisher(Bucket bucket, Tree tree, Contents contents, Map<String, String> headers) {
         this.bucket = bucket;
@@ -53,7 +56,31 @@ final class Publisher {
     }
 
     void sendAhead(int part, Inode inode) throws IOException {
-        parts(inode).sendAhead(part);
+        if (startMultipart(inode)) {
+            parts(inode).sendAhead(part);
+        }
+    }
+
+    boolean needsSinglePut() {
+        return singlePut;
+    }
+
+    /** Returns false if the file must be sent in one PUT instead. */
+    private boolean startMultipart(Inode inode) throws IOException {
+        boolean fitsPut = inode.size() <= Bucket.MAX_PUT_BYTES;
+        if (singlePut && fitsPut) {
+            return false;
+        }
+        try {
+            var _ = parts(inode);
+            singlePut = false;
+        } catch (ErrnoException e) {
+            if (e.errno() != Errno.EPERM || !fitsPut) {
+                throw e;
+            }
+            singlePut = true;
+        }
+        return !singlePut;
     }
 
     void drain() {
@@ -104,6 +131,7 @@ final class Publisher {
         parts = null;
         contents.rebase(contents.base().key(), etag, inode.size());
         contents.markClean();
+        singlePut = false;
         if (completed != null && !completed.metadata.equals(inode.metadata())) {
             updateMetadata(completed.metadata, inode);
         }
@@ -111,7 +139,7 @@ final class Publisher {
 
     private String store(Inode inode) throws IOException {
         RangeReader.Source base = contents.base();
-        return confirmed(() -> parts == null && inode.size() <= PartUploads.MIN_PART
+        return confirmed(() -> parts == null && (inode.size() <= PartUploads.MIN_PART || !startMultipart(inode))
                 ? bucket.put(base.key(), base.etag(), requestHeaders(inode), contents.body(0, inode.size()))
                 : parts(inode).complete(parts(inode).sendRest(inode.size()), base.etag()));
     }

@@ -16,8 +16,8 @@ public final class Bucket {
     /** In place of an expected ETag: no condition. */
     public static final String ANY = "any";
     public static final int PAGE = 1000;
-    /** The limit of CopyObject. */
-    private static final long MAX_COPY_BYTES = 5L << 30;
+    /** The limit of PutObject and CopyObject. */
+    public static final long MAX_PUT_BYTES = 5L << 30;
     private static final long COPY_PART_BYTES = 1L << 30;
 
     final Endpoints endpoints;
@@ -214,6 +214,10 @@ public final class Bucket {
             if (!e.isConflict()) {
                 throw e;
             }
+            if (head(source.key()).filter(found -> found.etag().equals(source.etag())).isPresent()) {
+                throw new ErrnoException(Errno.EIO,
+                        "the file was copied to " + to + " but not deleted; remove one of the two: " + e.getMessage());
+            }
         }
         return etag;
     }
@@ -221,7 +225,7 @@ public final class Bucket {
     private String copy(StoredObject source, String to, String expected, Map<String, String> metadata)
             throws IOException {
         Map<String, String> headers = StoredObject.requestHeaders(source.headers(), metadata);
-        if (source.size() <= MAX_COPY_BYTES) {
+        if (source.size() <= MAX_PUT_BYTES) {
             return endpoints.document(request("PUT", to).expecting(expected).headers(headers)
                     .header("x-amz-metadata-directive", "REPLACE").header("x-amz-copy-source", path(source.key()))
                     .header("x-amz-copy-source-if-match", source.etag())).text("ETag");

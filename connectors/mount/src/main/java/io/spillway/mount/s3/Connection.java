@@ -21,6 +21,7 @@ import javax.net.ssl.SSLSocket;
 import org.apache.hc.core5.http.ClassicHttpResponse;
 import org.apache.hc.core5.http.Header;
 import org.apache.hc.core5.http.HttpException;
+import org.apache.hc.core5.http.NoHttpResponseException;
 import org.apache.hc.core5.http.config.Http1Config;
 import org.apache.hc.core5.http.impl.io.DefaultBHttpClientConnection;
 import org.apache.hc.core5.http.io.entity.EntityTemplate;
@@ -55,8 +56,15 @@ final class Connection {
             http.bind(secure ? handshake(tls.isPresent() ? tls.get() : SSLContext.getDefault()) : socket);
         } catch (IOException | GeneralSecurityException e) {
             close();
-            throw new IOException("cannot connect to " + endpoint + ": " + e.getMessage(), e);
+            throw new IOException("cannot connect to " + endpoint + ": " + explain(e), e);
         }
+    }
+
+    private static String explain(Exception failure) {
+        String message = String.valueOf(failure.getMessage());
+        return message.contains("PKIX path building")
+                ? "its certificate is not trusted; pass it or its CA with --certificate"
+                : message.contains("PKIX") ? message + "; check the node's certificate and --certificate" : message;
     }
 
     private Socket handshake(SSLContext tls) throws IOException {
@@ -86,6 +94,10 @@ final class Connection {
                 http.receiveResponseEntity(response);
                 body = response.getEntity().getContent();
             }
+        } catch (NoHttpResponseException e) {
+            throw new IOException(endpoint + " closed the connection without a response"
+                    + (endpoint.getScheme().equals("http") ? "; if it uses TLS, write --endpoint with https://" : ""),
+                    e);
         } catch (HttpException e) {
             throw new IOException(endpoint + " does not speak HTTP: " + e.getMessage(), e);
         }

@@ -102,6 +102,11 @@ public final class Endpoints {
         IOException refusal;
         try {
             connection.exchange(signer.sign(request, connection.endpoint.getRawAuthority()), request.body);
+            if (!reached && !TRANSIENT.contains(connection.status) && connection.header("x-amz-request-id").isEmpty()
+                    && !connection.header("content-type").contains("xml")) {
+                throw new IOException(connection.endpoint + " answered " + connection.status
+                        + ", but not as S3 does; check that --endpoint names the S3 port");
+            }
             reached = true;
             if (connection.status < 300) {
                 return handler.read(connection);

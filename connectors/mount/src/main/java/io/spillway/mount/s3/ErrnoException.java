@@ -35,6 +35,8 @@ public final class ErrnoException extends IOException {
             case "EntityTooLarge" -> Errno.EFBIG;
             case "MetadataTooLarge" -> Errno.ENOSPC;
             case "QuotaExceeded" -> Errno.EDQUOT;
+            // A function's refusal has no code of its own.
+            case "InvalidRequest" -> message.contains("function ") ? Errno.EPERM : Errno.EIO;
             case "NoSuchUpload", "NoSuchBucket" -> Errno.EIO;
             default -> switch (status) {
                 case 403 -> Errno.EACCES;

@@ -7,8 +7,10 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.UnaryOperator;
 
@@ -22,7 +24,7 @@ import io.spillway.transfer.folder.FileNames;
 import io.spillway.transfer.folder.FileStatus;
 /**
  * The stored files and folders under a prefix. Keys here have no final slash, though a folder's marker object does. Where an object and
- * a prefix share a name, the object hides the prefix.
+ * a prefix share a name, the object hides the prefix unless it is empty, as a Swift directory marker is.
  */
 public final class Tree {
     /** A hidden folder at the top for journals. Its marker holds the attributes of a bucket's root, which has no key. */
@@ -107,13 +109,20 @@ public final class Tree {
         Bucket.Page<StoredObject> page = bucket.list(key, "", 1);
         for (StoredObject first : page.items()) {
             if (withoutSlash(first.key()).equals(key)) {
-                return Optional.of(inode(first));
+                Optional<Inode> folder = isEmptyFile(first) && !page.next().isEmpty()
+                        ? findFolder(marker(key))
+                        : Optional.empty();
+                return Optional.of(folder.orElseGet(() -> inode(first)));
             }
             if (first.key().charAt(key.length()) > '/') {
                 return Optional.empty();
             }
         }
         return page.next().isEmpty() ? Optional.empty() : findFolder(marker(key));
+    }
+
+    private static boolean isEmptyFile(StoredObject object) {
+        return object.size() == 0 && !object.key().endsWith("/");
     }
 
     private Optional<Inode> findFolder(String marker) throws IOException {
@@ -151,9 +160,15 @@ public final class Tree {
         Duration lifetime = page.items().size() < InodeCache.LARGE_FOLDER
                 ? InodeCache.LIFETIME
                 : InodeCache.LARGE_FOLDER_LIFETIME;
+        NavigableSet<String> listed = new TreeSet<>(page.items().stream().map(StoredObject::key).toList());
         Set<String> keys = new LinkedHashSet<>();
         for (StoredObject object : page.items()) {
             String key = withoutSlash(object.key());
+            // A prefix that would sort after this page takes a request of its own.
+            if (isEmptyFile(object) && (listed.contains(marker(key)) || !page.next().isEmpty()
+                    && listed.last().startsWith(key) && findFolder(marker(key)).isPresent())) {
+                continue;
+            }
             if (key.length() > prefix(folder).length() && isValid(name(key)) && !key.equals(reserved)
                     && keys.add(key)) {
                 cache.put(key, Optional.of(inode(object)), start, lifetime);
@@ -270,7 +285,16 @@ public final class Tree {
         requireEmpty(key);
         keepParent(key);
         bucket.delete(marker(key));
+        removeSwiftMarker(key);
         removed(key);
+    }
+
+    /** The marker would otherwise appear as a file in place of its folder. */
+    private void removeSwiftMarker(String key) throws IOException {
+        if (bucket.keys(key, "", 1).items().contains(key) && bucket.head(key).filter(found -> isEmptyFile(found)
+                && found.headers().getOrDefault("content-type", "").startsWith("application/directory")).isPresent()) {
+            bucket.delete(key);
+        }
     }
 
     /** @see Bucket#rename */
@@ -284,6 +308,7 @@ public final class Tree {
             cache.renamed(to);
             return etags;
         } catch (ErrnoException e) {
+            forget(to);
             throw e.errno() == Errno.ESTALE && expected.equals(Bucket.ABSENT) ? new ErrnoException(Errno.EEXIST) : e;
         } finally {
             removed(from);
@@ -296,6 +321,7 @@ public final class Tree {
         keepParent(from);
         try {
             renames.rename(prefix(from), prefix(to));
+            removeSwiftMarker(from);
             cache.renamed(to);
             removed(from);
         } finally {
