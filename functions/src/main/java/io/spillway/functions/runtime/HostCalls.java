@@ -93,14 +93,16 @@ final class HostCalls implements Scheduler.Host {
             }
         }
         result = NOTHING;
+        Form args = new Form();
         try {
             Guest.Span form = lease.guest.span(arguments[0], arguments[1]);
             if (form.length() > MAX_ARGUMENTS) {
                 throw new IllegalArgumentException("the arguments are longer than " + new DataSize(MAX_ARGUMENTS));
             }
-            return dispatch(call, Form.parse(form.text(MAX_ARGUMENTS)), lease.guest.span(arguments[2], arguments[3]));
+            args = Form.parse(form.text(MAX_ARGUMENTS));
+            return dispatch(call, args, lease.guest.span(arguments[2], arguments[3]));
         } catch (ObjectStoreException e) {
-            return error(call, e);
+            return error(call, args, e);
         } catch (IllegalArgumentException | DateTimeException e) {
             return error(INVALID, e.getMessage());
         } catch (IOException e) {
@@ -176,13 +178,15 @@ final class HostCalls implements Scheduler.Host {
                 || e instanceof ObjectStoreException.InsufficientStorage;
     }
 
-    private int error(HostCall call, ObjectStoreException e) {
+    private int error(HostCall call, Form args, ObjectStoreException e) {
         if (isOutage(e)) {
             throw Abort.deferred(String.valueOf(e.getMessage()));
         }
         if (e instanceof ObjectStoreException.AccessDenied || e instanceof ObjectStoreException.BeyondKeyRights) {
-            return error(DENIED, "access denied to " + call.name().toLowerCase(Locale.ROOT)
-                    + "; deploy the function with a --role that allows it, and check the bucket policy");
+            return error(DENIED,
+                    "access denied to " + call.name().toLowerCase(Locale.ROOT) + " on " + args.get("bucket", "") + "/"
+                            + args.get("key", args.get("prefix", ""))
+                            + "; deploy the function with a --role that allows it, and check the bucket policy");
         }
         boolean missing = e instanceof ObjectStoreException.NoSuchKey || e instanceof ObjectStoreException.NoSuchVersion
                 || e instanceof ObjectStoreException.IsDeleteMarker;

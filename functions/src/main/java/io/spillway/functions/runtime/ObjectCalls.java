@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 import io.spillway.cluster.api.access.AccessRequest;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.object.Authoriser.Action;
 import io.spillway.cluster.api.object.Checksum.ChecksumAlgorithm;
 import io.spillway.cluster.api.object.ObjectContent;
 import io.spillway.cluster.api.object.ObjectReader;
@@ -119,16 +120,18 @@ final class ObjectCalls {
         Tags tags = checked(args.group("tag."));
         var request = new ObjectWriter.PutRequest(object.container(), object.key(), attributes(args), tags, Set.of(),
                 Optional.empty(), ObjectWriter.WriteCondition.ALWAYS);
+        RequestContext context = (tags.pairs().isEmpty() ? context("s3:PutObject") : context("s3:PutObject", PUT_TAGS))
+                .with(keys -> {
+                    keys.addRequestTags(tags.pairs());
+                    keys.replace(Map.of("s3:objectcreationoperation", List.of("true")));
+                });
+        store.authorise(context, Action.WRITE_OBJECT, object);
         run.output(body.length());
         if (run.invocation.dryRun()) {
             run.effects.add("write " + name(object) + " (" + body.length() + " bytes)");
             return;
         }
-        RequestContext context = tags.pairs().isEmpty() ? context("s3:PutObject") : context("s3:PutObject", PUT_TAGS);
-        store.put(context.with(keys -> {
-            keys.addRequestTags(tags.pairs());
-            keys.replace(Map.of("s3:objectcreationoperation", List.of("true")));
-        }), request, new Body(body));
+        store.put(context, request, new Body(body));
         subject = subject.filter(pinned -> !sameKey(pinned, object));
         reading = reading.filter(pinned -> !sameKey(pinned, object));
     }
@@ -155,6 +158,10 @@ final class ObjectCalls {
         pairs.putAll(args.group("tag."));
         Tags tags = checked(pairs);
         if (run.invocation.dryRun()) {
+            if (!tags.equals(stat.tags())) {
+                store.authorise(context(PUT_TAGS).with(keys -> keys.addRequestTags(pairs)), Action.TAG_OBJECT,
+                        stat.ref());
+            }
             run.effects.add("tag " + name(stat.ref()) + " " + pairs);
         } else if (!tags.equals(stat.tags())) {
             store.tag(context(PUT_TAGS), stat.ref(), tags);

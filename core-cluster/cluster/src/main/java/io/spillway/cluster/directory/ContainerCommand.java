@@ -99,6 +99,11 @@ public sealed interface ContainerCommand extends Command {
         public CommitObject {
             metachunks = List.copyOf(metachunks);
         }
+
+        @Override
+        public FormatLevel minimumLevel() {
+            return levelOf(condition);
+        }
     }
 
     /**
@@ -123,8 +128,12 @@ public sealed interface ContainerCommand extends Command {
 
         @Override
         public FormatLevel minimumLevel() {
-            return condition instanceof WriteCondition.IfVersion ? FormatLevel.V24 : FormatLevel.BASE;
+            return levelOf(condition);
         }
+    }
+
+    private static FormatLevel levelOf(WriteCondition condition) {
+        return condition instanceof WriteCondition.IfVersion ? FormatLevel.V24 : FormatLevel.BASE;
     }
 
     /**
@@ -236,6 +245,11 @@ public sealed interface ContainerCommand extends Command {
         public CompleteUpload {
             numbers = List.copyOf(numbers);
             checksums = List.copyOf(checksums);
+        }
+
+        @Override
+        public FormatLevel minimumLevel() {
+            return levelOf(condition);
         }
     }
 

@@ -160,8 +160,9 @@ final class ClusterFileOperations implements FileOperations {
             // It adds no bytes, so no quota applies, as for tags.
             ContainerEntry container = access.enter(context.needing("s3:PutObject"), Action.TAG_OBJECT, name, key);
             ObjectStat old = readable(context, container, key, current(container, key));
+            requireUnfilteredRead(context, container, old);
             ObjectAttributes attributes = old.attributes().withVisible(edit.apply(old));
-            requireUnfiltered(context, container, old, key, attributes);
+            requireUnfilteredWrite(context, container, old, key, attributes);
             if (commit(context, container, new ContainerCommand.UpdateAttributes(container.ref(), key, old.version(),
                     old.attributes(), attributes))) {
                 return new ObjectStat(old.ref(), old.publicId(), old.size(), old.etag(), old.modified(), attributes,
@@ -227,7 +228,8 @@ final class ClusterFileOperations implements FileOperations {
         if (acl.isPresent() && access.stored(container).bucket().effective(acl, container.account()).grantsToOthers()) {
             authoriseWrite(context.needing("s3:PutObjectAcl"), container, to);
         }
-        requireUnfiltered(context, container, source, to, source.attributes());
+        requireUnfilteredRead(context, container, source);
+        requireUnfilteredWrite(context, container, source, to, source.attributes());
     }
 
     private void authoriseWrite(RequestContext context, ContainerEntry container, ObjectKey key)
@@ -240,11 +242,17 @@ final class ClusterFileOperations implements FileOperations {
     }
 
     /** Functions select by key and metadata, so a change in place could take an object past them. */
-    private void requireUnfiltered(RequestContext context, ContainerEntry container, ObjectStat object, ObjectKey key,
-            ObjectAttributes attributes) throws ObjectStoreException {
+    private void requireUnfilteredRead(RequestContext context, ContainerEntry container, ObjectStat object)
+            throws ObjectStoreException {
         if (filters.get().onRead(context, container.account(), object).isPresent()) {
-            throw new ObjectStoreException.CopyRequired("a function transforms reads of " + object.ref().key());
+            throw new ObjectStoreException.CopyRequired(object.attributes().system(ObjectFilters.MANIFEST).isPresent()
+                    ? object.ref().key() + " is a Swift large object"
+                    : "a function transforms reads of " + object.ref().key());
         }
+    }
+
+    private void requireUnfilteredWrite(RequestContext context, ContainerEntry container, ObjectStat object,
+            ObjectKey key, ObjectAttributes attributes) throws ObjectStoreException {
         PutRequest put = new PutRequest(container.name(), key, attributes, object.tags(), Set.of(), Optional.empty(),
                 WriteCondition.ALWAYS);
         if (filters.get().onWrite(context, container.account(), put, OptionalLong.of(object.size())).isPresent()) {

@@ -145,11 +145,9 @@ public final class ClusterObjectStore extends ClusterContainers implements Objec
         StoredAccess target = access.enter(context, Action.READ_OBJECT, ref);
         ContainerEntry container = target.container();
         ObjectStat stat = resolve(target, ref).stat(ref.container());
-        boolean copiesSegments = context.access().source().isPresent()
-                && stat.attributes().system(ObjectFilters.MANIFEST).isPresent();
-        if ((context.access().readsContent() || copiesSegments)
+        if ((context.access().readsContent() || context.access().source().isPresent())
                 && filters.onRead(context, container.account(), stat).isPresent()) {
-            // Clients size their range requests by HEAD, so it must describe the function's output.
+            // Clients size their range requests by HEAD, so it must describe the function's output. A copy is refused here.
             try (ObjectContent filtered = get(context, ref)) {
                 return filtered.stat();
             }
@@ -269,7 +267,8 @@ public final class ClusterObjectStore extends ClusterContainers implements Objec
             BodyWriter.Body body = bodies.write(context, source, order, write);
             ObjectHead head = new ObjectHead(request.key(), body.length(), body.etag(), order.describe(attributes),
                     request.tags(), body.checksums(), policy.name(), List.of(), request.lock());
-            return commit(write, Origin.Way.DIRECT, version, head, request.condition());
+            return commit(write, Origin.Way.DIRECT, version, head, JoinedETags.translate(this, context,
+                    ObjectRef.current(container.name(), request.key()), request.condition()));
         }
     }
 
@@ -371,7 +370,9 @@ public final class ClusterObjectStore extends ClusterContainers implements Objec
                 && !joins(context, source) && !filters.isExpired(source.stat(from.name()))
                 && encryption.staysAsItIs(to, source.head().attributes(), context.encryption())
                 && replaceAttributes(context, to, source, request)) {
-            return stat(context, ObjectRef.current(to.name(), source.key()));
+            ObjectRef replaced = ObjectRef.current(to.name(), source.key());
+            return current(directory, to,
+                    resolve(access.enter(context, Action.READ_OBJECT, replaced), replaced).stat(to.name()));
         }
         return copyBytes(context, to, source, policy, request);
     }
@@ -420,7 +421,8 @@ public final class ClusterObjectStore extends ClusterContainers implements Objec
                     order.describe(attributes), request.tags().orElse(source.head().tags()),
                     request.checksums().isEmpty() ? source.head().checksums() : body.checksums(), policy.name(),
                     source.head().partSizes(), request.lock());
-            return commit(write, Origin.Way.COPY, version, head, request.condition());
+            return commit(write, Origin.Way.COPY, version, head, JoinedETags.translate(this, context,
+                    ObjectRef.current(to.name(), request.key()), request.condition()));
         }
     }
 
@@ -436,6 +438,15 @@ public final class ClusterObjectStore extends ClusterContainers implements Objec
             throw absent(container, ref);
         }
         Proposals.applied(outcome, Subject.of(ref, WriteCondition.ALWAYS));
+    }
+
+    @Override
+    public void authorise(RequestContext context, Action action, ObjectRef ref) throws ObjectStoreException {
+        if (action == Action.WRITE_OBJECT) {
+            access.enterToPut(context, ref.container(), ref.key());
+        } else {
+            access.enter(context, action, ref);
+        }
     }
 
     @Override
@@ -480,7 +491,8 @@ public final class ClusterObjectStore extends ClusterContainers implements Objec
         StoredAccess target = access.enter(context, Action.DELETE_OBJECT, ref);
         ContainerEntry container = target.container();
         Outcome.Applied applied = node.proposals().apply(context, new ContainerCommand.DeleteObject(container.ref(),
-                ref.key(), ref.version(), condition, node.newVersion(), node.settings().graces(),
+                ref.key(), ref.version(), JoinedETags.translate(this, context, ref, condition), node.newVersion(),
+                node.settings().graces(),
                 access.bypass(context, bypass, target, ref.key())),
                 Subject.of(ref, condition));
         return switch (applied) {

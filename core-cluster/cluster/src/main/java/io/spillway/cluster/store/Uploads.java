@@ -210,7 +210,10 @@ final class Uploads implements MultipartUploads {
     public ObjectStat completeUpload(RequestContext context, UploadRef ref, Completion asked)
             throws ObjectStoreException {
         ContainerEntry container = access.enter(context, Action.COMPLETE_UPLOAD, ref);
-        return ClusterObjectStore.current(rows, container, completion.complete(context, container, ref, asked));
+        WriteCondition condition = JoinedETags.translate(reads, context, ObjectRef.current(ref.container(), ref.key()),
+                asked.condition());
+        return ClusterObjectStore.current(rows, container,
+                completion.complete(context, container, ref, new Completion(asked.parts(), asked.claim(), condition)));
     }
 
     @Override

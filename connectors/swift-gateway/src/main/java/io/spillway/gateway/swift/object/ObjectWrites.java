@@ -177,7 +177,10 @@ public final class ObjectWrites {
             throws SwiftException, ObjectStoreException, IOException {
         requireNoBody(call);
         ObjectRef ref = call.versionOf(names.object(from));
-        try (ObjectContent content = reads.open(call, ref)) {
+        // Read as a copy's source, so that the store refuses to pass a function's output off as the object.
+        try (ObjectContent content = ObjectReads.wantsManifest(call)
+                ? SwiftFilters.unjoined(() -> store.get(call.copying(ref), ref))
+                : store.get(call.copying(ref), ref)) {
             ObjectStat source = content.stat();
             if (ObjectReads.precondition(call, Manifest.hash(source), source) == 412) {
                 throw new SwiftException(412, "The source does not meet the request's conditions");
@@ -215,7 +218,7 @@ public final class ObjectWrites {
     public S3Response post(SwiftCall call) throws SwiftException, ObjectStoreException {
         ObjectRef ref = names.object(call.path());
         directory.authorise(call.needing("s3:PutObject"), Action.TAG_OBJECT, ref);
-        ObjectStat old = SwiftFilters.unjoined(() -> store.stat(call.reading(ref), ref));
+        ObjectStat old = SwiftFilters.unjoined(() -> store.stat(call.copying(ref), ref));
         if (call.head().query().has("version-id")
                 && !old.publicId().orElse(VersionId.NULL).equals(call.version("version-id"))) {
             throw new SwiftException(400, "Only the current version's metadata can change");

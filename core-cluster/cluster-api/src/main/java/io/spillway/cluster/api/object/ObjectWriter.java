@@ -33,6 +33,9 @@ public interface ObjectWriter {
      */
     void tag(RequestContext context, ObjectRef ref, Tags tags) throws ObjectStoreException;
 
+    /** Checks permissions as the action would, and changes nothing. For dry runs. */
+    void authorise(RequestContext context, Authoriser.Action action, ObjectRef ref) throws ObjectStoreException;
+
     /** Replaces the ACL of an exact version, and nothing else of it. The caller has checked it against the bucket's settings. */
     void setAcl(RequestContext context, ObjectRef version, Acl acl) throws ObjectStoreException;
 
@@ -164,7 +167,7 @@ public interface ObjectWriter {
         /** There is a current object, whatever it is ({@code If-Match: *}). */
         record IfPresent() implements WriteCondition {}
 
-        /** The current object is this version, not a later upload of the same bytes. Only for deletes; needs format level 24. */
+        /** The current object is this version, not a later upload of the same bytes. Needs format level 24. */
         record IfVersion(VersionId version) implements WriteCondition {}
     }
 }

@@ -347,6 +347,12 @@ public final class InMemoryObjectStore implements ObjectStore {
     }
 
     @Override
+    public synchronized void authorise(RequestContext context, Action action, ObjectRef ref)
+            throws ObjectStoreException {
+        enter(context, action, ref.container(), ref.key());
+    }
+
+    @Override
     public synchronized void tag(RequestContext context, ObjectRef ref, Tags tags) throws ObjectStoreException {
         InMemoryContainer container = enter(context, Action.TAG_OBJECT, ref.container(), ref.key());
         InMemoryContainer.StoredObject object = container.find(ref);
