@@ -53,7 +53,7 @@ final class Pipeline {
             if (context.access().source().isPresent()) {
                 throw new ObjectStoreException.FunctionRefused(
                         "a function transforms reads of " + object.ref().container() + "/"
-                                + object.ref().key() + ", so it cannot be copied; download and upload it instead");
+                                + object.ref().key() + ", so it cannot be copied; exclude it from the trigger first");
             }
             body.fill(object.size(), stored::read);
             for (Deployment function : functions) {

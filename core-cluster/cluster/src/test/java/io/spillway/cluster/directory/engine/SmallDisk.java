@@ -5,6 +5,7 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.concurrent.TimeUnit;
 
 import org.junit.jupiter.api.Assumptions;
@@ -21,14 +22,18 @@ record SmallDisk(Path folder) implements AutoCloseable {
 
     /** As another program would that shares the disk: not a byte is left. */
     void fill() throws IOException {
-        try (OutputStream out = Files.newOutputStream(filler())) {
-            byte[] block = new byte[4096];
-            while (true) {
-                out.write(block);
-            }
-        } catch (IOException e) {
-            if (Files.getFileStore(folder).getUsableSpace() > 0) {
-                throw e;
+        for (int attempt = 1; attempt == 1 || Files.getFileStore(folder).getUsableSpace() > 0; attempt++) {
+            try (OutputStream out = Files.newOutputStream(filler(), StandardOpenOption.CREATE,
+                    StandardOpenOption.APPEND)) {
+                byte[] block = new byte[4096];
+                while (true) {
+                    out.write(block);
+                }
+            } catch (IOException e) {
+                // The directory may free space just after the write has failed.
+                if (attempt == 100) {
+                    throw e;
+                }
             }
         }
     }
