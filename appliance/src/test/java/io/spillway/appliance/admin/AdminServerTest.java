@@ -83,7 +83,7 @@ class AdminServerTest {
     void statusTellsWhatIsHereAndInTargets() throws Exception {
         assertThat(get("/v1/status").body()).startsWith("{\"version\":\"1.2.3\",\"cluster\":\""
                 + OneObjectView.CLUSTER + "\",\"node\":\"" + OneObjectView.NODE
-                + "\",\"s3\":\"http://127.0.0.1:9320\",\"dataDirectory\":\"/srv/spillway\","
+                + "\",\"s3\":\"http://127.0.0.1:9320\",\"swift\":null,\"dataDirectory\":\"/srv/spillway\","
                 + "\"defaultStoragePolicy\":\"single\",\"bytesHere\":30,\"volumes\":[{\"node\":\"" + OneObjectView.NODE
                 + "\",\"volume\":\"" + OneObjectView.VOLUME
                 + "\",\"score\":97,\"capacityBytes\":2147483648,\"freeBytes\":1073741824,\"state\":\"in service\"}],"
