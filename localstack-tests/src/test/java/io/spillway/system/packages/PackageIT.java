@@ -39,6 +39,7 @@ class PackageIT {
     private ThrowawayMachine machine;
     private Path built;
     private Process serving;
+    private URI endpoint;
 
     @BeforeEach
     void boot() throws Exception {
@@ -106,6 +107,19 @@ class PackageIT {
     }
 
     @Test
+    void fstabAndTheMountUnitMountABucketWithAFunction() throws Exception {
+        install("dpkg", "-i", built.toString());
+        assertThat(succeed("systemd-analyze", "verify", "spillway-mount@kept.service")).isEmpty();
+        String script = Files.readString(Path.of("servers", "packaged_mount.sh"));
+        serve(bucket -> {
+            bucket.create();
+            machine.runBeside(serving, "set -- " + endpoint + " '"
+                    + Artifacts.TOP.resolve("functions/examples/wasm/redact.wasm") + "'\n" + script).successful();
+            assertThat(bucket.read("file")).contains("[redacted]\nunit\n".getBytes(UTF_8));
+        });
+    }
+
+    @Test
     void theRpmTiersAndKeepsDataAndConfigurationWhenItIsReinstalledOrRemoved() throws Exception {
         String rpm = Artifacts.endingIn(".rpm").toString();
         // The RPM database of a Debian machine knows none of the dependencies.
@@ -161,6 +175,7 @@ class PackageIT {
                 return ready.find() ? Optional.of(URI.create(ready.group(1))) : Optional.empty();
             }, serving::isAlive);
             assertThat(s3).as("it said: %s", Files.readString(output)).isPresent();
+            endpoint = s3.get();
             Path data = machine.changed("/var/lib/spillway");
             try (Bucket bucket = new Bucket(s3.get(), ApplianceCredentials.of(data), "kept")) {
                 use.of(bucket);
