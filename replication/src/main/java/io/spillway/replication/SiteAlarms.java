@@ -77,6 +77,7 @@ final class SiteAlarms {
             return;
         }
         lookAtTargets(site);
+        lookAtFunctions(site);
         lookAtLeft(site);
         if (begun.isBefore(late)) {
             lookAtOther(site, late);
@@ -121,6 +122,16 @@ final class SiteAlarms {
         }
     }
 
+    private void lookAtFunctions(Site site) {
+        if (site.role() == Role.WRITES && replicator.withholdsFunctions()) {
+            alarms.raise(ofFunctions(site), "the standby is below format level 24 and runs no functions, so it serves"
+                    + " objects that a get: function would redact or refuse; keep clients away from it, upgrade it,"
+                    + " and run there: spillway upgrade finish");
+        } else {
+            alarms.clear(ofFunctions(site));
+        }
+    }
+
     private void lookAtLeft(Site site) {
         long here = leftBehind.counted();
         long there = site.role() == Role.WRITES ? leftBehind.countedThere() : 0;
@@ -147,6 +158,7 @@ final class SiteAlarms {
         alarms.clear(subject(site));
         alarms.clear(ofLate(site));
         alarms.clear(ofLeft(site));
+        alarms.clear(ofFunctions(site));
         alarms.clear(ofTargets(site));
     }
 
@@ -160,6 +172,10 @@ final class SiteAlarms {
 
     private static String ofTargets(Site site) {
         return subject(site) + ", targets";
+    }
+
+    private static String ofFunctions(Site site) {
+        return subject(site) + ", functions";
     }
 
     private static String ofLeft(Site site) {

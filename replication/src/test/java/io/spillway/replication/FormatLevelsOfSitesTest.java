@@ -190,4 +190,15 @@ class FormatLevelsOfSitesTest extends TwoSites {
         assertThat(b.node().directory().propose(new NamespaceCommand.RaiseLevel(24))).isInstanceOf(Outcome.Done.class);
         SiteOnDisk.awaitEqual(a, b, BUCKET);
     }
+
+    @Test
+    void aFunctionRaisesAnAlarmUntilTheStandbyIsUpgraded() throws Exception {
+        pairWithLevel23();
+        a.functions().write(SiteOnDisk.ACCOUNT, Map.of("current/redact", "{}"));
+        SiteOnDisk.await("the alarm", () -> a.alarms().toString().contains("runs no functions"));
+
+        assertThat(b.node().directory().propose(new NamespaceCommand.RaiseLevel(24))).isInstanceOf(Outcome.Done.class);
+        SiteOnDisk.await("the function", () -> b.functions().find("default/current/redact").isPresent());
+        SiteOnDisk.await("the end of the alarm", () -> !a.alarms().toString().contains("runs no functions"));
+    }
 }

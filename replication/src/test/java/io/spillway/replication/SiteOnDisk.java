@@ -247,6 +247,11 @@ final class SiteOnDisk implements AutoCloseable {
         }
     }
 
+    SealedFunctions functions() throws IOException {
+        return new SealedFunctions(node().directory(),
+                MasterKey.load(folder.resolve("master.key"), false, new SecureRandom()));
+    }
+
     Map<String, String> alarms() {
         return Map.copyOf(alarms);
     }

@@ -172,6 +172,12 @@ public final class Replicator implements AutoCloseable {
         return troubled || functions.problem().isPresent();
     }
 
+    /** Whether functions are deployed here, and the standby's format level is too low to receive them. */
+    public boolean withholdsFunctions() {
+        return told != null && levelThere < FormatLevel.V24.number()
+                && members.functions().names("").stream().anyMatch(name -> name.contains("/current/"));
+    }
+
     /** Why the standby lacks functions of this site. */
     public Optional<String> functionProblem() {
         return told != null && levelThere < FormatLevel.V24.number() && !members.functions().names("").isEmpty()
