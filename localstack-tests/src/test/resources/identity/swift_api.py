@@ -81,6 +81,11 @@ def large_objects():
     for kind in "slo", "dlo":
         cli("upload", "--use-" + kind, "--segment-size", "200000", "--object-name", kind, "exported", "file")
     root.put_object("exported", "plain", b"data")
+    root.put_object("exported", "whole", data)
+    for name in "broken", "replaced":
+        root.put_object("exported", name, json.dumps([{"path": "exported/plain"}]), query_string="multipart-manifest=put")
+    s3.rename_object(Bucket="exported", Key="replaced", RenameSource="exported/plain",
+                     DestinationIfMatch=s3.head_object(Bucket="exported", Key="replaced")["ETag"])
 
 
 def objects():

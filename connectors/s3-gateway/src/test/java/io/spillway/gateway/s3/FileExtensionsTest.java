@@ -142,6 +142,31 @@ class FileExtensionsTest extends OnTieredNode {
                 .allMatch(answer -> answer.contains("CopyRequired"));
     }
 
+    private String move(String from, String to) throws IOException {
+        return send("PUT", "/" + to, "x-amz-copy-source", "/bucket/" + from, "x-spillway-delete-source", "true",
+                "if-none-match", "*");
+    }
+
+    @Test
+    void aMoveAddsAVersionAndADeleteMarkerOrNeither() throws IOException {
+        s3.putBucketVersioning(b -> b.bucket(BUCKET).versioningConfiguration(v -> v.status("Enabled")));
+        String old = s3.putObject(b -> b.bucket(BUCKET).key("a"), RequestBody.fromBytes(random(LARGE))).versionId();
+        Stream.of("a", "taken").forEach(this::put);
+        String capacity = send("GET", "?capacity=").replaceFirst("<Available>.*", "");
+
+        assertThat(List.of(move("a", "taken"), move("a?versionId=" + old, "b")))
+                .allMatch(answer -> answer.contains("PreconditionFailed"));
+        assertThat(move("a?versionId=" + old, "a")).contains("CopyRequired");
+        assertThat(keys()).containsExactly("a", "taken");
+        assertThat(send("GET", "?capacity=")).startsWith(capacity);
+
+        assertThat(move("a", "b")).contains("CopyObjectResult");
+        var history = s3.listObjectVersions(b -> b.bucket(BUCKET));
+        assertThat(history.versions()).map(version -> version.key()).containsExactly("a", "a", "b", "taken");
+        assertThat(history.deleteMarkers()).map(marker -> marker.key()).containsExactly("a");
+        assertThat(get("b")).isEqualTo("a");
+    }
+
     @Test
     void everyKeyIsAuthorised() throws IOException {
         Stream.of("no-get", "no-get/", "a/free", "a/no-delete", "b/no-get", "c/no-put").forEach(this::put);
@@ -155,7 +180,8 @@ class FileExtensionsTest extends OnTieredNode {
         List<String> before = keys();
         assertThat(List.of(rename("no-get", "x"), rename("a/no-delete", "x"), rename("a/free", "no-put"),
                 renamePrefix("a/", "x/"),
-                renamePrefix("b/", "x/"), renamePrefix("c/", "x/"), send("PUT", "/c/no-put?updateMetadata="),
+                renamePrefix("b/", "x/"), renamePrefix("c/", "x/"),
+                move("no-get", "x"), move("a/no-delete", "x"), move("a/free", "no-put"), send("PUT", "/c/no-put?updateMetadata="),
                 send("PUT", "/no-get?updateMetadata=")))
                 .allMatch(answer -> answer.contains("AccessDenied"));
         assertThat(keys()).isEqualTo(before);

@@ -12,6 +12,7 @@ import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.Containers.Versioning;
 import io.spillway.cluster.api.object.FileTimes;
 import io.spillway.cluster.api.object.ObjectContent;
+import io.spillway.cluster.api.object.ObjectFilters;
 import io.spillway.cluster.api.object.ObjectReader.ListRequest;
 import io.spillway.cluster.api.object.ObjectReader.Listing;
 import io.spillway.cluster.api.object.ObjectReader.VersionListRequest;
@@ -91,8 +92,9 @@ public final class Bucket {
         return losses.include(object);
     }
 
+    /** Opens the content that clients uploaded, which for a Swift large object is that of its segments. */
     public ObjectContent open(ObjectKey key) throws ObjectStoreException {
-        return store.get(CONTEXT, ObjectRef.current(name, key));
+        return store.get(new RequestContext(ObjectFilters.EXPORT, "export", Instant.MAX), ObjectRef.current(name, key));
     }
 
     /** The newest versions and delete markers of one key, about {@code limit} at most, oldest first. */

@@ -1,6 +1,7 @@
 package io.spillway.transfer.folder;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -15,6 +16,7 @@ import io.spillway.cluster.api.object.ObjectFilters;
 import io.spillway.cluster.api.object.ObjectReader.Listing;
 import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.transfer.EtagDigest;
 import io.spillway.transfer.Excludes;
 import io.spillway.transfer.Finding.Kind;
 import io.spillway.transfer.Tally;
@@ -148,9 +150,6 @@ public final class FolderExport implements Transfer {
                 tally.report(Kind.UNWRITABLE, name, "it would be inside a folder of the appliance");
                 return Optional.empty();
             }
-            if (reportManifest(object, tally)) {
-                return Optional.empty();
-            }
             Optional<FileStatus> existing = file.existing();
             if (existing.isEmpty()) {
                 return Optional.of(Count.NEW);
@@ -165,14 +164,28 @@ public final class FolderExport implements Transfer {
             return Optional.of(Count.CHANGED);
         }
 
-        /** Returns whether the object is a manifest, whose stored bytes are not its content. */
-        private boolean reportManifest(ObjectStat object, Tally tally) {
-            boolean manifest = object.attributes().system(ObjectFilters.MANIFEST).isPresent();
-            if (manifest) {
-                tally.report(Kind.UNREADABLE, name,
-                        "it is a Swift large object; download it with a Swift or S3 client");
+        private static boolean isManifest(ObjectStat object) {
+            return object.attributes().system(ObjectFilters.MANIFEST).isPresent();
+        }
+
+        /** Gives a Swift large object the size of its segments; empty if they cannot be found, which the tally then lists. */
+        private Optional<ObjectStat> joined(Optional<ObjectStat> stored, Tally tally) throws ObjectStoreException {
+            if (stored.filter(Exported::isManifest).isEmpty()) {
+                return stored;
             }
-            return manifest;
+            try (ObjectContent content = bucket.open(key)) {
+                return Optional.of(content.stat());
+            } catch (ObjectStoreException e) {
+                reportSegments(e, tally);
+                return Optional.empty();
+            }
+        }
+
+        private void reportSegments(ObjectStoreException failure, Tally tally) throws ObjectStoreException {
+            if (failure instanceof ObjectStoreException.Unavailable) {
+                throw failure;
+            }
+            tally.report(Kind.UNREADABLE, name, "its Swift segments cannot be read: " + failure.getMessage());
         }
 
         private boolean isKept(ExportedFile file, FileStatus existing) {
@@ -181,7 +194,7 @@ public final class FolderExport implements Transfer {
 
         @Override
         public void plan(Tally tally) throws ObjectStoreException {
-            Optional<ObjectStat> object = bucket.current(key);
+            Optional<ObjectStat> object = joined(bucket.current(key), tally);
             if (object.isPresent()) {
                 try {
                     Optional<Count> work = examine(object.get(), file(object.get()), tally);
@@ -206,6 +219,10 @@ public final class FolderExport implements Transfer {
                 tally.report(Kind.VANISHED, name, "");
                 return;
             }
+            object = joined(object, tally);
+            if (object.isEmpty()) {
+                return;
+            }
             try {
                 ExportedFile file = file(object.get());
                 Optional<Count> work = examine(object.get(), file, tally);
@@ -216,6 +233,8 @@ public final class FolderExport implements Transfer {
                 }
             } catch (ObjectStoreException.NoSuchKey _) {
                 tally.report(Kind.VANISHED, name, "");
+            } catch (ObjectStoreException.InvalidPart e) {
+                reportSegments(e, tally);
             } catch (ObjectStoreException.Archived _) {
                 reportArchived(tally);
             } catch (ObjectStoreException.Damaged | ObjectStoreException.Shredded | ObjectStoreException.KeyRefused e) {
@@ -232,9 +251,6 @@ public final class FolderExport implements Transfer {
         private void write(Tally tally) throws IOException, ObjectStoreException {
             // A client may have replaced the object since it was examined.
             try (ObjectContent content = bucket.open(key)) {
-                if (reportManifest(content.stat(), tally)) {
-                    return;
-                }
                 ExportedFile file = file(content.stat());
                 if (!file.write(content, throttle)) {
                     tally.report(Kind.OWNER_NOT_SET, name, "");
@@ -247,14 +263,27 @@ public final class FolderExport implements Transfer {
         }
 
         /** An ETag that an import brought from an encrypted source is no MD5, and cannot be told from a difference. */
-        private boolean hasContents(ExportedFile file, ObjectStat object) throws IOException {
+        private boolean hasContents(ExportedFile file, ObjectStat object) throws IOException, ObjectStoreException {
             return !request.has(Option.CHECKSUM) || SourceFile
-                    .etag(file.path(), FileStatus.of(file.path()), object.partSizes(), throttle).equals(object.etag());
+                    .etag(file.path(), FileStatus.of(file.path()), object.partSizes(), throttle)
+                    .equals(isManifest(object) ? joinedMd5() : object.etag());
+        }
+
+        private String joinedMd5() throws IOException, ObjectStoreException {
+            EtagDigest digest = new EtagDigest(List.of());
+            ByteBuffer buffer = ByteBuffer.allocate(ObjectContent.PREFERRED_BUFFER);
+            try (ObjectContent content = bucket.open(key)) {
+                while (content.read(buffer.clear()) >= 0) {
+                    throttle.pass(buffer.position());
+                    digest.update(buffer.flip());
+                }
+            }
+            return digest.finish();
         }
 
         @Override
         public void compare(Tally tally) throws ObjectStoreException {
-            Optional<ObjectStat> found = bucket.current(key);
+            Optional<ObjectStat> found = joined(bucket.current(key), tally);
             if (found.isEmpty()) {
                 return;
             }
@@ -274,6 +303,8 @@ public final class FolderExport implements Transfer {
                 }
             } catch (IOException e) {
                 tally.report(Kind.MISSING, name, Posix.reason(e));
+            } catch (ObjectStoreException e) {
+                reportSegments(e, tally);
             }
             tally.add(Count.DIFFERENT, object.size());
         }

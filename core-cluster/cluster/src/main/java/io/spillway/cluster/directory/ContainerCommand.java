@@ -177,6 +177,19 @@ public sealed interface ContainerCommand extends Command {
         }
     }
 
+    /** Commits a copy and deletes its source, or does neither. Answers as the commit does. */
+    record MoveObject(CommitObject commit, DeleteObject delete) implements ContainerCommand {
+        @Override
+        public ContainerRef container() {
+            return commit.container();
+        }
+
+        @Override
+        public FormatLevel minimumLevel() {
+            return FormatLevel.V24;
+        }
+    }
+
     /** Swaps the attributes of the current version, and keeps its modification time. Refused as {@link RenameObjects} is. */
     record UpdateAttributes(ContainerRef container, ObjectKey key, VersionId version, ObjectAttributes expected,
             ObjectAttributes attributes) implements ContainerCommand {

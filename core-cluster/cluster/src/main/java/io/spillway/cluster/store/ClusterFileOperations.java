@@ -10,10 +10,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
 import io.spillway.cluster.api.access.Acl;
 import io.spillway.cluster.api.encryption.Envelope;
+import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
@@ -24,9 +26,11 @@ import io.spillway.cluster.api.object.FileOperations;
 import io.spillway.cluster.api.object.ObjectFilters;
 import io.spillway.cluster.api.object.ObjectReader;
 import io.spillway.cluster.api.object.ObjectReader.ListRequest;
+import io.spillway.cluster.api.object.ObjectRef;
 import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.object.ObjectWriter.CopyRequest;
 import io.spillway.cluster.api.object.ObjectWriter.PutRequest;
 import io.spillway.cluster.api.object.ObjectWriter.WriteCondition;
 import io.spillway.cluster.api.object.RequestContext;
@@ -54,11 +58,13 @@ final class ClusterFileOperations implements FileOperations {
 
     private final LocalNode node;
     private final AccessCheck access;
+    private final ObjectReader store;
     private final Supplier<ObjectFilters> filters;
 
-    ClusterFileOperations(LocalNode node, AccessCheck access, Supplier<ObjectFilters> filters) {
+    ClusterFileOperations(LocalNode node, AccessCheck access, ObjectReader store, Supplier<ObjectFilters> filters) {
         this.node = node;
         this.access = access;
+        this.store = store;
         this.filters = filters;
     }
 
@@ -95,7 +101,8 @@ final class ClusterFileOperations implements FileOperations {
             throw new ObjectStoreException.PreconditionFailed("on the source");
         }
         Optional<ObjectStat> replaced = current(container, request.destination());
-        if (!request.destinationCondition().test(replaced)) {
+        if (!request.destinationCondition().test(replaced) && (replaced.isEmpty()
+                || !request.destinationCondition().test(joined(context, replaced.get())))) {
             throw new ObjectStoreException.PreconditionFailed("on the destination");
         }
         return new Rename(request.source(), source.version(), request.destination(), expect(replaced));
@@ -147,6 +154,29 @@ final class ClusterFileOperations implements FileOperations {
             throw new ObjectStoreException.PreconditionFailed("that " + to + " does not exist");
         }
         return new Rename(from, source.version(), to, expect(replaced));
+    }
+
+    /** A Swift large object as clients see it; any other object as it is. */
+    private Optional<ObjectStat> joined(RequestContext context, ObjectStat stored) throws ObjectStoreException {
+        return JoinedETags.find(store, context, ObjectRef.current(stored.ref().container(), stored.ref().key()))
+                .filter(found -> found.version().equals(stored.version())).or(() -> Optional.of(stored));
+    }
+
+    /** Returns what turns the copy's commit and the version that it has read into the command of the move. */
+    BiFunction<ContainerCommand.CommitObject, VersionId, ContainerCommand> authoriseMoveByCopy(RequestContext context,
+            CopyRequest request) throws ObjectStoreException {
+        ObjectRef source = request.source();
+        if (!source.container().equals(request.container()) || source.key().equals(request.key())) {
+            throw new ObjectStoreException.CopyRequired("a move needs two different keys of one bucket");
+        }
+        ContainerEntry container = access.enter(context.needing("s3:DeleteObject"), Action.DELETE_OBJECT,
+                ObjectRef.current(source.container(), source.key())).container();
+        if (!node.directory().levels().current().isAtLeast(FormatLevel.V24)) {
+            throw new ObjectStoreException.CopyRequired("moves are off until the operator runs spillway upgrade finish");
+        }
+        return (commit, copied) -> new ContainerCommand.MoveObject(commit,
+                new ContainerCommand.DeleteObject(container.ref(), source.key(), Optional.empty(),
+                        new WriteCondition.IfVersion(copied), node.newVersion(), commit.graces()));
     }
 
     private static Optional<VersionId> expect(Optional<ObjectStat> replaced) {

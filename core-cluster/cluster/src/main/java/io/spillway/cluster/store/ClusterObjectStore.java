@@ -6,6 +6,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.BiFunction;
+import java.util.function.Function;
 
 import io.spillway.cluster.access.StoredAccess;
 import io.spillway.cluster.api.access.Acl;
@@ -22,7 +24,6 @@ import io.spillway.cluster.api.object.Authoriser;
 import io.spillway.cluster.api.object.Authoriser.Action;
 import io.spillway.cluster.api.object.Checksum;
 import io.spillway.cluster.api.object.Encryption;
-import io.spillway.cluster.api.object.FileOperations;
 import io.spillway.cluster.api.object.MultipartUploads.Completion;
 import io.spillway.cluster.api.object.MultipartUploads.PartListing;
 import io.spillway.cluster.api.object.MultipartUploads.PartStat;
@@ -55,6 +56,7 @@ import io.spillway.cluster.api.object.StoredPartChecksums;
 import io.spillway.cluster.api.object.Tags;
 import io.spillway.cluster.chunk.ChunkDescription.Provenance;
 import io.spillway.cluster.directory.ContainerCommand;
+import io.spillway.cluster.directory.ContainerCommand.CommitObject;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
 import io.spillway.cluster.directory.ContainerRows;
 import io.spillway.cluster.directory.ContainerRows.VersionPage;
@@ -85,7 +87,7 @@ public final class ClusterObjectStore extends ClusterContainers implements Objec
     private final ReadNotes readNotes;
     private final BodyWriter bodies;
     private final Uploads uploads;
-    private final FileOperations files;
+    private final ClusterFileOperations files;
     private final ObjectEncryption encryption;
     private volatile ObjectFilters filters = ObjectFilters.NONE;
 
@@ -97,7 +99,7 @@ public final class ClusterObjectStore extends ClusterContainers implements Objec
         super(node, authoriser);
         this.readNotes = readNotes;
         bodies = new BodyWriter(node);
-        files = new ClusterFileOperations(node, access, () -> filters);
+        files = new ClusterFileOperations(node, access, this, () -> filters);
         this.encryption = encryption;
         uploads = new Uploads(node, access, this, encryption, () -> filters);
     }
@@ -268,7 +270,7 @@ public final class ClusterObjectStore extends ClusterContainers implements Objec
             ObjectHead head = new ObjectHead(request.key(), body.length(), body.etag(), order.describe(attributes),
                     request.tags(), body.checksums(), policy.name(), List.of(), request.lock());
             return commit(write, Origin.Way.DIRECT, version, head, JoinedETags.translate(this, context,
-                    ObjectRef.current(container.name(), request.key()), request.condition()));
+                    ObjectRef.current(container.name(), request.key()), request.condition()), commit -> commit);
         }
     }
 
@@ -338,17 +340,26 @@ public final class ClusterObjectStore extends ClusterContainers implements Objec
     }
 
     private ObjectStat commit(PendingWrite write, Origin.Way way, VersionId version, ObjectHead head,
-            WriteCondition condition) throws ObjectStoreException {
+            WriteCondition condition, Function<CommitObject, ContainerCommand> command) throws ObjectStoreException {
         ContainerEntry container = write.container();
-        Outcome.Applied written = write.commit(way,
-                new ContainerCommand.CommitObject(container.ref(), write.id(), version, head, write.unstaged(),
-                        condition, node.settings().graces()),
+        Outcome.Applied written = write.commit(way, command.apply(new CommitObject(container.ref(), write.id(),
+                version, head, write.unstaged(), condition, node.settings().graces())),
                 Subject.of(container.name(), head.key(), condition));
         return current(directory, container, head.stat(container.name(), Proposals.written(written)));
     }
 
     @Override
     public ObjectStat copy(RequestContext context, CopyRequest request) throws ObjectStoreException {
+        return copy(context, request, (commit, _) -> commit);
+    }
+
+    @Override
+    public ObjectStat move(RequestContext context, CopyRequest request) throws ObjectStoreException {
+        return copy(context, request, files.authoriseMoveByCopy(context, request));
+    }
+
+    private ObjectStat copy(RequestContext context, CopyRequest request,
+            BiFunction<CommitObject, VersionId, ContainerCommand> command) throws ObjectStoreException {
         StoredAccess origin = access.enter(context, Action.READ_OBJECT, request.source());
         ContainerEntry from = origin.container();
         ContainerEntry to = access.enter(context, Action.WRITE_OBJECT, request.container(), request.key());
@@ -374,7 +385,7 @@ public final class ClusterObjectStore extends ClusterContainers implements Objec
             return current(directory, to,
                     resolve(access.enter(context, Action.READ_OBJECT, replaced), replaced).stat(to.name()));
         }
-        return copyBytes(context, to, source, policy, request);
+        return copyBytes(context, to, source, policy, request, commit -> command.apply(commit, source.version()));
     }
 
     private ObjectAttributes attributesOfCopy(RequestContext context, CopyRequest request, ObjectVersion source) {
@@ -406,7 +417,8 @@ public final class ClusterObjectStore extends ClusterContainers implements Objec
     }
 
     private ObjectStat copyBytes(RequestContext context, ContainerEntry to, ObjectVersion source,
-            StoragePolicies.Chosen policy, CopyRequest request) throws ObjectStoreException {
+            StoragePolicies.Chosen policy, CopyRequest request, Function<CommitObject, ContainerCommand> command)
+            throws ObjectStoreException {
         ObjectAttributes attributes = access.stored(to).ofNewObject(context,
                 attributesOfCopy(context, request, source));
         VersionId version = node.newVersion();
@@ -422,7 +434,7 @@ public final class ClusterObjectStore extends ClusterContainers implements Objec
                     request.checksums().isEmpty() ? source.head().checksums() : body.checksums(), policy.name(),
                     source.head().partSizes(), request.lock());
             return commit(write, Origin.Way.COPY, version, head, JoinedETags.translate(this, context,
-                    ObjectRef.current(to.name(), request.key()), request.condition()));
+                    ObjectRef.current(to.name(), request.key()), request.condition()), command);
         }
     }
 

@@ -22,21 +22,26 @@ final class JoinedETags {
                 || context.access().isOperator()) {
             return condition;
         }
+        return find(store, context, ref).filter(joined -> joined.etag().equals(etag))
+                .<WriteCondition>map(joined -> new WriteCondition.IfVersion(joined.version())).orElse(condition);
+    }
+
+    /** Describes the joined content, if the object is a manifest that the caller can read. */
+    static Optional<ObjectStat> find(ObjectReader store, RequestContext context, ObjectRef ref)
+            throws ObjectStoreException {
         // Read as a copy's source, which a GET function refuses: an append would store its output over the original.
         var copying = new RequestContext(context.principal(), context.requestId(), context.client(), context.deadline(),
                 new AccessRequest(context.access().permissions(),
                         Optional.of(ref.version().isPresent() ? "s3:GetObjectVersion" : "s3:GetObject"),
                         context.access().keys(), Optional.empty()));
         try {
-            ObjectStat joined = store.stat(copying, ref);
-            return joined.etag().equals(etag) && joined.attributes().system(ObjectFilters.MANIFEST).isPresent()
-                    ? new WriteCondition.IfVersion(joined.version())
-                    : condition;
+            return Optional.of(store.stat(copying, ref))
+                    .filter(joined -> joined.attributes().system(ObjectFilters.MANIFEST).isPresent());
         } catch (ObjectStoreException.Unavailable e) {
             throw e;
         } catch (ObjectStoreException _) {
             // The caller cannot read a joined ETag, so the stored one decides.
-            return condition;
+            return Optional.empty();
         }
     }
 }

@@ -72,7 +72,9 @@ public final class CopyObject {
 
     private ObjectStat copy(S3Call call, CopyRequest request) throws S3Exception, ObjectStoreException {
         try {
-            return store.copy(EncryptionHeaders.ofWrite(call), request);
+            return call.header("x-spillway-delete-source").equals(Optional.of("true"))
+                    ? store.move(EncryptionHeaders.ofWrite(call), request)
+                    : store.copy(EncryptionHeaders.ofWrite(call), request);
         } catch (ObjectStoreException.NoSuchVersion _) {
             throw new S3Exception(S3ErrorCode.PRECONDITION_FAILED,
                     "The copy's source was replaced after its conditions had been checked");

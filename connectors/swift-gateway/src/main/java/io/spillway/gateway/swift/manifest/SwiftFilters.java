@@ -61,9 +61,9 @@ public record SwiftFilters(ObjectReader store, ContainerNames names, ObjectFilte
         return ScopedValue.where(DEPTH, 1).call(call);
     }
 
-    /** Tiering, replication and export work on stored bytes. */
+    /** Tiering and replication work on stored bytes. */
     private static boolean joins(RequestContext context) {
-        return !context.access().isOperator() && DEPTH.orElse(0) < MAX_DEPTH;
+        return (!context.access().isOperator() || context.principal().equals(EXPORT)) && DEPTH.orElse(0) < MAX_DEPTH;
     }
 
     @Override

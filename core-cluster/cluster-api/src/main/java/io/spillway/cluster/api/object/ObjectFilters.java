@@ -17,6 +17,9 @@ public interface ObjectFilters {
     /** The system metadata of an object whose content a read filter joins from other objects. */
     String MANIFEST = "manifest";
 
+    /** The one part of the appliance that reads the joined content of a manifest. Functions do not apply to it. */
+    RequestContext.Principal EXPORT = new RequestContext.Principal.SystemPrincipal("export");
+
     /** Whether the object has expired, and only awaits its deletion. */
     default boolean isExpired(ObjectStat object) {
         return false;

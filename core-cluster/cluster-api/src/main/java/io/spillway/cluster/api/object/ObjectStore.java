@@ -14,4 +14,15 @@ public interface ObjectStore
             ObjectWriter,
             MultipartUploads,
             ArchivedObjects,
-            FileOperations {}
+            FileOperations {
+
+    /**
+     * Copies a current version to another key of its container, and deletes the source key in the same atomic change.
+     *
+     * @throws ObjectStoreException.PreconditionFailed if the source is no longer current
+     * @throws ObjectStoreException.CopyRequired if the caller must copy and delete in two steps; nothing has changed
+     */
+    default ObjectStat move(RequestContext context, CopyRequest request) throws ObjectStoreException {
+        throw new ObjectStoreException.CopyRequired("this store cannot copy and delete in one step");
+    }
+}

@@ -37,6 +37,7 @@ final class TypeNames {
             Map.entry(ContainerCommand.TagObject.class, "tags"),
             Map.entry(ContainerCommand.SetObjectAcl.class, "acl"),
             Map.entry(ContainerCommand.RenameObjects.class, "rename"),
+            Map.entry(ContainerCommand.MoveObject.class, "move-object"),
             Map.entry(ContainerCommand.UpdateAttributes.class, "update-attributes"),
             Map.entry(ContainerCommand.TagContainer.class, "tag-container"),
             Map.entry(ContainerCommand.SetVersioning.class, "versioning"),

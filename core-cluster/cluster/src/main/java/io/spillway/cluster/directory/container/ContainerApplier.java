@@ -55,6 +55,7 @@ final class ContainerApplier {
             case ContainerCommand.ReplaceAttributes replace -> ObjectCommands.replaceAttributes(tx, replace);
             case ContainerCommand.SetObjectAcl acl -> ObjectCommands.setAcl(tx, acl);
             case ContainerCommand.RenameObjects rename -> Renames.apply(tx, rename);
+            case ContainerCommand.MoveObject move -> Renames.move(tx, move);
             case ContainerCommand.UpdateAttributes update -> ObjectCommands.updateAttributes(tx, update);
             case ContainerCommand.TagObject tag -> ObjectCommands.tag(tx, tag);
             case ContainerCommand.TagContainer(_, Tags tags) -> TagTable.store(tx, tags);
@@ -150,7 +151,7 @@ final class ContainerApplier {
 
     private static boolean isWrite(ContainerCommand command) {
         return switch (command) {
-            case ContainerCommand.ApplyDivergent _ -> true;
+            case ContainerCommand.ApplyDivergent _,ContainerCommand.MoveObject _ -> true;
             case ContainerCommand.SettleDivergent _,ContainerCommand.TrimOperations _ -> false;
             case ContainerCommand.BeginWrite _,ContainerCommand.StageMetachunks _,ContainerCommand.CommitObject _,ContainerCommand.DeleteObject _,ContainerCommand.ReplaceAttributes _,ContainerCommand.TagObject _,ContainerCommand.SetObjectAcl _,ContainerCommand.RenameObjects _,ContainerCommand.UpdateAttributes _,ContainerCommand.TagContainer _,ContainerCommand.SetVersioning _,ContainerCommand.SetNotifications _,ContainerCommand.SetLifecycle _,ContainerCommand.LockObject _,ContainerCommand.LockContainer _,ContainerCommand.BeginUpload _,ContainerCommand.CommitPart _,ContainerCommand.CompleteUpload _,ContainerCommand.AbortUpload _,ContainerCommand.NoteReads _,ContainerCommand.Stay _,ContainerCommand.ChangeStoragePolicy _,ContainerCommand.NoteReview _,ContainerCommand.ExpireVersions _,ContainerCommand.BringBack _,ContainerCommand.AllowExpiry _,ContainerCommand.PlanIntents _,ContainerCommand.ExpectPack _,ContainerCommand.CommitPack _,ContainerCommand.Repack _,ContainerCommand.MoveCopy _,ContainerCommand.RecordBackup _,ContainerCommand.LimitContainer _,ContainerCommand.Follow _,ContainerCommand.TakeSection _,ContainerCommand.TakeLate _,ContainerCommand.GoBack _,ContainerCommand.StopWriting _,ContainerCommand.StartWriting _,ContainerCommand.ImportObject _,ContainerCommand.EncryptObject _,ContainerCommand.ImportMarker _,ContainerCommand.SetDocument _ ->
                 true;

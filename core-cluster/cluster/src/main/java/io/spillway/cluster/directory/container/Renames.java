@@ -64,6 +64,17 @@ final class Renames {
         return true;
     }
 
+    /** A rename by copy. Both halves are ordinary writes, so version history and locks are untouched. */
+    static Outcome move(Transaction tx, ContainerCommand.MoveObject command) {
+        Outcome committed = ObjectCommands.commit(tx, command.commit());
+        // Not a departure: the source's version does not live on under the new key.
+        Transaction deleting = tx.by(new Origin(tx.origin().by(), Origin.Way.DIRECT, tx.origin().request()));
+        return committed instanceof Outcome.Written
+                && ObjectCommands.delete(deleting, command.delete()) instanceof Outcome.Refused
+                        ? new Outcome.Refused(new Refusal.ConditionFailed())
+                        : committed;
+    }
+
     /** Stores a version under its new key. */
     static void insert(Transaction tx, VersionRow renamed, ObjectKey origin) {
         renamed.insert(tx);

@@ -251,6 +251,7 @@ final class GroupApplier implements BatchApplier {
         List<Metachunk> written = switch (command) {
             case ContainerCommand.CommitObject commit -> commit.metachunks();
             case ContainerCommand.EncryptObject encrypt -> encrypt.commit().metachunks();
+            case ContainerCommand.MoveObject move -> move.commit().metachunks();
             case ContainerCommand.ImportObject imported -> imported.commit().metachunks();
             case ContainerCommand.CommitPart part -> part.metachunks();
             case ContainerCommand.StageMetachunks stage -> stage.metachunks();
