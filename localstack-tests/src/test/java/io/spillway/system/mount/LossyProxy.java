@@ -22,6 +22,8 @@ final class LossyProxy implements AutoCloseable {
     final AtomicReference<String> corrupt = new AtomicReference<>();
     /** The next request that contains this text gets a 412 without reaching the server. */
     final AtomicReference<String> refuse = new AtomicReference<>();
+    /** The next request that contains this text is answered as an unknown extension is. */
+    final AtomicReference<String> decline = new AtomicReference<>();
     private final ServerSocket listener = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
 
@@ -52,11 +54,9 @@ final class LossyProxy implements AutoCloseable {
                 int count;
                 while ((count = from.getInputStream().read(buffer)) > 0
                         && passes.test(new String(buffer, 0, count, ISO_8859_1))) {
-                    String refused = refuse.get();
-                    if (refused != null && new String(buffer, 0, count, ISO_8859_1).contains(refused)) {
-                        refuse.set(null);
-                        from.getOutputStream().write(
-                                "HTTP/1.1 412 Precondition Failed\r\nContent-Length: 0\r\n\r\n".getBytes(ISO_8859_1));
+                    String request = new String(buffer, 0, count, ISO_8859_1);
+                    if (answers(from, request, refuse, 412, "PreconditionFailed")
+                            || answers(from, request, decline, 501, "NotImplemented")) {
                         continue;
                     }
                     String marker = corrupt.get();
@@ -69,6 +69,19 @@ final class LossyProxy implements AutoCloseable {
                 return count;
             }
         });
+    }
+
+    private static boolean answers(Socket client, String request, AtomicReference<String> trigger, int status,
+            String code) throws IOException {
+        String marker = trigger.get();
+        if (marker == null || !request.contains(marker)) {
+            return false;
+        }
+        trigger.set(null);
+        String error = "<Error><Code>" + code + "</Code></Error>";
+        client.getOutputStream().write("HTTP/1.1 %d %s\r\nContent-Type: text/xml\r\nContent-Length: %d\r\n\r\n%s"
+                .formatted(status, code, error.length(), error).getBytes(ISO_8859_1));
+        return true;
     }
 
     URI endpoint() {

@@ -5,7 +5,9 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.UserDefinedFileAttributeView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -140,11 +142,16 @@ class MountFaultsIT extends MountScenario {
                 MountProcess copied = new MountProcess("copied", folder.resolve("copied"), data(), proxy.endpoint())) {
             s3.putBucketVersioning(
                     put -> put.bucket("copied").versioningConfiguration(versioning -> versioning.status("Enabled")));
+            proxy.decline.set("x-spillway-delete-source");
             proxy.refuse.set("DELETE ");
             copied.sh("echo 1 >a");
             assertThatThrownBy(() -> Files.move(copied.path("a"), copied.path("b")))
                     .hasMessageContaining("Input/output error");
+            proxy.refuse.set("DELETE ");
+            proxy.lose.set("x-spillway-delete-source");
             assertThat(copied.sh("mv a b; ls")).isEqualTo("b");
+            assertThat(proxy.lose).hasValue(null);
+            assertThat(proxy.refuse).as("an atomic rename sends no DELETE").hasValue("DELETE ");
         }
     }
 
@@ -161,6 +168,54 @@ class MountFaultsIT extends MountScenario {
                 .hasMessageContaining("not permitted");
         assertThat(bucket.keys()).doesNotContain("checked/large", "checked/binary");
         assertThat(mount.sh("! chmod 600 checked/fits")).contains("not permitted");
+    }
+
+    @Test
+    void writingOnAfterAFunctionChangedTheFileIsExactOrFails() throws IOException {
+        CommandProcess deploy = CommandProcess.within("function", "deploy", "../functions/examples/wasm/redact.wasm",
+                "--name", "mask", "--on", "put:" + BUCKET + "/masked/", "--data", data());
+        assertThat(deploy.code()).as(deploy.toString()).isZero();
+        try (LossyProxy proxy = new LossyProxy(appliance.s3());
+                MountProcess masked = new MountProcess(BUCKET + "/masked", folder.resolve("masked"), data(),
+                        proxy.endpoint())) {
+            for (String name : List.of("answered", "lost")) {
+                try (FileChannel file = FileChannel.open(masked.path(name), StandardOpenOption.CREATE,
+                        StandardOpenOption.WRITE)) {
+                    file.write(UTF_8.encode("a@b.c one"));
+                    file.force(true);
+                    file.write(UTF_8.encode(" two"));
+                    proxy.lose.set("PUT /share/masked/lost");
+                    file.force(true);
+                    // A second open drops the cached bytes.
+                    assertThat(masked.path(name)).hasContent("[redacted] one two");
+                    assertThatThrownBy(() -> file.write(UTF_8.encode(" three"))).hasMessageContaining("Input/output");
+                }
+                assertThat(masked.sh("printf ' four' >>" + name + "; cat " + name)).isEqualTo("[redacted] one two four");
+            }
+            assertThat(proxy.lose).hasValue(null);
+        }
+    }
+
+    @Test
+    void aSyncKeepsTheAttributesThatAnotherMountChanged() throws IOException {
+        try (MountProcess other = mount(BUCKET, "other")) {
+            for (int length : List.of(10, 9 * MIB)) {
+                String name = "attributes" + length;
+                Path path = Files.createFile(mount.path(name));
+                Files.setAttribute(path, "user:removed", bytes(1));
+                try (FileChannel file = FileChannel.open(path, StandardOpenOption.WRITE)) {
+                    file.write(ByteBuffer.wrap(bytes(length)));
+                    Files.setAttribute(path, "user:mine", bytes(2));
+                    // No child process: it would close the inherited descriptor, and so sync the file.
+                    Files.setAttribute(other.path(name), "unix:mode", 0710);
+                    Files.setAttribute(other.path(name), "user:theirs", bytes(3));
+                    Files.getFileAttributeView(other.path(name), UserDefinedFileAttributeView.class).delete("removed");
+                }
+                assertThat(other.path(name)).hasBinaryContent(bytes(length));
+                assertThat(other.sh("stat -c %a " + name)).isEqualTo("710");
+                assertThat(Files.readAttributes(other.path(name), "user:*")).containsOnlyKeys("mine", "theirs");
+            }
+        }
     }
 
     @Test

@@ -9,6 +9,8 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import io.spillway.mount.file.BlockCache.Block;
 import io.spillway.mount.s3.Body;
 import io.spillway.mount.s3.Bucket;
+import io.spillway.mount.s3.Errno;
+import io.spillway.mount.s3.ErrnoException;
 import io.spillway.mount.s3.RangeReader;
 import io.spillway.mount.s3.RangeReader.Source;
 
@@ -26,6 +28,8 @@ final class Contents {
     /** By offset. */
     private final NavigableMap<Long, Block> blocks = new ConcurrentSkipListMap<>();
     private volatile Source base;
+    /** A function changed the last upload, so the base does not hold the bytes that were written. */
+    private volatile boolean transformed;
 
     Contents(Bucket bucket, BlockCache cache, Source base) {
         this.bucket = bucket;
@@ -50,7 +54,7 @@ final class Contents {
             Block block = blocks.get(at - within);
             if (block == null) {
                 int stored = Math.clamp(source.length() - at, 0, piece.limit());
-                reader.read(source, at, piece.slice(0, stored));
+                readBase(reader, source, at, piece.slice(0, stored));
                 BlockCache.fillWithZeros(piece.position(stored));
             } else {
                 block.read(within, piece);
@@ -90,9 +94,17 @@ final class Contents {
     private ByteBuffer fetch(long start) throws IOException {
         ByteBuffer bytes = ByteBuffer.allocate(Math.clamp(base.length() - start, 0, BLOCK));
         try (RangeReader reader = new RangeReader(bucket)) {
-            reader.read(base, start, bytes);
+            readBase(reader, base, start, bytes);
         }
         return bytes.flip();
+    }
+
+    private void readBase(RangeReader reader, Source source, long offset, ByteBuffer into) throws IOException {
+        if (transformed && into.hasRemaining()) {
+            throw new ErrnoException(Errno.EIO, "a function changed the file when it was synced, and the bytes as"
+                    + " written have left the cache; open it again");
+        }
+        reader.read(source, offset, into);
     }
 
     private Block add(long start, ByteBuffer bytes) throws IOException {
@@ -130,7 +142,7 @@ final class Contents {
     }
 
     boolean equalsBase(long start, long end) {
-        return end <= base.length() && blocks.subMap(start, end).values().stream().noneMatch(block -> block.dirty);
+        return !transformed && end <= base.length() && blocks.subMap(start, end).values().stream().noneMatch(block -> block.dirty);
     }
 
     boolean needsBase() {
@@ -141,7 +153,12 @@ final class Contents {
         return blocks.size();
     }
 
-    void markClean() {
+    boolean isTransformed() {
+        return transformed;
+    }
+
+    void markClean(boolean storedDifferently) {
+        transformed = storedDifferently;
         blocks.values().forEach(block -> block.dirty = false);
     }
 

@@ -30,6 +30,8 @@ public final class OpenFile {
     private final Publisher publisher;
     private volatile String key;
     private volatile Inode inode;
+    /** The attributes without the unsynced changes. */
+    private Inode synced;
     private volatile boolean dirty;
     /** The file lost a conflict, and now writes to its conflict copy. */
     private volatile boolean conflicted;
@@ -45,6 +47,7 @@ public final class OpenFile {
         this.tree = tree;
         this.key = key;
         inode = head.inode();
+        synced = inode;
         dirty = !inode.isStored();
         contents = new Contents(bucket, cache, new RangeReader.Source(key, inode.etag(), inode.size()));
         publisher = new Publisher(bucket, tree, contents, head.headers());
@@ -76,12 +79,13 @@ public final class OpenFile {
             return;
         }
         Inode stored = tree.revalidate(key).inode();
-        if (!stored.etag().equals(contents.base().etag())) {
+        if (!stored.etag().equals(contents.base().etag()) || contents.isTransformed()) {
             // Old blocks must not reach the kernel's page cache, which the new version shares.
             contents.evict(0, Long.MAX_VALUE);
             throw new ErrnoException(Errno.ESTALE);
         }
         inode = stored;
+        synced = stored;
     }
 
     synchronized int read(RangeReader reader, long offset, ByteBuffer into) throws IOException {
@@ -161,6 +165,7 @@ public final class OpenFile {
             inode = change.applyTo(inode);
         } else {
             inode = tree.change(contents.base().key(), inode, change);
+            synced = inode;
             contents.rebase(contents.base().key(), inode.etag(), inode.size());
         }
     }
@@ -196,6 +201,13 @@ public final class OpenFile {
         if (overflowed) {
             throw overflow();
         }
+        if (inode.isStored()) {
+            // Another client's chmod keeps the ETag, so the write's condition would not notice it.
+            tree.stored(contents.base().key(), contents.base().etag()).ifPresent(theirs -> {
+                inode = inode.merge(synced, theirs);
+                synced = theirs;
+            });
+        }
         try {
             publisher.publish(inode);
         } finally {
@@ -203,7 +215,10 @@ public final class OpenFile {
             tree.forget(key);
         }
         inode = inode.withEtag(contents.base().etag());
-        tree.remember(contents.base().key(), inode);
+        synced = inode;
+        if (!contents.isTransformed()) {
+            tree.remember(contents.base().key(), inode);
+        }
         dirty = false;
     }
 

@@ -9,11 +9,13 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
 
+import io.spillway.mount.s3.Body;
 import io.spillway.mount.s3.Bucket;
 import io.spillway.mount.s3.Errno;
 import io.spillway.mount.s3.ErrnoException;
 import io.spillway.mount.s3.MultipartUpload;
 import io.spillway.mount.s3.RangeReader;
+import io.spillway.mount.s3.Receipt;
 import io.spillway.mount.s3.StoredObject;
 import io.spillway.mount.tree.Inode;
 import io.spillway.mount.tree.Tree;
@@ -22,6 +24,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+
 /** Turns the contents of one open file into its object, on the condition that no other client has replaced the base. */
 final class Publisher {
     private static final Logger LOG = LoggerFactory.getLogger(Publisher.class);
@@ -34,6 +37,8 @@ final class Publisher {
     private final Map<String, String> headers;
     private @Nullable PartUploads parts;
     private String writeId = "";
+    /** Of the last single PUT. */
+    private String sentChecksum = "";
     /** The last write failed with an unknown outcome. It must be repeated, with its id, before the file changes again. */
     private boolean unconfirmed;
     /** A function checks uploads to the key, and has refused a multipart upload. */
@@ -118,50 +123,57 @@ final class Publisher {
         if (inode.size() <= PartUploads.MIN_PART && !holds(0, Long.MAX_VALUE)) {
             abort();
         }
-        String etag;
+        Receipt receipt;
         try {
-            etag = store(inode);
+            receipt = store(inode);
         } catch (ErrnoException e) {
             if (!e.isConflict()) {
                 throw e;
             }
-            etag = storeConflictCopy(inode);
+            receipt = storeConflictCopy(inode);
         }
         PartUploads completed = parts;
         parts = null;
-        contents.rebase(contents.base().key(), etag, inode.size());
-        contents.markClean();
+        contents.rebase(contents.base().key(), receipt.etag(), inode.size());
+        contents.markClean(completed == null && !receipt.crc32c().equals(sentChecksum));
         singlePut = false;
         if (completed != null && !completed.metadata.equals(inode.metadata())) {
             updateMetadata(completed.metadata, inode);
         }
     }
 
-    private String store(Inode inode) throws IOException {
+    private Receipt store(Inode inode) throws IOException {
         RangeReader.Source base = contents.base();
         return confirmed(() -> parts == null && (inode.size() <= PartUploads.MIN_PART || !startMultipart(inode))
-                ? bucket.put(base.key(), base.etag(), requestHeaders(inode), contents.body(0, inode.size()))
-                : parts(inode).complete(parts(inode).sendRest(inode.size()), base.etag()));
+                ? put(base, inode)
+                : new Receipt(parts(inode).complete(parts(inode).sendRest(inode.size()), base.etag()), ""));
+    }
+
+    private Receipt put(RangeReader.Source base, Inode inode) throws IOException {
+        Map<String, String> sent = requestHeaders(inode);
+        Body body = contents.body(0, inode.size());
+        sentChecksum = body.crc32c();
+        return bucket.put(base.key(), base.etag(), sent, body, sentChecksum);
     }
 
     private interface Write {
-        String etag() throws IOException;
+        Receipt send() throws IOException;
     }
 
     /** A retry fails its condition if the first attempt took effect. The write id tells that from a conflict. */
-    private String confirmed(Write write) throws IOException {
+    private Receipt confirmed(Write write) throws IOException {
         try {
-            String etag;
+            Receipt receipt;
             try {
-                etag = write.etag();
+                receipt = write.send();
             } catch (ErrnoException e) {
                 if (!e.isConflict() && !e.isUnknownUpload()) {
                     throw e;
                 }
-                etag = tree.findWrite(contents.base().key(), writeId).orElseThrow(() -> e);
+                receipt = bucket.receipt(contents.base().key(), Inode.WRITE_ID, writeId).orElseThrow(() -> e);
             }
             unconfirmed = false;
-            return etag;
+            return receipt;
         } catch (IOException e) {
             unconfirmed = !(e instanceof ErrnoException);
             throw e;
@@ -173,8 +185,10 @@ final class Publisher {
         RangeReader.Source base = contents.base();
         Set<String> removed = new HashSet<>(stored.keySet());
         removed.removeAll(inode.metadata().keySet());
+        Map<String, String> changed = inode.metadata();
+        changed.entrySet().removeAll(stored.entrySet());
         try {
-            contents.rebase(base.key(), bucket.updateMetadata(base.key(), base.etag(), inode.metadata(), removed),
+            contents.rebase(base.key(), bucket.updateMetadata(base.key(), base.etag(), changed, removed),
                     base.length());
         } catch (ErrnoException e) {
             // The write is complete, and another client has already replaced it.
@@ -184,7 +198,7 @@ final class Publisher {
         }
     }
 
-    private String storeConflictCopy(Inode inode) throws IOException {
+    private Receipt storeConflictCopy(Inode inode) throws IOException {
         RangeReader.Source base = contents.base();
         String copy = conflictKey(base.key());
         LOG.error("Conflict: another client changed {} while it was open here. Saving this mount's version as {}{}",
@@ -209,10 +223,10 @@ final class Publisher {
             var _ = bucket.rename(base.key(), aside.get(), Bucket.ABSENT);
         }
         try {
-            String completed = confirmed(() -> upload.complete(etags, Bucket.ABSENT));
+            String completed = confirmed(() -> new Receipt(upload.complete(etags, Bucket.ABSENT), "")).etag();
             String etag = bucket.rename(base.key(), copy, Bucket.ABSENT).apply(completed);
             contents.rebase(copy, etag, inode.size());
-            return etag;
+            return new Receipt(etag, "");
         } finally {
             if (aside.isPresent()) {
                 var _ = bucket.rename(aside.get(), base.key(), Bucket.ABSENT);

@@ -16,7 +16,7 @@ public record Body(long length, IOCallback<OutputStream> writer) {
         return new Body(bytes.length, out -> out.write(bytes));
     }
 
-    String crc32c() throws IOException {
+    public String crc32c() throws IOException {
         CRC32C crc = new CRC32C();
         writer.execute(new CheckedOutputStream(OutputStream.nullOutputStream(), crc));
         return Base64.getEncoder()

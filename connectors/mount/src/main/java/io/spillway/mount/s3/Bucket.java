@@ -42,8 +42,18 @@ public final class Bucket {
     }
 
     public Optional<StoredObject> head(String key) throws IOException {
+        return find(request("HEAD", key), response -> Optional.of(StoredObject.of(key, response)));
+    }
+
+    /** Describes the object if it has this entry of user metadata. */
+    public Optional<Receipt> receipt(String key, String entry, String value) throws IOException {
+        return find(request("HEAD", key).header("x-amz-checksum-mode", "ENABLED"), response -> Optional
+                .of(Receipt.of(response)).filter(_ -> response.header(StoredObject.META + entry).equals(value)));
+    }
+
+    private <T> Optional<T> find(Request head, Endpoints.Handler<Optional<T>> handler) throws IOException {
         try {
-            return Optional.of(endpoints.call(request("HEAD", key), response -> StoredObject.of(key, response)));
+            return endpoints.call(head, handler);
         } catch (ErrnoException e) {
             if (e.errno() == Errno.ENOENT) {
                 return Optional.empty();
@@ -60,12 +70,19 @@ public final class Bucket {
 
     /** Returns the new ETag. */
     public String put(String key, String expected, Map<String, String> headers, Body body) throws IOException {
-        return upload(request("PUT", key).expecting(expected).headers(headers).body(body));
+        return put(key, expected, headers, body, body.crc32c()).etag();
+    }
+
+    public Receipt put(String key, String expected, Map<String, String> headers, Body body, String crc32c)
+            throws IOException {
+        return endpoints.call(
+                request("PUT", key).expecting(expected).headers(headers).header(Receipt.CHECKSUM, crc32c).body(body),
+                Receipt::of);
     }
 
     /** The server verifies the checksum before it commits, and the signature covers it. */
     String upload(Request request) throws IOException {
-        return endpoints.send(request.header("x-amz-checksum-crc32c", request.body.crc32c()));
+        return endpoints.send(request.header(Receipt.CHECKSUM, request.body.crc32c()));
     }
 
     /** A server that ignores unknown parameters would take a rename or a metadata update for the PUT of an empty object. */
@@ -199,14 +216,34 @@ public final class Bucket {
     }
 
     private String move(StoredObject source, String to, String expected) throws IOException {
+        if (source.size() <= MAX_PUT_BYTES) {
+            try {
+                return endpoints.document(copyRequest(source, to, expected, source.metadata())
+                        .header("x-spillway-delete-source", "true")).text("ETag");
+            } catch (ErrnoException e) {
+                if (!e.requiresCopy()) {
+                    String etag = earlierCopy(source, to, e);
+                    // The source is still there if that attempt took two steps.
+                    return e.errno() == Errno.ENOENT ? etag : deleteSource(source, to, etag);
+                }
+            }
+        }
         String etag;
         try {
             etag = copy(source, to, expected, source.metadata());
         } catch (ErrnoException e) {
-            // An earlier attempt may have made the copy.
-            etag = head(to).filter(found -> e.isConflict() && found.etag().equals(source.etag())
-                    && found.metadata().equals(source.metadata())).orElseThrow(() -> e).etag();
+            etag = earlierCopy(source, to, e);
         }
+        return deleteSource(source, to, etag);
+    }
+
+    /** Returns the ETag of the copy that an earlier attempt made, or else throws the refusal. */
+    private String earlierCopy(StoredObject source, String to, ErrnoException refusal) throws IOException {
+        return head(to).filter(found -> refusal.isConflict() && found.etag().equals(source.etag())
+                && found.metadata().equals(source.metadata())).orElseThrow(() -> refusal).etag();
+    }
+
+    private String deleteSource(StoredObject source, String to, String etag) throws IOException {
         try {
             endpoints.send(request("DELETE", source.key()).expecting(source.etag()));
         } catch (ErrnoException e) {
@@ -224,13 +261,10 @@ public final class Bucket {
 
     private String copy(StoredObject source, String to, String expected, Map<String, String> metadata)
             throws IOException {
-        Map<String, String> headers = StoredObject.requestHeaders(source.headers(), metadata);
         if (source.size() <= MAX_PUT_BYTES) {
-            return endpoints.document(request("PUT", to).expecting(expected).headers(headers)
-                    .header("x-amz-metadata-directive", "REPLACE").header("x-amz-copy-source", path(source.key()))
-                    .header("x-amz-copy-source-if-match", source.etag())).text("ETag");
+            return endpoints.document(copyRequest(source, to, expected, metadata)).text("ETag");
         }
-        MultipartUpload upload = new MultipartUpload(this, to, headers);
+        MultipartUpload upload = new MultipartUpload(this, to, StoredObject.requestHeaders(source.headers(), metadata));
         try {
             List<String> parts = new ArrayList<>();
             for (long at = 0; at < source.size(); at += COPY_PART_BYTES) {
@@ -242,5 +276,11 @@ public final class Bucket {
             upload.abort();
             throw e;
         }
+    }
+
+    private Request copyRequest(StoredObject source, String to, String expected, Map<String, String> metadata) {
+        return request("PUT", to).expecting(expected).headers(StoredObject.requestHeaders(source.headers(), metadata))
+                .header("x-amz-metadata-directive", "REPLACE").header("x-amz-copy-source", path(source.key()))
+                .header("x-amz-copy-source-if-match", source.etag());
     }
 }

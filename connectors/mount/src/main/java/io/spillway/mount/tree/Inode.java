@@ -3,12 +3,15 @@ package io.spillway.mount.tree;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 
 import io.spillway.mount.s3.Bucket;
 import io.spillway.mount.s3.StoredObject;
 import io.spillway.transfer.folder.FileMetadata;
 import io.spillway.transfer.folder.FileStatus;
+
 /**
  * The attributes of a file, folder or link.
  *
@@ -76,6 +79,18 @@ public record Inode(FileStatus status, String etag, Map<String, String> extra) {
     public Inode written(long size, Instant time) {
         return new Inode(new FileStatus(status.mode(), status.uid(), status.gid(), size, time, status.accessed(), time),
                 etag, extra);
+    }
+
+    /** A three-way merge: takes their mode, owner and extra metadata wherever this one still equals the base. */
+    public Inode merge(Inode base, Inode theirs) {
+        Map<String, String> merged = new HashMap<>(theirs.extra);
+        Stream.concat(base.extra.keySet().stream(), extra.keySet().stream())
+                .filter(name -> !Objects.equals(extra.get(name), base.extra.get(name)))
+                .forEach(name -> merged.compute(name, (_, _) -> extra.get(name)));
+        return new Inode(status, etag, Map.copyOf(merged)).withAccess(
+                (status.mode() == base.status.mode() ? theirs : this).status.mode(),
+                (status.uid() == base.status.uid() ? theirs : this).status.uid(),
+                (status.gid() == base.status.gid() ? theirs : this).status.gid());
     }
 
     Inode withAccess(int mode, int uid, int gid) {

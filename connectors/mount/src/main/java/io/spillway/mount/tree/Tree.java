@@ -234,7 +234,8 @@ public final class Tree {
             if (!e.isConflict()) {
                 throw e;
             }
-            etag = findWrite(object, writeId).orElseThrow(() -> new ErrnoException(Errno.EEXIST));
+            etag = bucket.receipt(object, Inode.WRITE_ID, writeId).orElseThrow(() -> new ErrnoException(Errno.EEXIST))
+                    .etag();
         }
         remember(key, inode.withEtag(etag));
         return inode.withEtag(etag);
@@ -250,10 +251,13 @@ public final class Tree {
         return copy.isPresent() ? copy.get() : bucket.get(key, PATH_MAX);
     }
 
-    /** The ETag of the object, if the write with this id made it. */
-    public Optional<String> findWrite(String object, String writeId) throws IOException {
-        return bucket.head(object).filter(found -> writeId.equals(found.metadata().get(Inode.WRITE_ID)))
-                .map(StoredObject::etag);
+    /** The attributes that the store has now; empty if the object was replaced or cannot be read. */
+    public Optional<Inode> stored(String key, String etag) throws IOException {
+        try {
+            return bucket.head(key).filter(found -> found.etag().equals(etag)).map(this::inode);
+        } catch (ErrnoException _) {
+            return Optional.empty();
+        }
     }
 
     /** Fails with ESTALE if the object no longer has the ETag of {@code old}. */
