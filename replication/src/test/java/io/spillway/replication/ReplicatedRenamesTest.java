@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.stream.LongStream;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.ContainerName;
@@ -14,7 +15,7 @@ import io.spillway.cluster.directory.Section;
 import io.spillway.replication.protocol.DivergentChangePage.Cursor;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 import static io.spillway.replication.SiteOnDisk.awaitEqual;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -84,8 +85,12 @@ class ReplicatedRenamesTest extends TwoSites {
         assertThat(b.read(BUCKET, "saved")).isEqualTo(bytes(SIZE, 3));
     }
 
+    static LongStream seeds() {
+        return LongStream.rangeClosed(1, Boolean.getBoolean("spillway.faults") ? 2 : 1);
+    }
+
     @ParameterizedTest
-    @ValueSource(longs = {1, 2})
+    @MethodSource("seeds")
     void sitesConvergeThroughFailoverAndFailback(long seed) throws Exception {
         Random random = new Random(seed);
         replicate();

@@ -20,6 +20,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.LongStream;
 
 import io.spillway.cluster.api.account.AccessKeys.AccessKey;
 import io.spillway.cluster.api.account.Secret;
@@ -44,6 +45,7 @@ import io.spillway.replication.stream.ChangeSender;
 import io.spillway.replication.stream.PointerVerifier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import static io.spillway.replication.SiteOnDisk.await;
@@ -63,8 +65,12 @@ class SitePairTest extends TwoSites {
         }
     }
 
+    static LongStream seeds() {
+        return LongStream.rangeClosed(1, Boolean.getBoolean("spillway.faults") ? 2 : 1);
+    }
+
     @ParameterizedTest
-    @ValueSource(longs = {1, 2})
+    @MethodSource("seeds")
     void everythingThatClientsSeeIsTheSameAtBothSites(long seed) throws Exception {
         Random random = new Random(seed);
         a.create(BUCKET);
@@ -77,8 +83,12 @@ class SitePairTest extends TwoSites {
     }
 
     /** Each call may be lost before or after it is carried out, or come again when others have come in between. */
+    static LongStream faultSeeds() {
+        return LongStream.rangeClosed(5, Boolean.getBoolean("spillway.faults") ? 6 : 5);
+    }
+
     @ParameterizedTest
-    @ValueSource(longs = {5, 6})
+    @MethodSource("faultSeeds")
     void lostAnswersAndOldCallsChangeNothing(long seed) throws Exception {
         a.create(BUCKET);
         a.pairWith(b, "*");

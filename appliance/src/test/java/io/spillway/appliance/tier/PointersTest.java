@@ -22,6 +22,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 import com.sun.net.httpserver.HttpExchange;
@@ -55,7 +56,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -601,8 +602,12 @@ class PointersTest {
     }
 
     /** Whatever the first site does, and however long the other one hears nothing: what that shows can be read there. */
+    static LongStream seeds() {
+        return LongStream.rangeClosed(2, Boolean.getBoolean("spillway.faults") ? 4 : 2);
+    }
+
     @ParameterizedTest
-    @ValueSource(longs = {2, 3, 4})
+    @MethodSource("seeds")
     void noPointerIsEverDead(long seed) throws Exception {
         Random random = new Random(seed);
         archiveAtBoth();

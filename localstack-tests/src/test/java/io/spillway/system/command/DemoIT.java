@@ -1,5 +1,6 @@
 package io.spillway.system.command;
 
+import org.junit.jupiter.api.Tag;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -173,6 +174,7 @@ class DemoIT {
     }
 
     @Test
+    @Tag("faults") // the tour above also ends by a signal
     void aSignalInTheTourEndsTheApplianceToo() throws Exception {
         try (Demo demo = Demo.start(folder, "--exit")) {
             ProcessHandle appliance = demo.awaitAppliance();

@@ -1,5 +1,6 @@
 package io.spillway.system.command;
 
+import org.junit.jupiter.api.Tag;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -127,6 +128,7 @@ class ServeIT {
     }
 
     @Test
+    @Tag("faults") // unit tests cover the refusal
     void aSecondProcessOnTheSameDataDirectoryIsRefused() throws Exception {
         Path data = folder.resolve("data");
         try (ApplianceProcess appliance = ApplianceProcess.start(ApplianceProcess.Launch.on(data))) {
@@ -169,6 +171,7 @@ class ServeIT {
     }
 
     @Test
+    @Tag("faults") // DirectoryChunkVolumeTest covers the refusal
     void aVolumeOfAnotherNodeIsRefused() throws Exception {
         Path first = folder.resolve("first");
         Path second = folder.resolve("second");
@@ -179,6 +182,7 @@ class ServeIT {
     }
 
     @Test
+    @Tag("faults") // unit tests cover the refusal
     void aNewerFormatIsRefused() throws Exception {
         Path data = folder.resolve("data");
         CommandProcess.run("init", "--data", data);
@@ -189,6 +193,7 @@ class ServeIT {
     }
 
     @Test
+    @Tag("faults") // unit tests cover the refusal
     void aFolderOfSomethingElseIsRefused() throws Exception {
         Files.writeString(folder.resolve("letter.txt"), "dear");
 
@@ -196,6 +201,7 @@ class ServeIT {
     }
 
     @Test
+    @Tag("faults") // unit tests of the log cover both cases
     void aFlippedByteAtTheEndOfTheLogLosesNothingOrIsToldWithItsRemedy() throws Exception {
         Path data = folder.resolve("data");
         ApplianceProcess.Launch launch = ApplianceProcess.Launch.on(data);

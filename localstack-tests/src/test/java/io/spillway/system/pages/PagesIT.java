@@ -1,5 +1,6 @@
 package io.spillway.system.pages;
 
+import org.junit.jupiter.api.Tag;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
@@ -284,6 +285,7 @@ class PagesIT {
     /** When something is wrong, pages have more to say. */
     @Test
     @Order(5)
+    @Tag("faults") // the same pages are checked above, without alarms
     void pagesThatTellOfTroublesAreReadableToo() throws Exception {
         int nobody;
         try (ServerSocket free = new ServerSocket(0)) {
@@ -318,6 +320,7 @@ class PagesIT {
     /** It is the last one, since this appliance takes no writes any more then. */
     @Test
     @Order(6)
+    @Tag("faults") // SitePagesTest and ChangeOverTest cover most of it
     void aSecondSiteFollowsAndTakesTheWrites() throws Exception {
         page.navigate(appliance.admin().resolve("/sites").toString());
         assertThat(page.locator(".empty h2")).hasText("There is no second site.");

@@ -1,5 +1,6 @@
 package io.spillway.system.tier;
 
+import org.junit.jupiter.api.Tag;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -153,6 +154,7 @@ class B2TierIT extends TierContract {
     }
 
     @Test
+    @Tag("faults") // B2UploadFaultsIT and PacksTest cover it
     void anUploadWhoseAnswerIsLostIsFoundAndIsOneFile() throws Exception {
         byte[] film = random(MIB, 2);
         put("film.mov", film);

@@ -1,5 +1,6 @@
 package io.spillway.system.tier;
 
+import org.junit.jupiter.api.Tag;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -142,6 +143,7 @@ abstract class TierContract extends TierScenario {
 
     @Test
     @EnabledIf("isTriedWhole")
+    @Tag("faults") // RemoteGarbageTest covers it
     void whatIsOverwrittenOrDeletedLeavesTheTarget() throws Exception {
         put("overwritten", random(1000, 5));
         put("deleted", random(1000, 6));
@@ -178,6 +180,7 @@ abstract class TierContract extends TierScenario {
 
     @Test
     @EnabledIf("isTriedWhole")
+    @Tag("faults") // PlanAndRunTest and FileAgeIT cover it
     void aPlanTellsAndMovesNothing() throws Exception {
         put("film.mov", random(1000, 9));
         addTarget();
@@ -212,6 +215,7 @@ abstract class TierContract extends TierScenario {
 
     @Test
     @EnabledIf("isTriedWhole")
+    @Tag("faults") // ClientCommandTest covers it
     void aProbeTellsWhatTheTargetCanDoAndLeavesNothing() throws Exception {
         addTarget();
         List<String> before = inTarget();
@@ -401,6 +405,7 @@ abstract class TierContract extends TierScenario {
     /** Every stored version of the key goes, and no backup has one. */
     @Test
     @EnabledIf("isTriedWhole")
+    @Tag("faults") // EncryptedTargetTest and AccountKeysTest cover most of it
     void nobodyReadsTheTieredObjectsOfAShreddedAccount() throws Exception {
         addTarget();
         S3Client lawyers = account("duval-and-sons");

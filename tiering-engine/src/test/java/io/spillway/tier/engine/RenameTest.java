@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.LongStream;
 
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.ObjectStoreException;
@@ -16,9 +17,10 @@ import io.spillway.tier.node.TestNode;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
 /** Renames of objects that are in a target, or on their way to or from it. */
 class RenameTest extends EngineScenario {
     private final AtomicReference<Step> renameAt = new AtomicReference<>();
@@ -109,8 +111,12 @@ class RenameTest extends EngineScenario {
         collectPastTheGrace();
     }
 
+    static LongStream seeds() {
+        return LongStream.rangeClosed(1, Boolean.getBoolean("spillway.faults") ? 2 : 1);
+    }
+
     @ParameterizedTest
-    @ValueSource(longs = {1, 2})
+    @MethodSource("seeds")
     void randomOperationsLoseAndLeakNothing(long seed) throws Exception {
         Random random = new Random(seed);
         Map<String, byte[]> model = new TreeMap<>(Map.of("k", BYTES));

@@ -17,6 +17,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.stream.LongStream;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.location.InlineBytes;
@@ -68,7 +69,7 @@ import io.spillway.cluster.directory.raft.LogPosition;
 import io.spillway.cluster.directory.sqlite.Database;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -84,8 +85,12 @@ class ContainerModelTest {
 
     private record Entry(LogPosition position, List<Operation> operations) {}
 
+    static LongStream seeds() {
+        return LongStream.rangeClosed(1, Boolean.getBoolean("spillway.faults") ? 8 : 3);
+    }
+
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
+    @MethodSource("seeds")
     void theFileAnswersAndHoldsWhatTheModelDoes(long seed) throws Exception {
         Path path = folder.resolve("container.db");
         Path older = folder.resolve("older.db");

@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
 
 import io.spillway.cluster.api.change.ChangeLog.Change;
 import io.spillway.cluster.api.change.ChangeLog.Feed;
@@ -50,7 +51,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
@@ -221,8 +222,12 @@ class ChangeLogTest {
     }
 
     /** Without the rule that changes up to the page go first, and none behind it, deleted objects come back. */
+    static LongStream seeds() {
+        return LongStream.rangeClosed(1, Boolean.getBoolean("spillway.faults") ? 3 : 1);
+    }
+
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3})
+    @MethodSource("seeds")
     void aFollowerThatBeginsWhileKeysAreOverwrittenAndDeletedEndsWithTheSame(long seed) throws Exception {
         for (int i = 0; i < 60; i++) {
             put("k" + i);
