@@ -155,6 +155,11 @@ final class Keys {
                     "write up to three names with dots between them, the widest first, such as paris.room1.rack3"),
             "",
             "This node's failure domain, such as paris.room1.rack3, for storage policies that say \"at most 1 a rack\".");
+    static final Key<String> CLUSTER_ROLE = new Key<>("cluster.role", SINGLE,
+            ValueType.text("auto or storage", "auto|storage", "write auto or storage"), "auto",
+            "With storage, this node holds chunks and serves clients, but is a member of no metadata group.");
+    static final Key<Duration> REPLACE_AFTER = new Key<>("cluster.replace-after", SINGLE, ValueType.DURATION, "10m",
+            "How long a member of a metadata group may be missing before another node replaces it; at least 10s. The leader's value applies.");
     static final Key<String> CLUSTER_TAGS = new Key<>("cluster.tags.NAME", FAMILY,
             ValueType.text("name", NodeFacts.NAME, "write a name of a-z 0-9 - _"), "",
             "A label for this node, available to score formulas as tags[\"NAME\"].");
@@ -244,7 +249,7 @@ final class Keys {
             BACKUP_INTERVAL, AUDIT_EVERY, AUDIT_REQUESTS, AUDIT_BYTES, PRICES_CONTRACT,
             PRICES_DISKS, SITE_RPO, IMPORT_FOLDERS, EXPORT_FOLDERS, FUNCTION_HOSTS, CLUSTER_ADDRESS, CLUSTER_PEERS,
             CLUSTER_SECRET_FILE,
-            CLUSTER_LOCATION, CLUSTER_TAGS,
+            CLUSTER_LOCATION, CLUSTER_ROLE, REPLACE_AFTER, CLUSTER_TAGS,
             SCORES.get(Score.VOLUME_WRITE),
             SCORES.get(Score.VOLUME_READ), SCORES.get(Score.NODE_WRITE), SCORES.get(Score.NODE_READ), S3_ADDRESS,
             S3_DOMAIN, S3_REGION, S3_OBJECT_OWNERSHIP, S3_TLS_CERTIFICATE, S3_TLS_KEY, S3_PRESIGNED_V2, S3_MAX_REQUESTS,

@@ -164,7 +164,7 @@ public final class StateMetrics {
                     one(sources.garbage()
                             .containersWithGarbage(sources.clock().instant(), Optional.empty(), MOST_GARBAGE).size()));
             gauge("directory.free.bytes", "Free space on the disk that holds the Raft log and metadata.",
-                    one(Files.getFileStore(sources.directory()).getUsableSpace()));
+                    one(Files.getFileStore(Files.exists(sources.directory()) ? sources.directory() : sources.directory().resolveSibling(".")).getUsableSpace()));
             long silent = status.nodes().stream().filter(ClusterView.NodeReport::isSilent).count();
             up.put(Tags.empty(), silent == 0 || 2 * silent < status.nodes().size() ? 1 : 0);
         } catch (ObjectStoreException | IOException _) {

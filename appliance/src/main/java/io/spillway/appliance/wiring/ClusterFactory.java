@@ -85,7 +85,7 @@ final class ClusterFactory {
     @Singleton
     ClusterMembership membership(Bootstrap bootstrap, MasterKeySource masterKeys) throws IOException {
         return shutdown.add("cluster port",
-                new ClusterMembership(configuration.node().data(), identity, bootstrap.address(), masterKeys, random,
+                new ClusterMembership(configuration.node().data(), identity, bootstrap.address(), configuration.node().services().storageOnly(), masterKeys, random,
                         clock));
     }
 

@@ -115,7 +115,7 @@ final class SwiftFactory {
 
         @Override
         public Optional<String> accountMetadata(AccountName account) throws ObjectStoreException {
-            directory.awaitCurrent();
+            directory.awaitRecent();
             return rows.find(account + ROW);
         }
 
@@ -133,8 +133,8 @@ final class SwiftFactory {
 
         @Override
         public void authorise(RequestContext context, Action action, ObjectRef object) throws ObjectStoreException {
-            directory.awaitCurrent();
-            ContainerEntry bucket = find(object.container());
+            ContainerEntry bucket = directory.findCurrent(object.container())
+                    .orElseThrow(() -> new ObjectStoreException.NoSuchContainer(object.container()));
             ClusterFactory.AUTHORISER.authorise(context, action,
                     new Resource.ObjectResource(bucket.account(), bucket.name(), object.key()),
                     new StoredAccess(directory, bucket, object));

@@ -125,7 +125,7 @@ class ConfigurationTest {
     void everyKeyCanBeSetOnTheCommandLine() throws ConfigurationException {
         Configuration configuration = new Configuration.Builder().set("data=/srv/spillway")
                 .set("volumes=/mnt/a, /mnt/b").set("profile=small").set("slots.flash=/mnt/a,/mnt/b")
-                .set("store.verify-every=60d")
+                .set("store.verify-every=60d").set("cluster.role=storage").set("cluster.replace-after=1h")
                 .set("cluster.location=paris.room1").set("cluster.tags.model=x1").set("score.volume.write=free")
                 .set("score.volume.read=100").set("score.node.write=100 - cpu").set("score.node.read=100 - behind")
                 .set("storage-policies.two-copies=copies(2)")
@@ -159,7 +159,7 @@ class ConfigurationTest {
                         Map.of(Path.of("/mnt/a"), Set.of("flash"), Path.of("/mnt/b"), Set.of("flash")),
                         new Scoring(Map.of(Score.VOLUME_WRITE, "free", Score.VOLUME_READ, "100", Score.NODE_WRITE,
                                 "100 - cpu", Score.NODE_READ, "100 - behind")),
-                        Duration.ofDays(60))));
+                        Duration.ofDays(60), true, Duration.ofHours(1))));
         assertThat(configuration.store().storagePolicies()).isEqualTo(new StoragePolicies(
                 Map.of(SINGLE, StoragePolicy.copies(1), new StoragePolicyName("double"), StoragePolicy.copies(2),
                         TWO_COPIES, StoragePolicy.copies(2)),

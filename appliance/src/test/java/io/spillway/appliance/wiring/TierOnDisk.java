@@ -166,7 +166,7 @@ public final class TierOnDisk implements AutoCloseable {
                                 TieringFactory.class,
                                 PolicyFactory.class, NotificationFactory.class, TransferFactory.class)));
         var membership = parts.add("membership",
-                new ClusterMembership(folder.resolve("data"), identity, Optional.empty(), MasterKeySource.LOCAL, random,
+                new ClusterMembership(folder.resolve("data"), identity, Optional.empty(), false, MasterKeySource.LOCAL, random,
                         clock));
         List.of(configuration, identity, clock, random, parts, membership, SiteCopies.NONE, MasterKeySource.LOCAL)
                 .forEach(beans::registerSingleton);

@@ -87,11 +87,13 @@ public record ClusterConfiguration(Path directory, List<Path> volumes, VolumeOwn
      * @param location {@code cluster.location}: as {@code site.room.rack}, or empty
      * @param slots the names of each volume's folder, by which storage policies choose
      * @param verifyEvery {@code store.verify-every}: within this time, each chunk file is read once
+     * @param storageOnly {@code cluster.role}: whether the node must hold no metadata
+     * @param replaceAfter {@code cluster.replace-after}: how long a member of a group may be missing
      */
     public record Services(String location, Map<String, String> tags, Map<Path, Set<String>> slots, Scoring scoring,
-            Duration verifyEvery) {
+            Duration verifyEvery, boolean storageOnly, Duration replaceAfter) {
         public static final Services DEFAULT = new Services("", Map.of(), Map.of(), Scoring.USUAL,
-                Duration.ofDays(30));
+                Duration.ofDays(30), false, Duration.ofMinutes(10));
 
         public Services {
             tags = Map.copyOf(tags);

@@ -43,6 +43,7 @@ import io.spillway.cluster.conscience.Conscience;
 import io.spillway.cluster.conscience.Mark;
 import io.spillway.cluster.conscience.NodeFacts;
 import io.spillway.cluster.directory.engine.DirectoryEngine;
+import io.spillway.cluster.directory.engine.GroupBalancer;
 import io.spillway.cluster.directory.engine.GroupMember;
 import io.spillway.cluster.directory.rebuild.RestoreLosses;
 import io.spillway.cluster.directory.rebuild.RestoredMark;
@@ -84,6 +85,7 @@ public final class ClusterNode implements AutoCloseable {
     public static final Duration COLLECT_EVERY = Duration.ofSeconds(10);
     /** Looks whether there is anything to do. */
     private static final Duration REPAIR_EVERY = Duration.ofSeconds(2);
+    private static final Duration GROUPS_EVERY = Duration.ofSeconds(1);
     private static final Duration BALANCE_EVERY = Duration.ofSeconds(30);
     private static final Duration VERIFY_EVERY = Duration.ofMinutes(1);
     private static final Duration DOUBTS_EVERY = Duration.ofSeconds(10);
@@ -114,6 +116,7 @@ public final class ClusterNode implements AutoCloseable {
     private final ArrivingChunks arriving;
     private final RestoreLosses restoreLosses;
     private final VolumeSweeper sweeper;
+    private final GroupBalancer groupBalancer;
     private final OpenReads reads = new OpenReads();
     private final BlockBuffers readBuffers;
     private volatile Optional<OtherNodes> others = Optional.empty();
@@ -199,7 +202,7 @@ public final class ClusterNode implements AutoCloseable {
                 new BlockBuffers(configuration.profile().writeBuffers(), BUFFER_PATIENCE),
                 new StripeBuffers(configuration.profile().writeBuffers(), BUFFER_PATIENCE));
         clients = new ClientUse(around.authoriser());
-        collector = new LocalCollector(directory.garbage(), new LocalReplicas(conscience), this::openReads,
+        collector = new LocalCollector(directory.led().garbage(), new LocalReplicas(conscience), this::openReads,
                 clients::isRecent,
                 around.clock());
         LocalNode local = new LocalNode(settings, directory, conscience, reads, around.remote(),
@@ -218,6 +221,7 @@ public final class ClusterNode implements AutoCloseable {
         encryptionJob = new EncryptionJob(directory, encryption, rewrites, self, around.clock());
         localChunks = new RecalledChunks(local);
         arriving = closing.opened(new ArrivingChunks(local));
+        groupBalancer = new GroupBalancer(directory, () -> Marks.conditions(conscience), services.replaceAfter());
         configuration.member().ifPresent(this::look);
         restoreLosses = new RestoreLosses(directory.texts(), configuration.directory());
         readRestoreLosses();
@@ -237,6 +241,8 @@ public final class ClusterNode implements AutoCloseable {
 
     private void look(GroupMember self) {
         others = Optional.of(closing.opened(new OtherNodes(self, directory, conscience, readBuffers, clients)));
+        closing.opened(PeriodicTask.diskBound("balance groups", GROUPS_EVERY, groupBalancer::run).start());
+        closing.opened(PeriodicTask.diskBound("move buckets", GROUPS_EVERY, directory.groups().moves()::run).start());
     }
 
     private Map<ChunkReplica, Long> openReads() throws IOException {
@@ -259,7 +265,7 @@ public final class ClusterNode implements AutoCloseable {
             } else if (call.path().equals(OtherNodes.FACTS)) {
                 OtherNodes.tellFacts(call, conscience);
             } else if (call.path().equals(OtherNodes.FOR_LEADER)) {
-                OtherNodes.tellLeader(call, conscience, clients);
+                OtherNodes.tellLeader(call, conscience, clients, others.map(OtherNodes::news).orElse(""));
             } else if (call.path().equals(OtherNodes.READS)) {
                 OtherNodes.tellReads(call, directory, reads);
             } else {
@@ -277,6 +283,15 @@ public final class ClusterNode implements AutoCloseable {
         });
     }
 
+    /** Defines a task that each leader of a group runs for its own buckets. */
+    private PeriodicTask onGroupLeaders(String name, Duration interval, PeriodicTask.Work work) {
+        return PeriodicTask.diskBound(name, interval, () -> {
+            if (directory.leadsAny()) {
+                work.run();
+            }
+        });
+    }
+
     /** The tasks may overlap: only repair, verification and the sweep walk the volumes, and they must not delay the rest. */
     private List<PeriodicTask> maintenance(ClusterConfiguration.Storage storage, ReadNotes notes) {
         return List.of(PeriodicTask.diskBound("note reads", NOTES_EVERY, () -> notes.flush(directory)),
@@ -284,16 +299,16 @@ public final class ClusterNode implements AutoCloseable {
                 onLeader("index chunks", BALANCE_EVERY, repair::indexBuckets),
                 PeriodicTask.diskBound(Balancer.NAME, BALANCE_EVERY, balancer::runIfDue),
                 PeriodicTask.diskBound(Verification.NAME, VERIFY_EVERY, verification::runIfDue),
-                onLeader("collect garbage", COLLECT_EVERY, collector::run),
+                onGroupLeaders("collect garbage", COLLECT_EVERY, collector::run),
                 PeriodicTask.diskBound("replace damaged copies", DOUBTS_EVERY, verification::lookAtDoubts),
                 onLeader("forget old damage", FORGET_EVERY, verification::forgetOldDamage),
                 onLeader("drive containers on", DRIVE_ON_EVERY, directory::driveOn),
                 PeriodicTask.diskBound("keep room for deletes", KEEP_ROOM_EVERY, directory::keepRoom),
                 onLeader("bound change logs", BOUND_LOGS_EVERY,
                         () -> directory.boundChangeLogs(storage.keptChanges())),
-                onLeader("abort idle uploads", IDLE_UPLOADS_EVERY,
-                        () -> directory.abortIdleUploads(storage.idleUploads())),
-                onLeader("trim operations", TRIM_EVERY, directory::trimOperations),
+                onGroupLeaders("abort idle uploads", IDLE_UPLOADS_EVERY,
+                        () -> directory.led().abortIdleUploads(storage.idleUploads())),
+                onGroupLeaders("trim operations", TRIM_EVERY, directory.led()::trimOperations),
                 PeriodicTask.diskBound("share restore losses", RESTORE_LOSSES_EVERY, () -> {
                     restoreLosses.publishIfMissing();
                     readRestoreLosses();

@@ -71,6 +71,7 @@ public final class ClusterMembership implements AutoCloseable {
     private final Path data;
     private final NodeIdentity identity;
     private final Optional<NodeAddress> configured;
+    private final boolean storageOnly;
     private final SecureRandom random;
     private final Clock clock;
     private final SecretReplication files;
@@ -105,12 +106,12 @@ public final class ClusterMembership implements AutoCloseable {
     private long round;
 
     /** @param configured where others reach this node, if the configuration says so */
-    public ClusterMembership(Path data, NodeIdentity identity, Optional<NodeAddress> configured,
-            MasterKeySource masterKeys, SecureRandom random,
+    public ClusterMembership(Path data, NodeIdentity identity, Optional<NodeAddress> configured, boolean storageOnly, MasterKeySource masterKeys, SecureRandom random,
             Clock clock) throws IOException {
         this.data = data;
         this.identity = identity;
         this.configured = configured;
+        this.storageOnly = storageOnly;
         this.random = random;
         this.clock = clock;
         this.files = new SecretReplication(data, masterKeys);
@@ -166,9 +167,8 @@ public final class ClusterMembership implements AutoCloseable {
 
     /** How this node takes part in the directory; empty if it is alone. */
     public Optional<GroupMember> member() {
-        return membership.map(known -> known.name().isEmpty()
-                ? member(known.address())
-                : new GroupMember(known.name(), known.address(), certificates()));
+        return membership.map(known -> new GroupMember(known.name().isEmpty() ? identity.node().toString() : known.name(),
+                known.address(), certificates(), storageOnly));
     }
 
     private GroupMember member(NodeAddress address) {
@@ -182,8 +182,7 @@ public final class ClusterMembership implements AutoCloseable {
         }
         if (membership.isPresent() && !membership.get().joining().isEmpty() && !Files.exists(directory)) {
             LOG.info("copying the metadata of the cluster");
-            DirectoryEngine.copy(directory, member().orElseThrow(),
-                    membership.get().joining());
+            DirectoryEngine.prepareJoin(directory, member().orElseThrow(), membership.get().joining(), membership.get().replaced());
         }
     }
 
@@ -314,6 +313,9 @@ public final class ClusterMembership implements AutoCloseable {
             throw new IllegalArgumentException("port " + address.log().port() + " of this machine cannot be used ("
                     + e.getMessage() + "); name another address with --address HOST:PORT, whose next port is free too");
         }
+        if (storageOnly) {
+            throw new IllegalArgumentException("the first node of a cluster must hold metadata; restart it with cluster.role=auto");
+        }
         certificates = NodeCertificates.found(MemberFile.certificates(data), identity.cluster(), identity.node(),
                 address.host());
         listen(address);
@@ -392,7 +394,7 @@ public final class ClusterMembership implements AutoCloseable {
 
     /** Takes a node out, which may be gone already. What only it had is lost. */
     public void remove(NodeId node) throws IOException {
-        Peer leaving = memberOf(node);
+        Peer _ = memberOf(node);
         if (node.equals(identity.node())) {
             throw new IllegalArgumentException(
                     "this node is the leader; stop it, and ask another node to remove it");
@@ -401,8 +403,7 @@ public final class ClusterMembership implements AutoCloseable {
         DirectoryEngine directory = cluster().directory();
         // It may have joined since the last update.
         Revocations.update(directory, certificates());
-        List<Peer> members = directory.members();
-        directory.change(members, members.stream().filter(member -> !member.name().equals(leaving.name())).toList());
+        directory.groups().remove(node);
         Revocations.update(directory, certificates());
     }
 

@@ -34,17 +34,17 @@ final class Decommissioner {
             if (own.conscience().mark(node).filter(new Mark.Draining(true)::equals).isPresent()) {
                 if (node.equals(self)) {
                     directory.handOver();
-                } else if (own.repair().isEmpty(node)) {
-                    leave(own, members, member, node);
+                } else if (own.repair().isEmpty(node) && !directory.groups().holdsReplicas(node)) {
+                    leave(own, node);
                 }
                 return;
             }
         }
     }
 
-    private static void leave(ClusterNode own, List<Peer> members, Peer member, NodeId node) {
+    private static void leave(ClusterNode own, NodeId node) {
         try {
-            own.directory().change(members, members.stream().filter(other -> !other.equals(member)).toList());
+            own.directory().groups().remove(node);
             own.mark(node.toString(), Optional.empty());
             LOG.info("node {} is empty, and has left", node);
         } catch (IOException | ObjectStoreException e) {

@@ -51,6 +51,15 @@ public final class QuorumRecovery {
                 .orElseThrow(() -> new IOException("the node in " + data
                         + " is not a member of a cluster; start it with spillway serve, or name a member's data directory"));
         this.quorum = new ForcedQuorum(directory, clock);
+        if (quorum.isSpread() && !Files.exists(directory)) {
+            throw new IOException("this node is not a member of the root group; run the command on a node that has the folder \""
+                    + directory.getFileName() + "\". If none is left, run: spillway restore");
+        }
+    }
+
+    /** Whether only the root group is recovered, and all nodes stay in the cluster with their certificates. */
+    public boolean keepsNodes() throws IOException {
+        return quorum.isSpread();
     }
 
     /** The members that a recovery removes. */
@@ -91,9 +100,11 @@ public final class QuorumRecovery {
     public void run(SecureRandom random) throws IOException {
         requireOthersDown();
         Path file = MemberFile.certificates(data);
-        PrivateFile.write(tokenFile(data), tokens(data) + NodeCertificates.open(file).retirementToken() + "\n");
-        NodeCertificates certificates = NodeCertificates.found(file, identity.cluster(), identity.node(),
-                member.address().host());
+        NodeCertificates certificates = NodeCertificates.open(file);
+        if (!keepsNodes()) {
+            PrivateFile.write(tokenFile(data), tokens(data) + certificates.retirementToken() + "\n");
+            certificates = NodeCertificates.found(file, identity.cluster(), identity.node(), member.address().host());
+        }
         // Chunks of writes that this node never heard of must not be swept as orphans.
         new RestoredMark(clock.instant(), RestoredMark.of(directory).map(RestoredMark::lost).orElse(Set.of()))
                 .write(directory);

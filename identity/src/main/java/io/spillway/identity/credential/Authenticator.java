@@ -76,7 +76,20 @@ public final class Authenticator implements AccessKeys {
         if (token.isEmpty() && !id.startsWith(KEY_PREFIX)) {
             return accountKeys.find(id);
         }
+        store.awaitRecent();
+        try {
+            Optional<AccessKey> known = known(id, token);
+            if (known.isPresent()) {
+                return known;
+            }
+        } catch (IamException _) {
+            // The key or role may have just been created on another node.
+        }
         store.awaitCurrent();
+        return known(id, token);
+    }
+
+    private Optional<AccessKey> known(String id, Optional<Secret> token) throws IamException {
         return token.isPresent() ? Optional.of(session(id, token.get()).key()) : longTerm(id).map(Caller::key);
     }
 

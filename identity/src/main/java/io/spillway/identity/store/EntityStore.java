@@ -36,6 +36,15 @@ public final class EntityStore {
         this.documents = documents;
     }
 
+    /** For requests with known credentials, which a large cluster serves without asking its root group. */
+    public void awaitRecent() throws IamException {
+        try {
+            documents.awaitRecent();
+        } catch (ObjectStoreException.Unavailable e) {
+            throw new IamException(Code.UNAVAILABLE, String.valueOf(e.getMessage()));
+        }
+    }
+
     /** Makes the reads that follow see every change that any node has acknowledged. */
     public void awaitCurrent() throws IamException {
         try {

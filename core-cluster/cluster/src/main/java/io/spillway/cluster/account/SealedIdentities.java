@@ -53,6 +53,11 @@ public final class SealedIdentities {
         directory.awaitCurrentSettings();
     }
 
+    /** As {@link DirectoryEngine#awaitRecent}. */
+    public void awaitRecent() throws ObjectStoreException.Unavailable {
+        directory.awaitRecent();
+    }
+
     /** Equals an earlier stamp only if no document has changed since. Answers from memory. */
     public Object stamp() {
         return directory.identityStamp();

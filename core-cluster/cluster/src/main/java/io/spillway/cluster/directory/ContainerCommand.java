@@ -685,4 +685,18 @@ public sealed interface ContainerCommand extends Command {
             return FormatLevel.V24;
         }
     }
+
+    /**
+     * One step of the bucket's move to another Raft group (ADR 44). Each step can be repeated.
+     *
+     * @param move counts the bucket's moves, so that a late step of an earlier one has no effect
+     */
+    record Handoff(ContainerRef container, long move, Step step) implements ContainerCommand {
+        public enum Step { EXPECT, FREEZE, ADOPT, RESUME, EVICT }
+
+        @Override
+        public FormatLevel minimumLevel() {
+            return FormatLevel.V24;
+        }
+    }
 }

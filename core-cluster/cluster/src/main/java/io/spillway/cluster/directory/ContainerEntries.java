@@ -27,6 +27,17 @@ public interface ContainerEntries {
     /** The container that holds this name, active or closing; one that is still being created is not there yet. */
     Optional<ContainerEntry> findContainer(ContainerName name);
 
+    /** Finds a container for a request, whose later reads of it include everything that was acknowledged before this call. */
+    default Optional<ContainerEntry> findCurrent(ContainerName name) throws ObjectStoreException {
+        awaitCurrent();
+        return findContainer(name);
+    }
+
+    /** Like {@link #findCurrent}, but later reads may lack newly written objects and parts. */
+    default Optional<ContainerEntry> findForWrite(ContainerName name) throws ObjectStoreException {
+        return findCurrent(name);
+    }
+
     /** A container of any state by its reference. */
     Optional<ContainerEntry> findContainer(ContainerRef ref);
 

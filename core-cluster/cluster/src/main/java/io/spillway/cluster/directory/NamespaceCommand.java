@@ -177,4 +177,12 @@ public sealed interface NamespaceCommand extends Command {
 
     /** Raises the format level, for good. Only proposed once every member has said that it supports the level. */
     record RaiseLevel(int level) implements NamespaceCommand {}
+
+    /** Replaces a setting of the group map if it has the expected value. An empty text stands for an absent setting. */
+    record SwapSetting(String name, String expected, String value) implements NamespaceCommand {
+        @Override
+        public FormatLevel minimumLevel() {
+            return FormatLevel.V24;
+        }
+    }
 }

@@ -37,6 +37,9 @@ public sealed interface Refusal {
     /** No container has this reference, or it is draining and takes no more writes. */
     record NoSuchContainer() implements Refusal {}
 
+    /** The bucket is moving, or has moved, to another group. */
+    record Moved() implements Refusal {}
+
     record NameTaken(AccountName owner) implements Refusal {}
 
     /** Another site writes to the container. */

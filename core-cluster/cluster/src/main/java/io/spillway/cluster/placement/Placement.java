@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 import io.spillway.cluster.api.location.Location.ChunkReplica;
 import io.spillway.cluster.api.location.Redundancy;
@@ -30,6 +31,9 @@ public final class Placement {
     /** A write keeps one copy on its own node while that scores nearly as well as the best, which saves a transfer. */
     private static final int LOCAL_MARGIN = 2;
 
+    /** A write chooses among so many random volumes and its own, so that its work does not grow with the cluster. */
+    private static final int SAMPLE = 96;
+
     private final Conscience conscience;
     private final RandomGenerator random;
 
@@ -47,10 +51,8 @@ public final class Placement {
      * @throws ObjectStoreException.Unavailable if that may be over in a moment, since a node does not answer
      */
     public List<ChunkVolume> place(StoragePolicy policy, Set<VolumeId> avoided) throws ObjectStoreException {
-        Places places = new Places(policy);
-        places.prefersLocal = policy.security().volumes() > 1;
+        Places places = forWrite(policy, avoided, policy.security().volumes() > 1);
         int wanted = policy.security().volumes();
-        places.choose(avoided);
         boolean apart = conscience.nodes() > 1;
         int least = apart ? policy.security().least() : wanted;
         if (places.chosen.size() < least) {
@@ -72,9 +74,28 @@ public final class Placement {
 
     /** As many volumes as the policy wants, or as many as qualify. */
     public List<ChunkVolume> choose(StoragePolicy policy, Set<VolumeId> avoided) {
+        return forWrite(policy, avoided, false).volumesFrom(0);
+    }
+
+    /** Looks at all volumes only if a sample does not yield the best slot and the widest spread. */
+    private Places forWrite(StoragePolicy policy, Set<VolumeId> avoided, boolean prefersLocal) {
+        List<VolumeScore> all = conscience.scores();
+        if (all.size() > SAMPLE) {
+            Places sampled = new Places(policy);
+            sampled.prefersLocal = prefersLocal;
+            sampled.choose(avoided, Stream.concat(random.ints(SAMPLE, 0, all.size()).mapToObj(all::get),
+                    conscience.own().stream().filter(_ -> prefersLocal && conscience.nodes() > 1)
+                            .flatMap(volume -> conscience.scoreOf(volume.id()).stream()))
+                    .filter(volume -> policy.slots().isEmpty() || volume.slots().contains(policy.slots().getFirst())).toList());
+            int wanted = policy.security().volumes();
+            if (sampled.chosen.size() == wanted && sampled.byNode.size() == Math.min(wanted, conscience.nodes())) {
+                return sampled;
+            }
+        }
         Places places = new Places(policy);
-        places.choose(avoided);
-        return places.volumesFrom(0);
+        places.prefersLocal = prefersLocal;
+        places.choose(avoided, all);
+        return places;
     }
 
     /** Whether a write may be acknowledged with files on only these volumes. Fragments must survive one more volume or node failure. */
@@ -169,7 +190,11 @@ public final class Placement {
         }
 
         void choose(Set<VolumeId> avoided) {
-            List<VolumeScore> all = conscience.scores().stream()
+            choose(avoided, conscience.scores());
+        }
+
+        void choose(Set<VolumeId> avoided, List<VolumeScore> among) {
+            List<VolumeScore> all = among.stream()
                     .filter(volume -> volume.score() > 0 && !avoided.contains(volume.volume().id())).toList();
             if (policy.slots().isEmpty()) {
                 chooseAmong(all);

@@ -101,8 +101,7 @@ final class AccessCheck {
 
     /** For a PUT, which reads no objects: its condition is checked when its commit is applied. */
     ContainerEntry enterToPut(RequestContext context, ContainerName name, ObjectKey key) throws ObjectStoreException {
-        containers.awaitCurrentSettings();
-        ContainerEntry container = containers.findContainer(name)
+        ContainerEntry container = containers.findForWrite(name)
                 .orElseThrow(() -> new ObjectStoreException.NoSuchContainer(name));
         authoriser.authorise(context, Action.WRITE_OBJECT, new Resource.ObjectResource(container.account(), name, key),
                 stored(container));
@@ -162,7 +161,6 @@ final class AccessCheck {
 
     /** Whatever the call reads afterwards is as new as this. */
     ContainerEntry find(ContainerName name) throws ObjectStoreException {
-        containers.awaitCurrent();
-        return containers.findContainer(name).orElseThrow(() -> new ObjectStoreException.NoSuchContainer(name));
+        return containers.findCurrent(name).orElseThrow(() -> new ObjectStoreException.NoSuchContainer(name));
     }
 }

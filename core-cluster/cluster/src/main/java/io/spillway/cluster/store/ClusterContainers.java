@@ -208,8 +208,7 @@ abstract class ClusterContainers implements Containers {
 
     @Override
     public BucketConfiguration configuration(ContainerName name) throws ObjectStoreException {
-        directory.awaitCurrentSettings();
-        ContainerEntry container = directory.findContainer(name)
+        ContainerEntry container = directory.findForWrite(name)
                 .orElseThrow(() -> new ObjectStoreException.NoSuchContainer(name));
         return new BucketConfiguration(container.account(), directory.documents().applied(container.ref()),
                 access.stored(container).bucket());

@@ -71,6 +71,7 @@ record Subject(ContainerName container, Optional<ObjectKey> key, Optional<Versio
             case Refusal.LevelTooLow low ->
                 new ObjectStoreException.UpgradeUnfinished("this write to " + container, low.level());
             case Refusal.NoRoom full -> new ObjectStoreException.InsufficientStorage(full.reason());
+            case Refusal.Moved _ -> new ObjectStoreException.Unavailable("the bucket is moving to another group", SOON);
             case Refusal.Busy busy -> new ObjectStoreException.Unavailable(busy.reason(), SOON);
             case Refusal.Damaged damaged -> new ObjectStoreException.Damaged(
                     "the file of bucket " + container + " is damaged: " + damaged.reason());

@@ -179,7 +179,7 @@ final class ChunkRepairer {
         job.count(Repair.MADE, taken == written.size() ? fresh(written).size() : taken);
         if (taken < written.size()) {
             // Some were deleted or moved meanwhile.
-            directory.awaitCurrent();
+            directory.awaitCurrent(container);
             for (Task task : written) {
                 List<Copies> now = directory.copies(container, task.goal.copies().owner(),
                         task.goal.copies().index() - 1, 1);

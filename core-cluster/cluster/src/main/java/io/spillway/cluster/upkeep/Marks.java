@@ -1,12 +1,18 @@
 package io.spillway.cluster.upkeep;
 
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.conscience.Conscience;
 import io.spillway.cluster.conscience.Mark;
 import io.spillway.cluster.directory.engine.DirectoryEngine;
+import io.spillway.cluster.directory.topology.GroupPlanner;
 
 /** What operators have said of nodes and volumes. It stands in the directory, so all nodes know it. */
 public final class Marks {
@@ -29,5 +35,14 @@ public final class Marks {
         } else {
             directory.texts().forget(SETTINGS + id);
         }
+    }
+
+    /** What decides where the replicas and leaders of metadata groups go. */
+    public static GroupPlanner.Conditions conditions(Conscience conscience) {
+        List<Conscience.NodeScore> nodes = conscience.nodeScores();
+        Function<Mark, Set<String>> marked = mark -> nodes.stream().map(node -> node.node().toString())
+                .filter(node -> conscience.mark(node).filter(mark::equals).isPresent()).collect(Collectors.toSet());
+        return new GroupPlanner.Conditions(marked.apply(new Mark.Draining(true)), marked.apply(new Mark.Locked(0)),
+                nodes.stream().collect(Collectors.toMap(node -> node.node().toString(), node -> node.facts().location())));
     }
 }

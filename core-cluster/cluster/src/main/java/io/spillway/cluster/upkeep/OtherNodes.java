@@ -1,16 +1,25 @@
 package io.spillway.cluster.upkeep;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
+import java.util.stream.Stream;
 
 import io.spillway.cluster.account.ClientUse;
 import io.spillway.cluster.api.location.Location.ChunkId;
@@ -28,6 +37,7 @@ import io.spillway.cluster.conscience.NodeFacts;
 import io.spillway.cluster.directory.engine.DirectoryEngine;
 import io.spillway.cluster.directory.engine.GroupMember;
 import io.spillway.cluster.directory.raft.ReplicatedLog.Peer;
+import io.spillway.cluster.directory.topology.GroupMap;
 import io.spillway.cluster.link.NodeAddress;
 import io.spillway.cluster.link.NodeCall;
 import io.spillway.cluster.link.NodeClient;
@@ -38,8 +48,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The other nodes of the cluster: asks each of them every second how its volumes are doing, and tells the conscience. A node that
- * does not answer takes no chunks until it does.
+ * The other nodes of the cluster: probes them for the state of their volumes, and tells the conscience. A node that does not answer takes
+ * no chunks until it does.
+ *
+ * <p>As in SWIM, a node probes two others each second, whatever the cluster's size. Their answers name the nodes that have lately changed or
+ * fallen silent, and this node then probes those itself.
  */
 public final class OtherNodes implements AutoCloseable {
     /** Asked with the number of the last entry that the answer has to be as of. */
@@ -59,8 +72,11 @@ public final class OtherNodes implements AutoCloseable {
     private static final long SILENCE = Duration.ofSeconds(3).toNanos();
     /** A restart takes less, and so does the change of a cable. After that, its copies are made anew on others. */
     private static final long AWAY = Duration.ofMinutes(10).toNanos();
-    /** Whoever reads from a node that is cut off from the others for longer may find a chunk gone. */
-    private static final long LONGEST_READ = Duration.ofHours(1).toNanos();
+    /** Garbage collection waits so long for a node's open reads. After that, its readers of deleted objects may fail. */
+    private static final long LONGEST_READ = Duration.ofSeconds(20).toNanos();
+    private static final int PROBES = 2;
+    /** Rounds enough for news to reach a thousand nodes. */
+    private static final long NEWS = Duration.ofSeconds(10).toNanos();
 
     private final GroupMember self;
     private final DirectoryEngine directory;
@@ -71,6 +87,7 @@ public final class OtherNodes implements AutoCloseable {
     private final Map<NodeId, Other> others = new ConcurrentHashMap<>();
     private final PeriodicTask heartbeat;
     private volatile boolean hasLooked;
+    private final Deque<NodeId> turns = new ArrayDeque<>();
 
     public OtherNodes(GroupMember self, DirectoryEngine directory, Conscience conscience, BlockBuffers buffers,
             ClientUse clients) {
@@ -84,6 +101,7 @@ public final class OtherNodes implements AutoCloseable {
 
     private void look() throws InterruptedException {
         List<Peer> members = directory.members();
+        Set<NodeId> due = nextProbes();
         List<ChunkVolume> volumes = new ArrayList<>();
         Map<NodeId, OtherNode> present = new HashMap<>();
         long newest = members.stream().mapToLong(Peer::commit).max().orElse(0);
@@ -93,8 +111,12 @@ public final class OtherNodes implements AutoCloseable {
                 NodeAddress address = GroupMember.addressOf(member);
                 boolean hasJoined = hasLooked && !others.containsKey(node);
                 Other other = others.compute(node, (_, known) -> at(address, node, known));
-                // A node that has just joined is asked at once, or writes would lack its volumes until the next round.
+                if (due.contains(node) || other.isSuspect) {
+                    // A node that has just joined is asked at once, or writes would lack its volumes until the next round.
                 other.askAside(hasJoined ? FIRST_ANSWER : Duration.ZERO);
+                } else {
+                    other.heard = System.nanoTime();
+                }
                 other.hangUpIfGone();
                 volumes.addAll(other.volumes.values());
                 present.put(node, other.seen(Math.max(0, newest - member.commit())));
@@ -115,6 +137,25 @@ public final class OtherNodes implements AutoCloseable {
             conscience.marked(Marks.of(directory));
             handOverIfUnreached(members.size());
         }
+    }
+
+    private Set<NodeId> nextProbes() {
+        // Format 23 nodes pass no news on.
+        if (!directory.groups().isSpread()) {
+            return others.keySet();
+        }
+        if (turns.size() < PROBES) {
+            List<NodeId> all = new ArrayList<>(others.keySet());
+            Collections.shuffle(all);
+            turns.addAll(all);
+        }
+        return Stream.generate(turns::poll).limit(Math.min(PROBES, turns.size())).collect(Collectors.toSet());
+    }
+
+    /** The nodes whose state has lately changed, each with a digest of that state. */
+    public String news() {
+        return others.values().stream().filter(other -> System.nanoTime() - other.changed < NEWS)
+                .map(other -> other.node + "=" + other.digest + ";").collect(Collectors.joining());
     }
 
     /** A firewall may let this node lead, since it reaches the others, while they cannot bring it their writes. */
@@ -146,6 +187,11 @@ public final class OtherNodes implements AutoCloseable {
         private final Map<VolumeId, OtherNodeVolume> volumes = new ConcurrentHashMap<>();
         private volatile Optional<NodeFacts> told = Optional.empty();
         private volatile long heard = System.nanoTime();
+        /** Probed each second until it answers. */
+        private volatile boolean isSuspect = true;
+        private volatile int digest;
+        private volatile long changed = System.nanoTime() - NEWS;
+        private volatile OptionalLong readsFailSince = OptionalLong.empty();
         private volatile boolean isHungUp;
         private volatile boolean isWithoutThis;
 
@@ -156,10 +202,12 @@ public final class OtherNodes implements AutoCloseable {
 
         void askAside(Duration wait) throws InterruptedException {
             if (isAsked.compareAndSet(false, true)) {
+                isSuspect = true;
                 boolean _ = Thread.ofVirtual().name("other-node").start(() -> {
                     try {
                         ask();
                     } catch (IOException e) {
+                        note(0);
                         LOG.debug("node {} does not answer: {}", node, e.getMessage());
                     } finally {
                         isAsked.set(false);
@@ -168,22 +216,58 @@ public final class OtherNodes implements AutoCloseable {
             }
         }
 
+        private void note(int state) {
+            if (state != digest) {
+                digest = state;
+                changed = System.nanoTime();
+            }
+        }
+
+        /** Empty if the node has not told them for too long. */
+        private String reads(long applied) {
+            try {
+                if (isSilent(SILENCE)) {
+                    throw new IOException("it does not answer");
+                }
+                byte[] lines = client.call("GET", READS + "?applied=" + applied, new byte[0], PATIENCE);
+                readsFailSince = OptionalLong.empty();
+                return new String(lines, StandardCharsets.US_ASCII);
+            } catch (IOException e) {
+                long since = readsFailSince.orElse(heard);
+                readsFailSince = OptionalLong.of(since);
+                if (System.nanoTime() - since < LONGEST_READ) {
+                    throw new UncheckedIOException("node " + node + " may still read them: " + e.getMessage(), e);
+                }
+                return "";
+            }
+        }
+
         private void ask() throws IOException {
             NodeFacts answer = NodeFacts.decode(
                     new String(client.call("GET", FACTS, new byte[0], PATIENCE), StandardCharsets.UTF_8));
             told = Optional.of(answer);
             heard = System.nanoTime();
+            if (isHungUp) {
+                readsFailSince = OptionalLong.empty();
+            }
             isHungUp = false;
+            isSuspect = false;
+            note(1 + answer.volumes().values().stream()
+                    .mapToInt(volume -> (volume.volume() + " " + volume.state() + (volume.freeBytes() > 0)).hashCode()).sum());
             answer.volumes().keySet().forEach(id -> volumes.computeIfAbsent(id,
                     _ -> new OtherNodeVolume(id, node, client, () -> status(id), buffers)));
             if (answer.absent().isEmpty()) {
                 // The copies on a volume that was taken out of the configuration are made anew. An absent one may come back.
                 volumes.keySet().retainAll(answer.volumes().keySet());
             }
-            String words = directory.leads()
+            String words = directory.leads() || directory.groups().isSpread()
                     ? new String(client.call("GET", FOR_LEADER, new byte[0], PATIENCE), StandardCharsets.US_ASCII)
                     : "";
             isWithoutThis = words.contains(UNREACHED);
+            if (words.contains("=")) {
+                others.values().stream().filter(other -> words.contains(other.node + "=")
+                        && !words.contains(other.node + "=" + other.digest + ";")).forEach(other -> other.isSuspect = true);
+            }
             if (words.contains(IN_USE)) {
                 clients.noteElsewhere();
             }
@@ -219,27 +303,20 @@ public final class OtherNodes implements AutoCloseable {
     /**
      * The chunk files that readers on any node may still open, as {@link OpenReads#files} says.
      *
-     * @throws IOException if a node does not tell: then no file may go
+     * @throws IOException if a node has only just stopped telling: then no file may go yet
      */
     public Map<ChunkReplica, Long> reads(OpenReads own) throws IOException {
         long applied = directory.appliedIndex();
         Map<ChunkReplica, Long> all = new HashMap<>(own.files());
-        for (Other other : others.values()) {
-            if (other.isSilent(SILENCE) && !other.isSilent(LONGEST_READ)) {
-                throw new IOException("node " + other.node + " does not answer, and may still read them");
-            }
-            try {
-                new String(other.client.call("GET", READS + "?applied=" + applied, new byte[0], PATIENCE),
-                        StandardCharsets.US_ASCII).lines().map(line -> line.split(" ", 4))
+        try {
+            others.values().stream().gather(Gatherers.mapConcurrent(GroupMap.MAX_NODES, other -> other.reads(applied)))
+                    .flatMap(String::lines).map(line -> line.split(" ", 4))
                         .forEach(words -> all.merge(
                                 new ChunkReplica(new ChunkId(words[0]), new NodeId(UUID.fromString(words[1])),
                                         new VolumeId(UUID.fromString(words[2]))),
                                 Long.parseLong(words[3]), Math::max));
-            } catch (IOException e) {
-                if (!other.isSilent(LONGEST_READ)) {
-                    throw new IOException("node " + other.node + " does not tell what it reads: " + e.getMessage(), e);
-                }
-            }
+        } catch (UncheckedIOException e) {
+            throw new IOException(e.getMessage(), e);
         }
         return all;
     }
@@ -250,9 +327,9 @@ public final class OtherNodes implements AutoCloseable {
     }
 
     /** Answers {@link #FOR_LEADER}. */
-    public static void tellLeader(NodeCall call, Conscience conscience, ClientUse clients) throws IOException {
+    public static void tellLeader(NodeCall call, Conscience conscience, ClientUse clients, String news) throws IOException {
         String words = (call.caller().map(conscience::reaches).orElse(true) ? "" : UNREACHED) + " "
-                + (clients.isRecentHere() ? IN_USE : "");
+                + (clients.isRecentHere() ? IN_USE : "") + " " + news;
         call.answer(200, words.getBytes(StandardCharsets.US_ASCII));
     }
 

@@ -125,8 +125,7 @@ public final class Repair implements AutoCloseable {
         List<ChunkReplica> offline = conscience.volumes().stream().filter(volume -> pass.count(held(volume.id())) > 0)
                 .map(volume -> ChunkReplica.anyOn(volume.node(), volume.id()))
                 .filter(file -> conscience.isGood(file) && !conscience.isReadable(file)).toList();
-        long quorum = (conscience.nodes() - 1) / 2
-                - conscience.nodeScores().stream().filter(Conscience.NodeScore::isSilent).count();
+        long quorum = directory.groups().tolerance(conscience::reaches);
         long nodes = least(pass, SURVIVE_NODES) - offline.stream().map(ChunkReplica::node).distinct().count();
         return new FaultTolerance(Math.max(0, least(pass, SURVIVE_VOLUMES) - offline.size()),
                 (int) Math.max(0, Math.min(nodes, quorum)),

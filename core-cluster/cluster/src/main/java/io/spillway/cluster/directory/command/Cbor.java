@@ -91,7 +91,7 @@ public final class Cbor {
         return MAPPER.getTypeFactory().constructCollectionType(List.class, element);
     }
 
-    private static ObjectMapper mapper() {
+    static ObjectMapper mapper() {
         CBORMapper mapper = new CBORMapper();
         mapper.registerModule(new Jdk8Module());
         SimpleModule values = new SimpleModule();

@@ -5,9 +5,12 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.transition.Candidates.Candidate;
 import io.spillway.cluster.api.transition.Candidates.CandidateFilter;
+import io.spillway.cluster.directory.command.RemoteCalls;
 import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.policy.predicate.Predicate;
 import io.spillway.policy.predicate.Pushdown;
@@ -17,13 +20,18 @@ import io.spillway.policy.predicate.Pushdown;
  * condition that matches nothing would otherwise keep one read open over a whole container, and its log from being
  * checkpointed. For one thread.
  */
-public final class CandidateWalk {
+public final class CandidateWalk implements RemoteCalls.Cursor {
     /** Rows that one step looks at, a few milliseconds. */
     private static final int STEP = 10_000;
 
     private final CandidateCondition.Text condition;
     /** What is not walked yet. */
-    private final Deque<KeyRange> left = new ArrayDeque<>();
+    private Deque<KeyRange> left = new ArrayDeque<>();
+
+    @JsonCreator
+    CandidateWalk(@JsonProperty("condition") CandidateCondition.Text condition) {
+        this.condition = condition;
+    }
 
     public CandidateWalk(CandidateFilter.Matching filter, Optional<ObjectKey> after, boolean fileTimes) {
         Predicate candidates = Pushdown.of(filter.condition()).candidates();

@@ -10,9 +10,12 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.spillway.cluster.api.transition.Candidates.Candidate;
 import io.spillway.cluster.api.transition.Candidates.Changed;
 import io.spillway.cluster.api.transition.Candidates.Review;
+import io.spillway.cluster.directory.command.RemoteCalls;
 import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.policy.fact.Facts.ElapsedFact;
 import io.spillway.policy.predicate.Predicate;
@@ -32,13 +35,13 @@ import io.spillway.policy.predicate.Relation;
  * <li>{@code touched}: it was read, moved, recalled or given other attributes since, or a move of it was given up.
  * </ul>
  */
-public final class ChangedWalk {
+public final class ChangedWalk implements RemoteCalls.Cursor {
     private static final byte[] BEFORE_ALL = {};
     /** Of one column. Each costs a statement, and SQLite bounds how long the list of those that were walked may be. */
     private static final int MOST_SPANS = 32;
 
     private final CandidateCondition.Text condition;
-    private final Deque<Stretch> left = new ArrayDeque<>();
+    private Deque<Stretch> left = new ArrayDeque<>();
 
     /** A time that has an index. */
     private enum Time {
@@ -80,6 +83,11 @@ public final class ChangedWalk {
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared, and the array never leaves this class
     private record Stretch(Time time, Span span, byte[] after, String found) {}
+
+    @JsonCreator
+    ChangedWalk(@JsonProperty("condition") CandidateCondition.Text condition) {
+        this.condition = condition;
+    }
 
     /** @param fileTimes whether their index is complete; without it, a policy that asks for them sees every version */
     public ChangedWalk(Changed changed, boolean fileTimes) {
@@ -195,5 +203,4 @@ public final class ChangedWalk {
                 row -> new Stretch(stretch.time, new Span(row.number(1), stretch.span.to), row.bytes(2), stretch.found),
                 stretch.span.from, stretch.after, stretch.span.to, skipped);
     }
-
 }

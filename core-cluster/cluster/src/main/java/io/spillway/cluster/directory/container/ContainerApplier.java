@@ -38,6 +38,7 @@ final class ContainerApplier {
         }
         return switch (command) {
             case ContainerCommand.CreateFile _ -> new Outcome.Done();
+            case ContainerCommand.Handoff _ -> throw new IllegalStateException("HandoffState applies this command");
             case ContainerCommand.CloseFile close -> close(tx, close);
             case ContainerCommand.DropFile _ -> drop(tx);
             case ContainerCommand.BeginWrite begin -> WriteTable.begin(tx, begin);
@@ -152,7 +153,7 @@ final class ContainerApplier {
     private static boolean isWrite(ContainerCommand command) {
         return switch (command) {
             case ContainerCommand.ApplyDivergent _,ContainerCommand.MoveObject _ -> true;
-            case ContainerCommand.SettleDivergent _,ContainerCommand.TrimOperations _ -> false;
+            case ContainerCommand.SettleDivergent _,ContainerCommand.TrimOperations _,ContainerCommand.Handoff _ -> false;
             case ContainerCommand.BeginWrite _,ContainerCommand.StageMetachunks _,ContainerCommand.CommitObject _,ContainerCommand.DeleteObject _,ContainerCommand.ReplaceAttributes _,ContainerCommand.TagObject _,ContainerCommand.SetObjectAcl _,ContainerCommand.RenameObjects _,ContainerCommand.UpdateAttributes _,ContainerCommand.TagContainer _,ContainerCommand.SetVersioning _,ContainerCommand.SetNotifications _,ContainerCommand.SetLifecycle _,ContainerCommand.LockObject _,ContainerCommand.LockContainer _,ContainerCommand.BeginUpload _,ContainerCommand.CommitPart _,ContainerCommand.CompleteUpload _,ContainerCommand.AbortUpload _,ContainerCommand.NoteReads _,ContainerCommand.Stay _,ContainerCommand.ChangeStoragePolicy _,ContainerCommand.NoteReview _,ContainerCommand.ExpireVersions _,ContainerCommand.BringBack _,ContainerCommand.AllowExpiry _,ContainerCommand.PlanIntents _,ContainerCommand.ExpectPack _,ContainerCommand.CommitPack _,ContainerCommand.Repack _,ContainerCommand.MoveCopy _,ContainerCommand.RecordBackup _,ContainerCommand.LimitContainer _,ContainerCommand.Follow _,ContainerCommand.TakeSection _,ContainerCommand.TakeLate _,ContainerCommand.GoBack _,ContainerCommand.StopWriting _,ContainerCommand.StartWriting _,ContainerCommand.ImportObject _,ContainerCommand.EncryptObject _,ContainerCommand.ImportMarker _,ContainerCommand.SetDocument _ ->
                 true;
             case ContainerCommand.CreateFile _,ContainerCommand.CloseFile _,ContainerCommand.DropFile _,ContainerCommand.AbandonWrite _,ContainerCommand.AcknowledgeChanges _,ContainerCommand.CarryOut _,ContainerCommand.StopFollowing _,ContainerCommand.KeepCopy _,ContainerCommand.EndCopy _,ContainerCommand.DropFollower _,ContainerCommand.NoteCount _,ContainerCommand.CorrectUsage _,ContainerCommand.RemoveExpired _,ContainerCommand.DropLeftBehind _,ContainerCommand.DropExpired _,ContainerCommand.SettleGarbage _,ContainerCommand.DeferGarbage _,ContainerCommand.ExpectCopies _,ContainerCommand.TakeCopies _,ContainerCommand.GiveUpShares _,ContainerCommand.NoteProofs _,ContainerCommand.ReleaseIntents _,ContainerCommand.AdvanceIntent _,ContainerCommand.IndexFileTimes _,ContainerCommand.IndexChunks _ ->

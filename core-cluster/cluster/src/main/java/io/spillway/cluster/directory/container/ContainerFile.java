@@ -23,6 +23,8 @@ import io.spillway.cluster.directory.ContainerCommand.ExpireVersions;
 import io.spillway.cluster.directory.ContainerCommand.TakeLate;
 import io.spillway.cluster.directory.ContainerCommand.TakeSection;
 import io.spillway.cluster.directory.Outcome;
+import io.spillway.cluster.directory.Refusal;
+import io.spillway.cluster.directory.command.CommandCodec;
 import io.spillway.cluster.directory.command.Operation;
 import io.spillway.cluster.directory.raft.LogPosition;
 import io.spillway.cluster.directory.sqlite.DamagedFileException;
@@ -33,7 +35,7 @@ import io.spillway.policy.lifecycle.Lifecycle;
 import org.jspecify.annotations.Nullable;
 
 /** A container's open file: one writer, which is the log's applier, and a few readers. */
-public final class ContainerFile implements AutoCloseable {
+public final class ContainerFile implements ContainerSettings, AutoCloseable {
     private final LoggedFile file;
     /** As the last transaction left it; null after one that failed. Only the writer uses it. */
     private @Nullable Header header;
@@ -41,6 +43,8 @@ public final class ContainerFile implements AutoCloseable {
     private volatile Versioning versioning;
     private volatile Optional<ObjectLock.Settings> locking;
     private volatile boolean followed;
+    private volatile boolean inUse;
+    private volatile HandoffState handoff;
     /** What its lifecycle configuration will delete, likewise; empty if it has none. */
     private volatile Optional<KnownDeadlines> deadlines;
 
@@ -52,6 +56,8 @@ public final class ContainerFile implements AutoCloseable {
         this.versioning = header.versioning;
         this.locking = Optional.ofNullable(header.locking);
         this.followed = header.followers > 0;
+        this.inUse = header.isInUse();
+        this.handoff = file.write(database -> HandoffState.load(database, header));
         this.deadlines = lifecycle ? Optional.of(new KnownDeadlines()) : Optional.empty();
     }
 
@@ -130,14 +136,23 @@ public final class ContainerFile implements AutoCloseable {
         Applied done = database.transaction(() -> {
             List<byte[]> outcomes = new ArrayList<>(operations.size());
             long before = header.time;
+            HandoffState moving = handoff;
             for (Operation operation : operations) {
                 if (!header.level.isAtLeast(operation.level())) {
                     // Outside the operation's savepoint, so that every member migrates at this entry, whatever the outcome.
                     ContainerSchema.FORMAT.migrate(database, operation.level());
                     header.level = operation.level();
                 }
-                header.time = Math.max(header.time, operation.time().toEpochMilli());
+                if (operation.command() instanceof ContainerCommand.Handoff step) {
+                    outcomes.add(CommandCodec.encode(moving.apply(database, header, step)));
+                    moving = HandoffState.load(database, header);
+                } else if (moving.serves()) {
+                    header.time = Math.max(header.time, operation.time().toEpochMilli());
                 outcomes.add(apply(database, header, operation));
+                } else {
+                    // Not remembered: the caller repeats the operation, under its id, in the bucket's next group.
+                    outcomes.add(CommandCodec.encode(new Outcome.Refused(new Refusal.Moved())));
+                }
             }
             OperationTable.forgetOld(database, header.level, header.time, operations.size());
             ContainerApplier.forgetOld(new Transaction(database, header, header.time), before);
@@ -156,7 +171,13 @@ public final class ContainerFile implements AutoCloseable {
         versioning = header.versioning;
         locking = Optional.ofNullable(header.locking);
         followed = header.followers > 0;
+        inUse = header.isInUse();
         file.committed(position.index());
+        for (Operation operation : operations) {
+            if (operation.command() instanceof ContainerCommand.Handoff) {
+                handoff = HandoffState.load(database, header);
+            }
+        }
         return done;
     }
 
@@ -178,6 +199,10 @@ public final class ContainerFile implements AutoCloseable {
     }
 
     static ContainerWork work(Database database, Header header, boolean lifecycle) {
+        if (header.state == Header.State.DROPPED) {
+            // The work of an evicted file is another group's now.
+            return new ContainerWork(0, 0, OptionalLong.empty(), 0, 0, false, false, false, true, true);
+        }
         OptionalLong oldest = header.garbageNotes == 0
                 ? OptionalLong.empty()
                 : GarbageTable.oldestDue(database).map(OptionalLong::of).orElse(OptionalLong.empty());
@@ -204,12 +229,23 @@ public final class ContainerFile implements AutoCloseable {
         }
     }
 
+    public HandoffState handoff() {
+        return handoff;
+    }
+
+    @Override
+    public boolean isInUse() {
+        return inUse;
+    }
+
     /** How the container locks objects, without a read of the file; empty if it does not. */
+    @Override
     public Optional<ObjectLock.Settings> locking() {
         return locking;
     }
 
     /** The settings documents. Every request asks, so they are cached while memory allows. */
+    @Override
     public Map<String, String> documents() {
         var cache = documents;
         SoftReference<Map<String, String>> kept = cache.get();
@@ -222,25 +258,27 @@ public final class ContainerFile implements AutoCloseable {
     }
 
     /** Whether somebody follows its changes, without a read of the file. */
+    @Override
     public boolean isFollowed() {
         return followed;
     }
 
     /** What lifecycle rules will delete, without a read of the file if there are none; empty then. */
+    @Override
     public Optional<Deadlines> deadlines() {
         return deadlines.map(known -> known.of(file));
     }
 
     /** Runs reads on one committed state. They are short: a page, not a walk. */
     public <T> T read(Function<ContainerReads, T> reads) {
-        return file.read(database -> reads.apply(new ContainerReads(database, versioning)));
+        return file.read(database -> reads.apply(new FileReads(database, versioning)));
     }
 
     /** Runs a read of all rows on one committed state, without taking a connection from clients. */
     public <T> T scan(Function<ContainerReads, T> reads) {
         return file.scan(() -> true, database -> {
             database.update("BEGIN");
-            return reads.apply(new ContainerReads(database, versioning));
+            return reads.apply(new FileReads(database, versioning));
         });
     }
 

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -12,7 +13,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 
 import io.spillway.cluster.api.change.ContainerRef;
@@ -133,6 +136,38 @@ public final class ContainerFiles implements AutoCloseable {
         Database.syncFolderOf(path);
         damaged.remove(ref);
         met.remove(ref);
+    }
+
+    /** Atomically puts a closed file in the place of one that serves no requests, once its last users are done. */
+    public void swap(ContainerRef ref, Path next) {
+        Database.sync(next);
+        while (open.compute(ref, (_, entry) -> {
+            if (entry != null && entry.file.logged().isUsed()) {
+                return entry;
+            }
+            if (entry != null) {
+                entry.file.close();
+            }
+            moveOver(next, pathOf(ref));
+            return null;
+        }) != null) {
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
+        }
+        damaged.remove(ref);
+        met.remove(ref);
+    }
+
+    private void moveOver(Path next, Path path) {
+        try {
+            Files.createDirectories(Objects.requireNonNull(path.getParent(), "a container's file has a folder"));
+            Files.deleteIfExists(Database.walOf(path));
+            Database.sync(folder);
+            Database.syncFolderOf(path);
+            Files.move(next, path, StandardCopyOption.ATOMIC_MOVE);
+            Database.syncFolderOf(path);
+        } catch (IOException e) {
+            throw VolumeFailedException.making(path, e);
+        }
     }
 
     private Open acquire(ContainerRef ref) {

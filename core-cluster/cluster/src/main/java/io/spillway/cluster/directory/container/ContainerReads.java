@@ -1,13 +1,10 @@
 package io.spillway.cluster.directory.container;
 
 import java.time.Instant;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.random.RandomGenerator;
-import java.util.stream.Collectors;
 
 import io.spillway.cluster.api.account.ContainerQuota;
 import io.spillway.cluster.api.account.Usage;
@@ -58,429 +55,217 @@ import io.spillway.cluster.directory.ObjectVersion;
 import io.spillway.cluster.directory.Section;
 import io.spillway.cluster.directory.Section.LateSlot;
 import io.spillway.cluster.directory.WriteId;
-import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.policy.fact.Facts.Place;
 
-/** The reads of one file; valid only inside the read transaction that {@link ContainerFile#read} opened. */
-public final class ContainerReads {
-    /** By how much a small bucket's metadata may grow between two copies. */
-    private static final long COPY_GROWTH = 16 << 20;
+/**
+ * The queries on one bucket. A node without the bucket's file sends each call to the leader of the bucket's group, so only a single call is sure
+ * to see one state. Method names, parameter types and record components are the protocol between nodes.
+ */
+public interface ContainerReads {
+    Versioning versioning();
 
-    private final Database file;
-    private final Versioning versioning;
+    Optional<ObjectVersion> current(ObjectKey key);
 
-    ContainerReads(Database file, Versioning versioning) {
-        this.file = file;
-        this.versioning = versioning;
-    }
-
-    public Versioning versioning() {
-        return versioning;
-    }
-
-    public Optional<ObjectVersion> current(ObjectKey key) {
-        return VersionTable.current(file, key).map(this::named);
-    }
-
-    public Optional<ObjectVersion> exact(ObjectKey key, VersionId version) {
-        return VersionTable.exact(file, key, version).map(this::named);
-    }
+    Optional<ObjectVersion> exact(ObjectKey key, VersionId version);
 
     /** As {@link #exact}, also of a version that has expired or was renamed. */
-    public Optional<ObjectVersion> kept(ObjectKey key, VersionId version) {
-        return VersionTable.wholeKept(file, key, version).map(this::named);
-    }
-
-    private ObjectVersion named(ObjectVersion version) {
-        return versioning == Versioning.OFF || version.publicId().isPresent() ? version : version.asNull();
-    }
+    Optional<ObjectVersion> kept(ObjectKey key, VersionId version);
 
     /** The delete marker that has this id, or is the latest of its key. */
-    public Optional<DeleteMarker> marker(ObjectKey key, Optional<VersionId> version) {
-        return version.isPresent()
-                ? FormerTable.find(file, key, version.get()).filter(VersionRow::isMarker).map(VersionRow::marker)
-                : VersionTable.narrow(file, key, null).isPresent()
-                        ? Optional.empty()
-                        : FormerTable.latest(file, key).filter(VersionRow::isMarker).map(VersionRow::marker);
-    }
+    Optional<DeleteMarker> marker(ObjectKey key, Optional<VersionId> version);
 
-    public VersionListing list(VersionListRequest request) {
-        return Listings.allVersions(file, Header.load(file).name, request);
-    }
+    VersionListing list(VersionListRequest request);
 
-    public List<Metachunk> metachunks(VersionId version, long offset, int limit) {
-        return MetachunkTable.from(file, Ids.raw(version), offset, limit);
-    }
+    List<Metachunk> metachunks(VersionId version, long offset, int limit);
 
-    /** The metachunk of a version that has one. */
-    public Optional<Metachunk> only(VersionId version) {
-        List<Metachunk> all = MetachunkTable.of(file, Ids.raw(version));
-        return all.size() == 1 ? Optional.of(all.getFirst()) : Optional.empty();
-    }
+    /** The metachunk of each version that has exactly one. */
+    List<Optional<Metachunk>> only(List<VersionId> versions);
 
     /** All metachunks of exactly this generation; empty if it is gone. */
-    public Optional<List<Metachunk>> metachunks(Generation generation) {
-        return kept(generation.key(), generation.version())
-                .filter(found -> found.head().size() == generation.length()
-                        && found.digest().equals(generation.digest()))
-                .map(found -> MetachunkTable.whole(file, Ids.raw(generation.version()), found.metachunks()));
-    }
+    Optional<List<Metachunk>> metachunks(Generation generation);
 
     /** What the container holds and may hold. */
-    public ContainerQuota quota() {
-        Header header = Header.load(file);
-        return new ContainerQuota(header.objects, header.heldBytes(), Optional.ofNullable(header.mostObjects),
-                Optional.ofNullable(header.mostBytes));
-    }
+    ContainerQuota quota();
 
-    public List<NotificationRule> notifications() {
-        return NotificationTable.load(file);
-    }
+    List<NotificationRule> notifications();
 
-    public Tags tags() {
-        return TagTable.load(file);
-    }
+    Tags tags();
 
-    public Optional<StoredLifecycle> lifecycle() {
-        return LifecycleTable.find(file);
-    }
+    Optional<StoredLifecycle> lifecycle();
 
-    public FileOperations.DetailedListing listDetails(ListRequest request) {
-        return Listings.details(file, request);
-    }
+    FileOperations.DetailedListing listDetails(ListRequest request);
 
-    public VersionPage list(ListRequest request) {
-        return Listings.versions(file, request);
-    }
+    VersionPage list(ListRequest request);
 
-    public Optional<UploadEntry> upload(UploadId upload) {
-        return UploadTable.find(file, upload);
-    }
+    Optional<UploadEntry> upload(UploadId upload);
 
-    public List<PartStat> parts(UploadId upload, int after, int limit) {
-        return UploadTable.parts(file, upload, after, limit).stream().map(UploadTable.Part::stat).toList();
-    }
+    List<PartStat> parts(UploadId upload, int after, int limit);
 
-    public UploadListing uploads(UploadListRequest request) {
-        return Listings.uploads(file, request);
-    }
+    UploadListing uploads(UploadListRequest request);
 
-    public WriteState write(WriteId write) {
-        return WriteTable.state(file, write);
-    }
+    WriteState write(WriteId write);
 
-    public Feed<Change> changes(String follower, long after, int limit) {
-        return ChangeTable.read(file, follower, after, limit);
-    }
+    Feed<Change> changes(String follower, long after, int limit);
 
     /** What another site is told next; empty if it has everything. */
-    public Optional<Section> section(Section.Ask ask) {
-        return Sections.next(file, ask);
-    }
+    Optional<Section> section(Section.Ask ask);
 
     /** How far the container has come that takes its changes from another site. */
-    public Section.Standing streamed() {
-        return StreamRow.standing(file, Header.load(file));
-    }
+    Section.Standing streamed();
 
     /** Whether clients write to the container here. */
-    public boolean isWriting() {
-        return Header.load(file).state != Header.State.FOLLOWING;
-    }
+    boolean isWriting();
 
     /** What so many slots hold behind a mark. */
-    public Section.Check check(Optional<Mark> after, int limit) {
-        return SlotDigest.of(file, after, limit);
-    }
+    Section.Check check(Optional<Mark> after, int limit);
 
     /** What the slots of a stretch hold. */
-    public Section.Check check(Section.Stretch stretch) {
-        return SlotDigest.of(file, stretch);
-    }
+    Section.Check check(Section.Stretch stretch);
 
-    public List<LateSlot> late(Optional<LateSlot> after, int limit) {
-        return StreamRow.late(file, after, limit);
-    }
+    List<LateSlot> late(Optional<LateSlot> after, int limit);
 
-    public boolean isDropped(String follower) {
-        return ChangeTable.followers(file).stream().anyMatch(each -> each.name().equals(follower) && each.dropped());
-    }
+    boolean isDropped(String follower);
 
-    public boolean isFollower(String name) {
-        return ChangeTable.followers(file).stream().anyMatch(each -> each.name().equals(name));
-    }
+    boolean isFollower(String name);
 
     /** Whether what a follower has of this container stays there as it is. */
-    public boolean keepsCopy(String follower) {
-        return ChangeTable.keepsCopy(file, follower);
-    }
+    boolean keepsCopy(String follower);
 
-    public boolean isPointing(String follower) {
-        return ChangeTable.followers(file).stream()
-                .anyMatch(each -> each.name().equals(follower) && each.points());
-    }
+    boolean isPointing(String follower);
 
     /** How many metachunks a write has, in order from the first. */
-    public int staged(WriteId write) {
-        return MetachunkTable.extent(file, Ids.raw(write)).end();
-    }
+    int staged(WriteId write);
 
-    public boolean isUnread(String follower) {
-        return ChangeTable.isUnread(file, follower);
-    }
+    boolean isUnread(String follower);
 
-    public Page page(Optional<Mark> after, int limit) {
-        return ChangeTable.page(file, after, limit);
-    }
+    Page page(Optional<Mark> after, int limit);
 
     /** Changes that are kept for a follower. */
-    public record Backlog(String follower, long position, long changes) {}
+    record Backlog(String follower, long position, long changes) {}
 
     /** Those who hold changes back, the slowest first. */
-    public List<Backlog> backlogs() {
-        long last = lastChange();
-        return ChangeTable.followers(file).stream()
-                .filter(follower -> !follower.dropped() && follower.position() < last)
-                .map(follower -> new Backlog(follower.name(), follower.position(), last - follower.position()))
-                .sorted(Comparator.comparingLong(Backlog::position)).toList();
-    }
+    List<Backlog> backlogs();
 
     /** What the container holds, and the change that it includes. */
-    public record Counted(AccountName account, Usage usage, long position) {}
+    record Counted(AccountName account, Usage usage, long position) {}
 
     /** Counts row by row, which takes seconds in a bucket of millions. Answers by how much the kept figures are wrong. */
-    public Usage miscount() {
-        return count("version").plus(former(count("former"))).minus(Header.load(file).usage());
-    }
+    Usage miscount();
 
-    private Usage count(String table) {
-        return file.one("SELECT count(*), total(size) FROM " + table,
-                row -> new Usage(row.number(1), row.number(2), 0, 0)).orElseThrow();
-    }
+    Counted counted();
 
-    private static Usage former(Usage counted) {
-        return new Usage(0, 0, counted.objects(), counted.bytes());
-    }
+    long lastChange();
 
-    public Counted counted() {
-        Header header = Header.load(file);
-        return new Counted(header.account, header.usage(), header.lastChange);
-    }
-
-    public long lastChange() {
-        return Header.load(file).lastChange;
-    }
-
-    public List<ContainerBackups.Recorded> backups() {
-        return Backups.recorded(Header.load(file));
-    }
+    List<ContainerBackups.Recorded> backups();
 
     /** About as many bytes as a copy for a target takes, rather more than less. */
-    public long copyBytes() {
-        long file = this.file.one("""
-                SELECT (page_count - freelist_count) * page_size
-                  FROM pragma_page_count, pragma_freelist_count, pragma_page_size""", row -> row.number(1)).orElse(0L);
-        // The file has the bytes of small objects too, and a copy has not, so the last copy tells more.
-        return backups().stream().mapToLong(backup -> backup.object().length()).max().stream()
-                .map(last -> Math.min(file, last + last / 4 + COPY_GROWTH)).findFirst().orElse(file);
-    }
+    long copyBytes();
 
-    public long lastCommit(List<IntentId> committed) {
-        return IntentTable.lastCommit(file, committed);
-    }
+    long lastCommit(List<IntentId> committed);
 
     /** @param passed the time that has certainly passed: a clock that is ahead must remove nothing */
-    public List<GarbageNote> garbage(long now, long passed, Optional<GarbageNote> after, int limit) {
-        return GarbageTable.due(file, now, passed, after, limit);
-    }
+    List<GarbageNote> garbage(long now, long passed, Optional<GarbageNote> after, int limit);
 
     /** The keys of versions, current or not, by their ids. It reads all versions. */
-    public Map<String, ObjectKey> keysOf(Set<String> versions) {
-        return file.all("""
-                SELECT lower(hex(version)), key FROM (SELECT version, key FROM version UNION ALL
-                SELECT version, key FROM former UNION ALL SELECT version, key FROM expired)
-                WHERE version IN (SELECT unhex(value) FROM json_each(?))""",
-                row -> Map.entry(row.text(1), Ids.key(row.bytes(2))),
-                versions.stream().collect(Collectors.joining("\",\"", "[\"", "\"]"))).stream()
-                .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue, (one, _) -> one));
-    }
+    Map<String, ObjectKey> keysOf(Set<String> versions);
 
-    public Optional<List<Holding>> holdings() {
-        return HeldTable.holdings(file);
-    }
+    Optional<List<Holding>> holdings();
 
-    public List<Copies> held(List<Holding> holdings, String owner, int index, int limit) {
-        return HeldTable.page(file, holdings, owner, index, limit);
-    }
+    List<Copies> held(List<Holding> holdings, String owner, int index, int limit);
 
-    public List<Copies> copies(String owner, int index, int limit) {
-        return MetachunkTable.copies(file, owner, index, limit);
-    }
+    List<Copies> copies(String owner, int index, int limit);
 
-    public List<GarbageNote> remoteGarbage(long now, long passed, Optional<GarbageNote> after, int limit) {
-        return GarbageTable.remoteDue(file, now, passed, after, limit);
-    }
+    List<GarbageNote> remoteGarbage(long now, long passed, Optional<GarbageNote> after, int limit);
 
-    public Optional<Garbage.Worn> worn(RemoteObject pack) {
-        return PackTable.worn(file, pack);
-    }
+    Optional<Garbage.Worn> worn(RemoteObject pack);
 
-    public List<Held> remoteObjects(long after, int limit) {
-        return ProofTable.behind(file, after, limit);
-    }
+    List<Held> remoteObjects(long after, int limit);
 
-    public List<Held> doubtful(long after, int limit) {
-        return ProofTable.doubtful(file, after, limit);
-    }
+    List<Held> doubtful(long after, int limit);
 
-    public Optional<Held> remoteObject(long id) {
-        return ProofTable.find(file, id);
-    }
+    Optional<Held> remoteObject(long id);
 
-    public Optional<Held> remoteObject(VersionId version) {
-        return ProofTable.holding(file, Ids.raw(version));
-    }
+    Optional<Held> remoteObject(VersionId version);
 
-    public Unreadable unreadable(Optional<ObjectKey> after) {
-        return ProofTable.unreadable(file, after.map(ObjectKey::utf8).orElse(new byte[0]));
-    }
+    Unreadable unreadable(Optional<ObjectKey> after);
 
-    public Optional<Intent> intent(IntentId id) {
-        return IntentTable.find(file, id);
-    }
+    Optional<Intent> intent(IntentId id);
 
-    public Optional<Intent> latestIntent(VersionId version) {
-        return IntentTable.latest(file, version);
-    }
+    Optional<Intent> latestIntent(VersionId version);
 
-    public List<Intent> intents(Optional<IntentId> after, int limit) {
-        return IntentTable.all(file, after.orElse(null), limit);
-    }
+    List<Intent> intents(Optional<IntentId> after, int limit);
 
-    public List<Cohort> cohorts(long after, int limit) {
-        return Cohorts.behind(file, after, limit);
-    }
+    List<Cohort> cohorts(long after, int limit);
 
-    public List<Intent> openIntents(Optional<IntentId> after, int limit) {
-        return IntentTable.open(file, after.orElse(null), limit);
-    }
+    List<Intent> openIntents(Optional<IntentId> after, int limit);
 
-    public List<Candidate> candidates(Optional<ObjectKey> after, int limit) {
-        return CandidatePage.after(file, after.map(ObjectKey::utf8).orElse(new byte[0]), limit);
-    }
+    List<Candidate> candidates(Optional<ObjectKey> after, int limit);
 
     /** Goes on with a walk, by one step. */
-    public List<Candidate> candidates(CandidateWalk walk, int limit) {
-        return walk.step(file, limit);
-    }
+    List<Candidate> candidates(CandidateWalk walk, int limit);
 
     /** Goes on with a walk over what has changed, by one step. */
-    public List<Candidate> candidates(ChangedWalk walk, int limit) {
-        return walk.step(file, limit);
-    }
+    List<Candidate> candidates(ChangedWalk walk, int limit);
 
     /** Goes on with a look for locked versions, by one step. */
-    public Optional<ObjectKey> locked(LockedWalk walk) {
-        return walk.step(file);
-    }
+    Optional<ObjectKey> locked(LockedWalk walk);
 
     /** Goes on with a look for the remote objects of versions under compliance retention, by one step. */
-    public Map<RemoteObject, Instant> retained(LockedWalk walk) {
-        return walk.retained(file);
-    }
+    List<Retained> retained(LockedWalk walk);
 
-    public Optional<Instant> retainedUntil(LockedWalk walk, List<Generation> versions) {
-        return walk.retainedUntil(file, versions);
-    }
+    record Retained(RemoteObject object, Instant until) {}
 
-    public List<OutlinePart> outlines() {
-        return OutlinePart.of(file);
-    }
+    Optional<Instant> retainedUntil(LockedWalk walk, List<Generation> versions);
 
-    public List<Outline> outlines(OutlinePart part) {
-        return part.next(file);
-    }
+    List<OutlinePart> outlines();
 
-    public List<Outline> outlinesWithMetadata(OutlinePart part) {
-        return part.nextWithMetadata(file);
-    }
+    List<Outline> outlines(OutlinePart part);
+
+    List<Outline> outlinesWithMetadata(OutlinePart part);
 
     /** Whether the index of file times covers every current version. */
-    public boolean hasFileTimeIndex() {
-        return FileTimeTable.isComplete(file);
-    }
+    boolean hasFileTimeIndex();
 
-    public Map<String, String> documents() {
-        return SettingTable.load(file);
-    }
+    Map<String, String> documents();
 
-    public Standing standing() {
-        Header header = Header.load(file);
-        return new Standing(header.current, Instant.ofEpochMilli(header.time), ReviewTable.all(file));
-    }
+    Standing standing();
 
-    public Optional<Candidate> candidate(ObjectKey key, VersionId version) {
-        return CandidatePage.exact(file, key, version);
-    }
+    Optional<Candidate> candidate(ObjectKey key, VersionId version);
 
-    public List<Candidate> former(Optional<VersionId> after, int limit) {
-        return CandidatePage.former(file, after.map(Ids::raw).orElse(new byte[0]), limit);
-    }
+    List<Candidate> former(Optional<VersionId> after, int limit);
 
     /** Goes on with a walk over versions that are not current, by one step. */
-    public List<Placed> placed(PlacedVersions walk, int limit) {
-        return walk.step(file, limit);
-    }
+    List<Placed> placed(PlacedVersions walk, int limit);
 
-    public Optional<Place> place(ObjectKey key, VersionId version) {
-        return PlacedVersions.place(file, key, version);
-    }
+    Optional<Place> place(ObjectKey key, VersionId version);
 
     /** As {@link Expiry#aside}. */
-    public Expiry.Aside aside() {
-        return ExpiredTable.aside(file);
-    }
+    Expiry.Aside aside();
 
-    public List<Expired> expired(String prefix, Optional<Expiry.Position> after, int limit) {
-        return ExpiredTable.list(file, prefix, after, limit);
-    }
+    List<Expired> expired(String prefix, Optional<Expiry.Position> after, int limit);
 
     /** The object that a slot holds, for a site that lacks it. */
-    public Optional<Section.Item.Version> lend(ObjectKey key, VersionId slot) {
-        return Sections.lend(file, key, slot);
-    }
+    Optional<Section.Item.Version> lend(ObjectKey key, VersionId slot);
 
     /** Some current versions, drawn by chance. */
-    public List<ObjectVersion> sample(int count, RandomGenerator random) {
-        return VersionTable.sample(file, count, random);
-    }
+    List<ObjectVersion> sample(int count, long seed);
 
     /** Of these, what was set aside because another site was chosen. */
-    public List<Expired> leftBehind(String prefix, Optional<Expiry.Position> after, int limit) {
-        return countLeftBehind() == 0 ? List.of() : ExpiredTable.leftBehind(file, prefix, after, limit);
-    }
+    List<Expired> leftBehind(String prefix, Optional<Expiry.Position> after, int limit);
 
-    public List<DivergentChange> divergentChanges(long after, int limit) {
-        return DivergentTable.page(file, after, limit);
-    }
+    List<DivergentChange> divergentChanges(long after, int limit);
 
-    public DivergentChange.Count countDivergentChanges() {
-        return DivergentTable.count(file);
-    }
+    DivergentChange.Count countDivergentChanges();
 
-    public boolean needsOperationsTrimmed(Instant now) {
-        return OperationTable.needsTrim(file, now.toEpochMilli());
-    }
+    boolean needsOperationsTrimmed(Instant now);
 
-    public long countLeftBehind() {
-        return ExpiryBrake.countLeftBehind(file);
-    }
+    long countLeftBehind();
 
-    public List<Expiry.Held> held() {
-        return Header.load(file).state == Header.State.OPEN ? ExpiryBrake.held(file) : List.of();
-    }
+    List<Expiry.Held> held();
 
-    public Optional<Candidate> candidate(ObjectKey key) {
-        return CandidatePage.current(file, key);
-    }
+    Optional<Candidate> candidate(ObjectKey key);
+
+    List<Optional<Candidate>> candidates(List<ObjectKey> keys);
+
+    ContainerSettings.Snapshot settings();
 }

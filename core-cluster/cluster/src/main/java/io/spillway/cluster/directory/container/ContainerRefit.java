@@ -98,6 +98,7 @@ public final class ContainerRefit {
             ReviewTable.forget(file);
             Header header = Header.load(file);
             header.applied = LogPosition.START;
+            HandoffState.clear(file, header);
             // A restored node belongs to no pair of sites.
             header.state = header.state == Header.State.FOLLOWING ? Header.State.OPEN : header.state;
             header.time = Math.max(header.time, manner.now().toEpochMilli());

@@ -154,6 +154,8 @@ final class ContainerSchema {
             List.of(new FileFormat.Migration(FormatLevel.V24, List.of("""
                     CREATE TABLE setting (
                       kind TEXT PRIMARY KEY, document TEXT NOT NULL, crc INTEGER NOT NULL) STRICT""", """
+                    CREATE TABLE handoff (
+                      move INTEGER PRIMARY KEY, step TEXT NOT NULL, crc INTEGER NOT NULL) STRICT""", """
                     CREATE TABLE divergent (
                       id INTEGER PRIMARY KEY, unmerged BLOB, value BLOB NOT NULL, crc INTEGER NOT NULL) STRICT""", """
                     CREATE INDEX divergent_unmerged ON divergent (unmerged) WHERE unmerged IS NOT NULL""", """

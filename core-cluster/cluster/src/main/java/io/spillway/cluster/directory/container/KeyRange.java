@@ -1,5 +1,7 @@
 package io.spillway.cluster.directory.container;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -18,7 +20,8 @@ final class KeyRange {
     private final byte[] low;
     private final byte[] high;
 
-    private KeyRange(byte[] low, byte[] high) {
+    @JsonCreator
+    private KeyRange(@JsonProperty("low") byte[] low, @JsonProperty("high") byte[] high) {
         this.low = low;
         this.high = high;
     }

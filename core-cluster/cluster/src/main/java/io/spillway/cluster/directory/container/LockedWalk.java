@@ -8,15 +8,18 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BinaryOperator;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.spillway.cluster.api.change.Origin;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.ObjectLock;
 import io.spillway.cluster.api.transition.Intent.Generation;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
+import io.spillway.cluster.directory.command.RemoteCalls;
 import io.spillway.cluster.directory.sqlite.Database;
 
 /** Looks for a locked version among all of a container, by short reads: first the current ones, then the others. */
-public final class LockedWalk {
+public final class LockedWalk implements RemoteCalls.Cursor {
     private static final int PAGE = 500;
 
     private final long now;
@@ -30,7 +33,8 @@ public final class LockedWalk {
      * @param now the group's time in milliseconds
      * @param passed as {@link Transaction#passed}
      */
-    public LockedWalk(long now, long passed) {
+    @JsonCreator
+    public LockedWalk(@JsonProperty("now") long now, @JsonProperty("passed") long passed) {
         this.now = now;
         this.passed = passed;
     }

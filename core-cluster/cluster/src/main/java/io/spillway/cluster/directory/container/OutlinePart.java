@@ -10,9 +10,12 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.LongStream;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.Tags;
 import io.spillway.cluster.api.transition.Candidates.Outline;
+import io.spillway.cluster.directory.command.RemoteCalls;
 import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.cluster.directory.sqlite.Row;
 
@@ -20,7 +23,7 @@ import io.spillway.cluster.directory.sqlite.Row;
  * A range of keys whose versions are read for an estimate: a third of the columns, and no checksum, since nothing is decided
  * by what they say. For one thread.
  */
-public final class OutlinePart {
+public final class OutlinePart implements RemoteCalls.Cursor {
     /** To read a column takes as long as to find its row. So a time below 0 says that there is more to be read. */
     private static final String PAGE_OF = """
             SELECT key, size, iif(touched IS NULL, created, -1 - created), last_read, stays,
@@ -37,7 +40,8 @@ public final class OutlinePart {
     private byte[] after;
     private final byte[] last;
 
-    private OutlinePart(byte[] after, byte[] last) {
+    @JsonCreator
+    private OutlinePart(@JsonProperty("after") byte[] after, @JsonProperty("last") byte[] last) {
         this.after = after;
         this.last = last;
     }

@@ -9,6 +9,7 @@ import java.util.Optional;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.transition.Candidates.Placed;
+import io.spillway.cluster.directory.command.RemoteCalls;
 import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.policy.fact.Facts.Place;
 
@@ -16,7 +17,7 @@ import io.spillway.policy.fact.Facts.Place;
  * A walk over the versions that are not current, each with its place among those of its key. What is kept of it between two
  * steps is the last row alone, so a key may have a million versions. For one thread.
  */
-public final class PlacedVersions {
+public final class PlacedVersions implements RemoteCalls.Cursor {
     private byte[] key = new byte[0];
     private long stamp;
     private boolean over;

@@ -2,12 +2,14 @@ package io.spillway.cluster.directory.engine;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 import io.spillway.cluster.api.account.Limit;
 import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.change.Origin;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.StoragePolicyName;
@@ -16,6 +18,7 @@ import io.spillway.cluster.directory.ContainerCommand.CloseFile;
 import io.spillway.cluster.directory.ContainerCommand.CreateFile;
 import io.spillway.cluster.directory.ContainerCommand.DropFile;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
+import io.spillway.cluster.directory.Directory;
 import io.spillway.cluster.directory.NamespaceCommand.Activate;
 import io.spillway.cluster.directory.NamespaceCommand.AdoptContainer;
 import io.spillway.cluster.directory.NamespaceCommand.BeginClosing;
@@ -24,6 +27,7 @@ import io.spillway.cluster.directory.NamespaceCommand.FreeName;
 import io.spillway.cluster.directory.NamespaceCommand.ReserveName;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.Refusal;
+import io.spillway.cluster.directory.topology.GroupMap;
 
 /**
  * Creation and removal of containers: steps that each commit in one file, so that a crash leaves a state from which
@@ -40,19 +44,21 @@ final class ContainerCreation {
     /** Far more than are made or removed at the same moment. */
     private static final int LOCKS = 64;
 
-    private final DirectoryGroup group;
+    private final DirectoryRouter group;
     private final int page;
+    private final BucketPlacement placement;
     /**
      * One driver of a container at a time, which reads its state under the lock: a step that another has overtaken would
      * make a container active whose file is closed.
      */
     private final List<ReentrantLock> driving = Stream.generate(ReentrantLock::new).limit(LOCKS).toList();
 
-    ContainerCreation(DirectoryGroup group) {
-        this(group, PAGE);
+    ContainerCreation(DirectoryRouter group, Groups groups) {
+        this(group, groups, PAGE);
     }
 
-    ContainerCreation(DirectoryGroup group, int page) {
+    ContainerCreation(DirectoryRouter group, Groups groups, int page) {
+        this.placement = new BucketPlacement(groups, group.root());
         this.group = group;
         this.page = page;
     }
@@ -73,10 +79,10 @@ final class ContainerCreation {
 
     /** Begins what a command is the first step of, and goes on to its end. The member that leads does it, since others take no turns. */
     Outcome begin(Command first) {
-        if (!group.leads()) {
-            return group.elsewhere(DirectoryService.CONTAINER, first);
+        if (!group.root().leads()) {
+            return group.root().replica().map(replica -> replica.elsewhere(DirectoryService.CONTAINER, first)).orElseGet(() -> forward(first));
         }
-        long term = group.term();
+        long term = group.root().term();
         return switch (first) {
             case ReserveName reserve -> finish(reserve.name(), group.proposeHere(term, reserve));
             case AdoptContainer adopted -> finish(adopted.container().name(), group.proposeHere(term, adopted));
@@ -86,6 +92,13 @@ final class ContainerCreation {
             });
             case Command other -> throw new IllegalArgumentException("no container begins or ends by " + other);
         };
+    }
+
+    private Outcome forward(Command first) {
+        Outcome outcome = new RoutedProposal(group, group.newOperation(), Origin.APPLIANCE, first, OptionalLong.empty())
+                .forward(GroupMap.ROOT, DirectoryService.CONTAINER, Directory.PATIENCE);
+        boolean _ = group.root().catchUp();
+        return outcome;
     }
 
     private Outcome finish(ContainerName name, Outcome reserved) {
@@ -101,7 +114,7 @@ final class ContainerCreation {
             }
             case Outcome.Refused(Refusal.NameTaken _) -> {
                 // Its creation may have stopped half way; then this caller finds it made.
-                group.files().namespace().byName(name).ifPresent(holder -> driveOn(holder.ref()));
+                group.namespace().byName(name).ifPresent(holder -> driveOn(holder.ref()));
                 yield reserved;
             }
             case Outcome.Applied _,Outcome.Refused _,Outcome.Unknown _ -> reserved;
@@ -114,6 +127,10 @@ final class ContainerCreation {
     }
 
     private Outcome finishCreating(long term, ContainerEntry entry) {
+        Outcome placed = placement.place(entry.ref()).map(home -> group.proposeHere(term, home)).orElseGet(Outcome.Done::new);
+        if (!(placed instanceof Outcome.Done)) {
+            return placed;
+        }
         Outcome made = group.proposeHere(term,
                 new CreateFile(entry.ref(), entry.account(), entry.name(), group.settings().site(),
                         entry.state() == ContainerEntry.State.CREATING_LOCKING,
@@ -148,19 +165,19 @@ final class ContainerCreation {
 
     /** Goes on with every creation and removal that is not over. */
     void driveOn() {
-        if (!group.leads()) {
+        if (!group.root().leads()) {
             return;
         }
-        List<ContainerEntry> unsettled = group.files().namespace().unsettled(Optional.empty(), page);
+        List<ContainerEntry> unsettled = group.namespace().unsettled(Optional.empty(), page);
         while (!unsettled.isEmpty()) {
             unsettled.forEach(entry -> driveOn(entry.ref()));
-            unsettled = group.files().namespace().unsettled(Optional.of(unsettled.getLast().ref()), page);
+            unsettled = group.namespace().unsettled(Optional.of(unsettled.getLast().ref()), page);
         }
     }
 
     private Outcome driveOn(ContainerRef ref) {
-        long term = group.term();
-        return alone(ref, () -> group.files().namespace().byRef(ref).map(entry -> switch (entry.state()) {
+        long term = group.root().term();
+        return alone(ref, () -> group.namespace().byRef(ref).map(entry -> switch (entry.state()) {
             case CREATING, CREATING_LOCKING, CREATING_FOLLOWING -> finishCreating(term, entry);
             case ACTIVE -> new Outcome.Done();
             case CLOSING -> finishClosing(term, ref);
@@ -169,7 +186,7 @@ final class ContainerCreation {
     }
 
     private Outcome drain(long term, ContainerRef ref) {
-        if (!group.files().index().isDrained(ref)) {
+        if (!group.index().isDrained(ref)) {
             return new Outcome.Done();
         }
         Outcome dropped = group.proposeHere(term, new DropFile(ref));

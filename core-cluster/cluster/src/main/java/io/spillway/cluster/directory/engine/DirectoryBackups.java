@@ -26,37 +26,40 @@ import io.spillway.cluster.directory.sqlite.VolumeFailedException;
 
 /** Copies of container files, and of the namespace's file. */
 final class DirectoryBackups implements ContainerBackups, NamespaceBackups {
-    private final DirectoryGroup group;
+    private final DirectoryRouter group;
 
-    DirectoryBackups(DirectoryGroup group) {
+    DirectoryBackups(DirectoryRouter group) {
         this.group = group;
     }
 
     @Override
     public List<ContainerRef> containers(Optional<ContainerRef> after, int limit) {
-        return group.files().namespace().activeRefs(after, limit);
+        return group.activeRefs(after, limit);
     }
 
     @Override
     public long copyTo(ContainerRef container, Path file) throws ObjectStoreException, IOException {
         refuseExisting(file);
         long needed = group.read(container, ContainerReads::copyBytes);
-        long room = group.room().forCopy(file);
+        long room = DirectoryRoom.forCopy(group.settings(), file);
         if (needed > room) {
             throw noRoom(needed, room, file);
         }
         try {
-            group.files().containers().use(container, open -> {
+            group.use(container, open -> {
                 open.copyTo(file, room);
                 return true;
             });
-        } catch (VolumeExhaustedException _) {
-            Files.deleteIfExists(file);
-            throw noRoom(Math.max(needed, room), room, file);
-        } catch (DamagedFileException e) {
-            throw group.missing(container, e);
-        } catch (VolumeFailedException e) {
-            throw new IOException("the copy " + file + " could not be written: " + e.getMessage(), e);
+        } catch (ObjectStoreException.Unavailable | VolumeFailedException e) {
+            Throwable cause = e instanceof VolumeFailedException ? e : e.getCause();
+            if (cause instanceof VolumeExhaustedException) {
+                Files.deleteIfExists(file);
+                throw noRoom(Math.max(needed, room), room, file);
+            }
+            if (cause instanceof VolumeFailedException) {
+                throw new IOException("the copy " + file + " could not be written: " + e.getMessage(), e);
+            }
+            throw e;
         }
         return checked(container, file);
     }
@@ -84,7 +87,7 @@ final class DirectoryBackups implements ContainerBackups, NamespaceBackups {
     public long copyNamespaceTo(Path file) throws ObjectStoreException, IOException {
         refuseExisting(file);
         try {
-            group.files().namespace().copyTo(file);
+            group.namespace().copyTo(file);
             return NamespaceFile.appliedIndexOf(file);
         } catch (DamagedFileException e) {
             throw new ObjectStoreException.Damaged(String.valueOf(e.getMessage()), e);

@@ -30,20 +30,21 @@ import org.jspecify.annotations.Nullable;
 final class DirectoryCandidates implements Candidates {
     private static final int CONTAINERS = 1000;
 
-    private final DirectoryGroup group;
+    private final DirectoryRouter group;
 
-    DirectoryCandidates(DirectoryGroup group) {
+    DirectoryCandidates(DirectoryRouter group) {
         this.group = group;
     }
 
     @Override
     public List<ContainerEntry> containers(Optional<ContainerName> after, int limit) {
-        return group.files().namespace().active(after, limit).stream().map(DirectoryCandidates::entry).toList();
+        return group.<ContainerEntry>page(last -> group.namespace().active(last.map(ContainerEntry::name).or(() -> after), limit).stream()
+                .map(DirectoryCandidates::entry).toList(), ContainerEntry::ref, limit);
     }
 
     @Override
     public Optional<ContainerEntry> container(ContainerRef ref) {
-        return group.files().namespace().byRef(ref).filter(entry -> !entry.state().isCreating())
+        return group.namespace().byRef(ref).filter(entry -> !entry.state().isCreating())
                 .map(DirectoryCandidates::entry);
     }
 
@@ -90,10 +91,10 @@ final class DirectoryCandidates implements Candidates {
     @Override
     public List<ContainerEntry> withLifecycle() {
         List<ContainerEntry> found = new ArrayList<>();
-        List<ContainerRef> page = group.files().index().withLifecycle(Optional.empty(), CONTAINERS);
+        List<ContainerRef> page = group.index().withLifecycle(Optional.empty(), CONTAINERS);
         while (!page.isEmpty()) {
             page.forEach(ref -> container(ref).ifPresent(found::add));
-            page = group.files().index().withLifecycle(Optional.of(page.getLast()), CONTAINERS);
+            page = group.index().withLifecycle(Optional.of(page.getLast()), CONTAINERS);
         }
         found.sort(Comparator.comparing(container -> container.name().value()));
         return found;
@@ -101,7 +102,7 @@ final class DirectoryCandidates implements Candidates {
 
     @Override
     public boolean anyLifecycle() {
-        return !group.files().index().withLifecycle(Optional.empty(), 1).isEmpty();
+        return !group.index().withLifecycle(Optional.empty(), 1).isEmpty();
     }
 
     @Override
@@ -163,7 +164,7 @@ final class DirectoryCandidates implements Candidates {
     @Override
     public List<Optional<Candidate>> current(ContainerRef container, List<ObjectKey> keys)
             throws ObjectStoreException {
-        return group.read(container, reads -> keys.stream().map(reads::candidate).toList());
+        return group.read(container, reads -> reads.candidates(keys));
     }
 
     @Override

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 import io.spillway.cluster.api.change.ChangeLog;
@@ -26,9 +27,9 @@ final class DirectoryChangeLog implements ChangeLog {
     /** Containers of the work index looked at in one step, to find those that wait for a follower. */
     private static final int PAGE = 256;
 
-    private final DirectoryGroup group;
+    private final DirectoryRouter group;
 
-    DirectoryChangeLog(DirectoryGroup group) {
+    DirectoryChangeLog(DirectoryRouter group) {
         this.group = group;
     }
 
@@ -38,8 +39,8 @@ final class DirectoryChangeLog implements ChangeLog {
     }
 
     /** A damaged container is passed over: its log cannot be read, and the others' must be. */
-    private void lookAtUnread(Optional<ContainerRef> after, Look look) throws ObjectStoreException {
-        List<ContainerRef> page = group.files().index().withUnreadChanges(after, PAGE);
+    private void lookAtUnread(Optional<ContainerRef> after, Consumer<ContainerRef> unavailable, Look look) throws ObjectStoreException {
+        List<ContainerRef> page = group.index().withUnreadChanges(after, PAGE);
         while (!page.isEmpty()) {
             for (ContainerRef ref : page) {
                 try {
@@ -48,9 +49,11 @@ final class DirectoryChangeLog implements ChangeLog {
                     }
                 } catch (ObjectStoreException.Damaged _) {
                     // Told by whoever watches the files.
+                } catch (ObjectStoreException.Unavailable _) {
+                    unavailable.accept(ref);
                 }
             }
-            page = group.files().index().withUnreadChanges(Optional.of(page.getLast()), PAGE);
+            page = group.index().withUnreadChanges(Optional.of(page.getLast()), PAGE);
         }
     }
 
@@ -58,13 +61,14 @@ final class DirectoryChangeLog implements ChangeLog {
     public List<ContainerRef> pending(String follower, Optional<ContainerRef> after, int limit)
             throws ObjectStoreException {
         List<ContainerRef> pending = new ArrayList<>();
-        lookAtUnread(after, (ref, reads) -> {
+        // A bucket whose group is down may have changes.
+        lookAtUnread(after, pending::add, (ref, reads) -> {
             if (reads.isUnread(follower)) {
                 pending.add(ref);
             }
             return pending.size() < limit;
         });
-        return pending;
+        return pending.subList(0, Math.min(limit, pending.size()));
     }
 
     @Override
@@ -102,7 +106,7 @@ final class DirectoryChangeLog implements ChangeLog {
     /** Drops followers, those with most changes before them first, until no more changes are kept than this. */
     void bound(long most) throws ObjectStoreException {
         List<Waiting> waiting = new ArrayList<>();
-        lookAtUnread(Optional.empty(), (ref, reads) -> {
+        lookAtUnread(Optional.empty(), _ -> {}, (ref, reads) -> {
             reads.backlogs().forEach(backlog -> waiting.add(new Waiting(ref, backlog)));
             return true;
         });

@@ -11,22 +11,22 @@ import io.spillway.cluster.api.registry.ContainerDocuments;
 import io.spillway.cluster.directory.ContainerCommand;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.Refusal;
-import io.spillway.cluster.directory.container.ContainerFile;
 import io.spillway.cluster.directory.container.ContainerReads;
+import io.spillway.cluster.directory.container.ContainerSettings;
 
 /** Settings documents in the containers' files. */
 final class DirectoryDocuments implements ContainerDocuments {
     private static final Pattern KIND = Pattern.compile("[a-z0-9-]{1,64}");
 
-    private final DirectoryGroup group;
+    private final DirectoryRouter group;
 
-    DirectoryDocuments(DirectoryGroup group) {
+    DirectoryDocuments(DirectoryRouter group) {
         this.group = group;
     }
 
     @Override
     public Map<String, String> documents(ContainerRef container) throws ObjectStoreException {
-        group.awaitCurrent();
+        group.awaitCurrent(container);
         return group.read(container, ContainerReads::documents);
     }
 
@@ -48,6 +48,6 @@ final class DirectoryDocuments implements ContainerDocuments {
 
     @Override
     public Map<String, String> applied(ContainerRef container) throws ObjectStoreException {
-        return group.use(container, ContainerFile::documents);
+        return group.setting(container, ContainerSettings::documents);
     }
 }

@@ -15,6 +15,8 @@ import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import io.spillway.cluster.api.account.AccountUsage;
 import io.spillway.cluster.api.account.BucketUsage;
@@ -84,25 +86,58 @@ import io.spillway.cluster.directory.SealedSite;
 import io.spillway.cluster.directory.SealedTarget;
 import io.spillway.cluster.directory.SealedWebhook;
 import io.spillway.cluster.directory.WriteId;
-import io.spillway.cluster.directory.container.ContainerFile;
 import io.spillway.cluster.directory.container.ContainerFiles;
 import io.spillway.cluster.directory.container.ContainerReads;
+import io.spillway.cluster.directory.container.ContainerSettings;
 import io.spillway.cluster.directory.container.LockedWalk;
 import io.spillway.cluster.directory.group.WorkIndex.OpenUploads;
 import io.spillway.cluster.directory.namespace.NamespaceFile.SealedKey;
 import io.spillway.cluster.directory.raft.LogPosition;
 import io.spillway.cluster.directory.raft.ReplicatedLog;
+import io.spillway.cluster.directory.topology.GroupMap;
+import io.spillway.cluster.directory.topology.GroupSurvey;
 import io.spillway.cluster.link.NodeAddress;
+import io.spillway.cluster.link.NodeCall;
 import io.spillway.policy.lifecycle.Deadlines;
 
 /** The directory as one node has it: alone, or together with others. */
 public final class DirectoryEngine implements Directory, AutoCloseable {
-    private final DirectoryGroup group;
+    private final DirectoryRouter group;
     private final ContainerCreation containers;
 
-    private DirectoryEngine(DirectoryGroup group) {
+    private final Groups groups;
+    private final NodeCall.Service service;
+
+    private DirectoryEngine(DirectoryRouter group, Groups groups, ContainerCreation containers) {
         this.group = group;
-        this.containers = new ContainerCreation(group);
+        this.groups = groups;
+        this.containers = containers;
+        this.service = new GroupService(group.hosted(), containers, groups);
+    }
+
+    /**
+     * A view for background work, whose lists of buckets and of work contain only the buckets of groups that this node leads. Without a group map
+     * they contain all, so callers also check {@link #leadsAny}. Do not close it.
+     */
+    public DirectoryEngine led() {
+        return new DirectoryEngine(group.led(), groups, containers);
+    }
+
+    public Groups groups() {
+        return groups;
+    }
+
+    public boolean leadsAny() {
+        return replicas().anyMatch(DirectoryGroup::leads);
+    }
+
+    /** Whether this node leads the bucket's group. */
+    public boolean leads(ContainerRef bucket) {
+        return group.leads(groups.groupOf(bucket));
+    }
+
+    private Stream<DirectoryGroup> replicas() {
+        return group.hosted().all().values().stream();
     }
 
     /**
@@ -126,7 +161,10 @@ public final class DirectoryEngine implements Directory, AutoCloseable {
     /** @param member if several nodes keep the directory together */
     public static DirectoryEngine open(DirectorySettings settings, Optional<GroupMember> member, Clock clock,
             LongSupplier ticks, RandomGenerator random) throws IOException {
-        DirectoryEngine engine = new DirectoryEngine(DirectoryGroup.open(settings, member, clock, ticks, random));
+        var router = new DirectoryRouter(new HostedGroups(settings, member, clock, ticks, random), settings, clock, random,
+                DirectoryRouter.Scope.ALL);
+        Groups groups = new Groups(router);
+        DirectoryEngine engine = new DirectoryEngine(router, groups, new ContainerCreation(router, groups));
         engine.containers.driveOn();
         return engine;
     }
@@ -143,33 +181,50 @@ public final class DirectoryEngine implements Directory, AutoCloseable {
         }
     }
 
+    /** Prepares a new node's folder: the first three nodes {@link #copy} the root, and later ones are only listed in the group map. */
+    public static void prepareJoin(Path folder, GroupMember joining, List<NodeAddress> nodes, String replaced) throws IOException {
+        if (!NodeAdmission.request(new GroupFolders(folder), joining, nodes, replaced)) {
+            copy(folder, joining, nodes);
+        }
+    }
+
     /**
      * Becomes a member of the group of which this node has a copy. Returns when it has caught up.
      *
      * @param replaced the name of a member in whose place it comes; empty for none
      */
     public void join(GroupMember joining, List<NodeAddress> members, String replaced) throws IOException {
-        group.join(joining, members, replaced);
+        Optional<DirectoryGroup> replica = group.root().replica();
+        if (replica.isPresent()) {
+            replica.get().join(joining, members, replaced, () -> group.root().replica().isEmpty());
+        } else if (!groups.isListed(joining.name())) {
+            boolean _ = group.root().remote(GroupMap.ROOT).leader().admit(joining.node(), replaced);
+        }
     }
 
     /** Makes this node the first member of a group, which others can join. */
     public void found(GroupMember member) throws IOException {
-        group.found(member);
+        group.hosted().found(member);
     }
 
     /** Waits until this node has heard of the others; at once if it is alone. */
     public void awaitOthers() throws IOException {
-        group.awaitOthers();
+        Optional<DirectoryGroup> replica = group.root().replica();
+        if (replica.isPresent()) {
+            replica.get().awaitOthers(() -> group.root().replica().isEmpty());
+        }
+        NodeAdmission.confirm(group.root(), groups.map());
     }
 
     /** The last entry that was applied here. */
     public long appliedIndex() {
-        return group.applier().applied().index();
+        return group.root().replica().map(root -> root.applier().applied().index()).orElseGet(group.namespace()::appliedIndex);
     }
 
     /** Waits until an entry has been applied here; answers false if it was not in time. */
     public boolean awaitApplied(long index, Duration patience) {
-        return group.awaitApplied(index, patience);
+        // A node outside the root reads every bucket at its leader, so it is never behind.
+        return group.root().replica().map(root -> root.awaitApplied(index, patience)).orElse(true);
     }
 
     /**
@@ -189,85 +244,110 @@ public final class DirectoryEngine implements Directory, AutoCloseable {
 
     /** The same for many, by their owners. */
     public Map<String, ObjectKey> keysOf(ContainerRef container, Set<String> owners) throws ObjectStoreException {
-        return group.use(container, file -> file.scan(reads -> reads.keysOf(owners)));
+        return group.scan(container, reads -> reads.keysOf(owners));
     }
 
     /** It changes whenever a rule has given objects another storage policy, so that their chunk files have to move. */
     public long relocations() {
-        return group.applier().relocations();
+        return replicas().mapToLong(replica -> replica.applier().relocations()).sum();
     }
 
     /** It changes whenever a write has gone without one of its copies. */
     public long shortWrites() {
-        return group.applier().shortWrites();
+        return replicas().mapToLong(replica -> replica.applier().shortWrites()).sum();
     }
 
     /** Active containers by reference, behind the last one of the page before. */
     public List<ContainerRef> containers(Optional<ContainerRef> after, int limit) {
-        return group.files().namespace().activeRefs(after, limit);
+        return group.activeRefs(after, limit);
     }
 
     /** What this node's directory does for others. */
-    public DirectoryService service() {
-        return new DirectoryService(group, containers);
+    public NodeCall.Service service() {
+        return service;
     }
 
-    /** Whether this node does the directory's chores; if it is alone, always. */
+    /** Whether this node leads the root group; if it is alone, always. */
     public boolean leads() {
-        return group.leads();
+        return group.root().leads();
     }
 
     /** It changes whenever another node begins to lead. */
     public long term() {
-        return group.term();
+        return group.root().term();
     }
 
     @Override
     public long registryChanges() {
-        return group.registryChanges();
+        return group.root().registryChanges();
     }
 
     /** The name of the member that leads, as far as this node knows. */
     public Optional<String> leader() {
-        return group.leader();
+        return group.root().leader();
     }
 
-    /** All members of the group; none while this node is alone. */
+    /** All nodes of the cluster; none while this node is alone. */
     public List<ReplicatedLog.Peer> members() {
-        return group.members();
+        return groups.nodes();
     }
 
     /** Has another node lead, if this one does and one can. */
     public void handOver() {
-        group.handOver();
+        group.root().replica().ifPresent(DirectoryGroup::handOver);
     }
 
     /** The same, to one of the nodes that suit. */
     public void handOver(Predicate<NodeId> suits) {
-        group.handOver(member -> suits.test(GroupMember.nodeOf(member.name())));
+        group.root().replica().ifPresent(root -> root.handOver(member -> suits.test(GroupMember.nodeOf(member.name()))));
     }
 
-    /** Changes the members, unless they are no longer the expected ones. Only the leader can. */
-    public void change(List<ReplicatedLog.Peer> expected, List<ReplicatedLog.Peer> members) throws IOException {
-        group.log().change(expected, members);
-    }
+    
 
     @Override
     public void awaitCurrent() throws ObjectStoreException.Unavailable {
-        group.awaitCurrent();
+        group.root().awaitCurrent(ReadBarrier.Scope.EVERYTHING);
     }
 
     @Override
     public void awaitCurrentSettings() throws ObjectStoreException.Unavailable {
-        group.awaitCurrent(ReadBarrier.Scope.SETTINGS);
+        group.root().awaitCurrent(ReadBarrier.Scope.SETTINGS);
+    }
+
+    /** As {@link #awaitCurrentSettings}; but with a group map, what this node has cached is enough while its lease lasts. */
+    public void awaitRecent() throws ObjectStoreException.Unavailable {
+        if (!groups.isSpread() || !group.root().confirmedWithin(RootView.LEASE)) {
+            awaitCurrentSettings();
+        }
+    }
+
+    /** Makes the next reads of a bucket include everything that was acknowledged before. */
+    public void awaitCurrent(ContainerRef bucket) throws ObjectStoreException.Unavailable {
+        group.awaitCurrent(bucket);
+    }
+
+    @Override
+    public Optional<ContainerEntry> findCurrent(ContainerName name) throws ObjectStoreException {
+        return group.enter(name, ReadBarrier.Scope.EVERYTHING);
+    }
+
+    @Override
+    public Optional<ContainerEntry> findForWrite(ContainerName name) throws ObjectStoreException {
+        return group.enter(name, ReadBarrier.Scope.SETTINGS);
     }
 
     /** Whether this node has what was last answered anywhere, or gets it within a moment. */
     public boolean isCurrent() {
-        return group.isCurrent();
+        return group.only().map(DirectoryGroup::isCurrent).orElseGet(() -> group.root().confirmedWithin(RemoteGroup.DOWN_AFTER)
+                || group.root().confirmedWithin(RootView.LEASE)
+                        && groups.survey().replicas().values().stream().anyMatch(GroupSurvey.Status::leads));
     }
 
     DirectoryGroup group() {
+        return group.root().replica().orElseThrow();
+    }
+
+    DirectoryRouter router() {
         return group;
     }
 
@@ -301,28 +381,28 @@ public final class DirectoryEngine implements Directory, AutoCloseable {
 
     @Override
     public Optional<ContainerEntry> findContainer(ContainerName name) {
-        return group.files().namespace().byName(name)
-                .filter(entry -> !entry.state().isCreating());
+        return group.find(name);
     }
 
     @Override
     public Optional<ContainerEntry> findContainer(ContainerRef ref) {
-        return group.files().namespace().byRef(ref);
+        return group.namespace().byRef(ref);
     }
 
     /** Damaged containers, and those of which a row is damaged, as far as somebody has met it since the start. */
     public Map<ContainerRef, ContainerFiles.Damage> damages() {
-        return group.files().containers().damages();
+        return replicas().flatMap(replica -> replica.files().containers().damages().entrySet().stream())
+                .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue, (first, _) -> first));
     }
 
     /** Damaged rows of the namespace, as far as somebody has met them since the start. */
     public List<ContainerFiles.Damage> namespaceDamages() {
-        return group.files().namespace().damages();
+        return group.namespace().damages();
     }
 
     /** Why the directory takes no writes now; empty while it does. */
     public Optional<ContainerFiles.Damage> standstill() {
-        return group.standstill();
+        return replicas().flatMap(replica -> replica.standstill().stream()).findFirst();
     }
 
     /** The time of the directory's operations, by which things become due; it never goes back. */
@@ -342,7 +422,7 @@ public final class DirectoryEngine implements Directory, AutoCloseable {
 
     @Override
     public List<ContainerEntry> containersOf(AccountName account) {
-        return group.files().namespace().listed(account);
+        return group.namespace().listed(account);
     }
 
     @Override
@@ -377,12 +457,14 @@ public final class DirectoryEngine implements Directory, AutoCloseable {
 
     /** Whether small objects may put their bytes into the directory's files. */
     public boolean hasRoomForBytes() {
-        return group.room().forBytes();
+        return group.only().map(only -> only.room().forBytes()).orElseGet(() -> replicas().allMatch(replica -> replica.room().forBytes()));
     }
 
     /** Keeps some room on the disk that another program cannot take; called now and then by upkeep. */
     public void keepRoom() throws IOException {
-        group.room().keep();
+        for (DirectoryGroup replica : replicas().toList()) {
+            replica.room().keep();
+        }
     }
 
     public Transitions transitions() {
@@ -420,19 +502,19 @@ public final class DirectoryEngine implements Directory, AutoCloseable {
 
     /** Replaced whenever IAM documents change. */
     public Object identityStamp() {
-        return group.files().namespace().identityStamp();
+        return group.namespace().identityStamp();
     }
 
     public Object functionStamp() {
-        return group.files().namespace().functionStamp();
+        return group.namespace().functionStamp();
     }
 
     public Object bucketStamp() {
-        return group.files().namespace().bucketStamp();
+        return group.namespace().bucketStamp();
     }
 
     public List<String> settingNames(String prefix) {
-        return group.files().namespace().settingNames(prefix);
+        return group.namespace().settingNames(prefix);
     }
 
     @Override
@@ -461,7 +543,7 @@ public final class DirectoryEngine implements Directory, AutoCloseable {
     public synchronized int countUsage(int limit) throws ObjectStoreException {
         List<Count> counts = new ArrayList<>();
         Map<ContainerRef, Long> positions = new LinkedHashMap<>();
-        for (ContainerRef ref : group.files().index().uncounted(limit)) {
+        for (ContainerRef ref : group.index().uncounted(Optional.empty(), limit)) {
             try {
                 ContainerReads.Counted now = group.read(ref, ContainerReads::counted);
                 counts.add(new Count(ref, now.account(), now.usage()));
@@ -482,12 +564,12 @@ public final class DirectoryEngine implements Directory, AutoCloseable {
 
     /** What each bucket holds, by account and name, as it was counted last. */
     public List<BucketUsage> usages() {
-        return group.files().namespace().usages();
+        return group.namespace().usages();
     }
 
     /** Counts a bucket's objects one by one, corrects its figures, and answers by how much they were wrong. */
     public Usage recount(ContainerRef container) throws ObjectStoreException {
-        Usage missing = group.use(container, file -> file.scan(ContainerReads::miscount));
+        Usage missing = group.scan(container, ContainerReads::miscount);
         if (!missing.equals(Usage.NONE)) {
             Outcome.Applied _ = group.propose(new CorrectUsage(container, missing)).applied();
         }
@@ -508,12 +590,12 @@ public final class DirectoryEngine implements Directory, AutoCloseable {
         return new NamespaceLog() {
             @Override
             public long position() {
-                return group.files().namespace().lastChange();
+                return group.namespace().lastChange();
             }
 
             @Override
             public Feed<Entry> read(long position, int limit) {
-                return group.files().namespace().changes(position, limit);
+                return group.namespace().changes(position, limit);
             }
         };
     }
@@ -529,7 +611,7 @@ public final class DirectoryEngine implements Directory, AutoCloseable {
 
     /** What an account holds; empty if the account has never held anything, nor had a key. */
     public Optional<AccountUsage> usage(AccountName account) {
-        return group.files().namespace().usage(account);
+        return group.namespace().usage(account);
     }
 
     @Override
@@ -539,7 +621,7 @@ public final class DirectoryEngine implements Directory, AutoCloseable {
 
     /** All accounts, by name. */
     public List<AccountName> accounts() {
-        return group.files().namespace().accounts();
+        return group.namespace().accounts();
     }
 
     /**
@@ -548,8 +630,8 @@ public final class DirectoryEngine implements Directory, AutoCloseable {
      */
     public Map<Limit, Long> holdings(AccountName account) {
         AccountUsage usage = usage(account).orElse(new AccountUsage(account, 0, Usage.NONE));
-        OpenUploads uploads = group.files().index()
-                .openUploads(containersOf(account).stream().map(ContainerEntry::ref).toList());
+        OpenUploads uploads = replicas().findFirst().map(replica -> replica.files().index()
+                .openUploads(containersOf(account).stream().map(ContainerEntry::ref).toList())).orElse(new OpenUploads(0, 0));
         return Map.of(Limit.BUCKETS, usage.containers(), Limit.OBJECTS, usage.objects(), Limit.BYTES,
                 usage.bytes() + uploads.bytes(), Limit.UPLOADS, uploads.count());
     }
@@ -558,13 +640,13 @@ public final class DirectoryEngine implements Directory, AutoCloseable {
     public Map<Limit, Long> limits(AccountName account) {
         Map<Limit, Long> limits = new EnumMap<>(Limit.class);
         limits.putAll(group.settings().accountLimits());
-        limits.putAll(group.files().namespace().limits(account));
+        limits.putAll(group.namespace().limits(account));
         return limits;
     }
 
     /** The limits that an account has of its own. */
     public Map<Limit, Long> ownLimits(AccountName account) {
-        return group.files().namespace().limits(account);
+        return group.namespace().limits(account);
     }
 
     @Override
@@ -603,12 +685,12 @@ public final class DirectoryEngine implements Directory, AutoCloseable {
 
     /** All access keys, sealed. */
     public List<SealedKey> accessKeys() {
-        return group.files().namespace().keys();
+        return group.namespace().keys();
     }
 
     /** All targets, their credentials sealed. */
     public List<SealedTarget> targets() {
-        return group.files().namespace().targets();
+        return group.namespace().targets();
     }
 
     @Override
@@ -619,50 +701,50 @@ public final class DirectoryEngine implements Directory, AutoCloseable {
 
     /** The other site, if there is one, its secret sealed. */
     public Optional<SealedSite> site() {
-        return group.files().namespace().site();
+        return group.namespace().site();
     }
 
     /** All webhooks, their addresses and tokens sealed. */
     public List<SealedWebhook> webhooks() {
-        return group.files().namespace().webhooks();
+        return group.namespace().webhooks();
     }
 
     /** What a webhook has missed, newest first. */
     public List<MissedEvent> missed(String webhook) {
-        return group.files().namespace().missed(webhook);
+        return group.namespace().missed(webhook);
     }
 
     /** The policies in force. */
     public List<PolicyRecord> policies() {
-        return group.files().namespace().policies();
+        return group.namespace().policies();
     }
 
     /** When a policy in force runs; empty if it is not in force. */
     public Optional<PolicyRecords.Timing> policyTiming(String policy) {
-        return group.files().namespace().timing(policy);
+        return group.namespace().timing(policy);
     }
 
     /** Whose S3 lifecycles rest, widest first. */
     public List<PolicyRecords.LifecyclePause> lifecyclePauses() {
-        return group.files().namespace().lifecyclePauses();
+        return group.namespace().lifecyclePauses();
     }
 
     /** The runs of a policy that are kept, newest first. */
     public List<PolicyRunRecord> policyRuns(String policy) {
-        return group.files().namespace().runs(policy);
+        return group.namespace().runs(policy);
     }
 
     public List<PolicyRunRecord> openPolicyRuns() {
-        return group.files().namespace().openRuns();
+        return group.namespace().openRuns();
     }
 
     public Optional<PolicyRecord> policy(String name, long number) {
-        return group.files().namespace().policy(name, number);
+        return group.namespace().policy(name, number);
     }
 
     /** Whether the directory holds anything that only the master key opens. */
     public boolean holdsSecrets() {
-        return group.files().namespace().holdsSecrets();
+        return group.namespace().holdsSecrets();
     }
 
     @Override
@@ -673,7 +755,7 @@ public final class DirectoryEngine implements Directory, AutoCloseable {
     @Override
     public boolean isFollowed(ContainerRef container) {
         try {
-            return group.use(container, ContainerFile::isFollowed);
+            return group.setting(container, ContainerSettings::isFollowed);
         } catch (ObjectStoreException _) {
             // The write itself will meet it.
             return false;
@@ -711,7 +793,7 @@ public final class DirectoryEngine implements Directory, AutoCloseable {
     @Override
     public List<Optional<Metachunk>> only(ContainerRef container, List<VersionId> versions)
             throws ObjectStoreException {
-        return group.read(container, reads -> versions.stream().map(reads::only).toList());
+        return group.read(container, reads -> reads.only(versions));
     }
 
     @Override
@@ -743,7 +825,7 @@ public final class DirectoryEngine implements Directory, AutoCloseable {
 
     @Override
     public Optional<Deadlines> deadlines(ContainerRef container) throws ObjectStoreException {
-        return group.use(container, ContainerFile::deadlines);
+        return group.setting(container, ContainerSettings::deadlines);
     }
 
     @Override
@@ -753,7 +835,7 @@ public final class DirectoryEngine implements Directory, AutoCloseable {
 
     @Override
     public Optional<ObjectLock.Settings> locking(ContainerRef container) throws ObjectStoreException {
-        return group.use(container, ContainerFile::locking);
+        return group.setting(container, ContainerSettings::locking);
     }
 
     @Override
@@ -779,12 +861,12 @@ public final class DirectoryEngine implements Directory, AutoCloseable {
 
     /** Brings all that was answered to the disk in the files and purges the log; done every few seconds anyway. */
     public LogPosition flush() throws IOException {
-        return group.flush();
+        return group().flush();
     }
 
     @Override
     public void close() throws IOException {
-        group.close();
+        group.hosted().close();
     }
 
     @Override

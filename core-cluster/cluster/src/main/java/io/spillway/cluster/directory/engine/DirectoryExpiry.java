@@ -23,9 +23,9 @@ final class DirectoryExpiry implements Expiry {
     /** Versions in one command: with the longest keys they still fit an entry of the log. */
     private static final int AT_ONCE = 100;
 
-    private final DirectoryGroup group;
+    private final DirectoryRouter group;
 
-    DirectoryExpiry(DirectoryGroup group) {
+    DirectoryExpiry(DirectoryRouter group) {
         this.group = group;
     }
 

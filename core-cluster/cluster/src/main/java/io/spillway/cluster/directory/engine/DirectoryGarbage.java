@@ -24,15 +24,15 @@ final class DirectoryGarbage implements Garbage {
     /** Notes in one command, so that it fits an entry whatever was asked for. */
     private static final int SETTLED_AT_ONCE = 1000;
 
-    private final DirectoryGroup group;
+    private final DirectoryRouter group;
 
-    DirectoryGarbage(DirectoryGroup group) {
+    DirectoryGarbage(DirectoryRouter group) {
         this.group = group;
     }
 
     @Override
     public List<ContainerRef> containersWithGarbage(Instant now, Optional<ContainerRef> after, int limit) {
-        return group.files().index().withGarbageDue(group.time().orLater(now), after, limit);
+        return group.index().withGarbageDue(group.time().orLater(now), after, limit);
     }
 
     @Override

@@ -12,10 +12,12 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.change.Origin;
@@ -32,7 +34,7 @@ import io.spillway.cluster.directory.command.CommandCodec;
 import io.spillway.cluster.directory.command.Operation;
 import io.spillway.cluster.directory.container.ContainerFile;
 import io.spillway.cluster.directory.container.ContainerFiles;
-import io.spillway.cluster.directory.container.ContainerReads;
+import io.spillway.cluster.directory.group.WorkIndex;
 import io.spillway.cluster.directory.raft.LogPosition;
 import io.spillway.cluster.directory.raft.Membership;
 import io.spillway.cluster.directory.raft.ProposalOutcomeUnknown;
@@ -41,7 +43,10 @@ import io.spillway.cluster.directory.raft.ReplicatedLog;
 import io.spillway.cluster.directory.raft.ReplicatedLog.Peer;
 import io.spillway.cluster.directory.sqlite.DamagedFileException;
 import io.spillway.cluster.directory.sqlite.VolumeFailedException;
+import io.spillway.cluster.directory.topology.GroupMap;
+import io.spillway.cluster.directory.topology.GroupSurvey;
 import io.spillway.cluster.link.NodeAddress;
+import io.spillway.cluster.link.RefusedCall;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -67,15 +72,19 @@ final class DirectoryGroup implements AutoCloseable {
     private static final long MANY = 1L << 40;
     private static final Duration BETWEEN_REPAIRS = Duration.ofSeconds(1);
 
+    private static final AtomicLong OPENINGS = new AtomicLong();
+
     private final DirectorySettings settings;
+    /** Where a group other than the root takes the format level and the time from, so that neither jumps when a bucket moves. */
+    private final Optional<RootView> root;
     private final Clock clock;
     private final LongSupplier ticks;
     private final RandomGenerator random;
     private final DirectoryRoom room;
     private final AtomicBoolean closed = new AtomicBoolean();
     private final AtomicBoolean copying = new AtomicBoolean();
-    /** How often the files were replaced by those of another member. */
-    private final AtomicLong copies = new AtomicLong();
+    /** Changes when the files are replaced by those of another member. */
+    private volatile long opening = OPENINGS.incrementAndGet();
     private final FileRepairs repairs = new FileRepairs(this);
     private volatile Optional<OtherMembers> others;
     private volatile Running running;
@@ -88,14 +97,15 @@ final class DirectoryGroup implements AutoCloseable {
     private record Running(GroupFiles files, GroupApplier applier, ReplicatedLog log, Flusher flusher,
             GroupTime time) {}
 
-    private DirectoryGroup(DirectorySettings settings, Optional<GroupMember> member, Clock clock, LongSupplier ticks,
+    private DirectoryGroup(DirectorySettings settings, Optional<OtherMembers> member, Optional<RootView> root, Clock clock, LongSupplier ticks,
             RandomGenerator random) throws IOException {
         this.settings = settings;
+        this.root = root;
         // The first invitation was cut short, and the log is still that of one node.
-        Optional<GroupMember> unfinished = ReplicatedLog.isOfOneNode(settings.folder().resolve("raft"))
+        Optional<OtherMembers> unfinished = ReplicatedLog.isOfOneNode(settings.folder().resolve("raft"))
                 ? member
                 : Optional.empty();
-        this.others = unfinished.isPresent() ? Optional.empty() : member.map(OtherMembers::new);
+        this.others = unfinished.isPresent() ? Optional.empty() : member;
         this.clock = clock;
         this.ticks = ticks;
         this.random = random;
@@ -111,11 +121,11 @@ final class DirectoryGroup implements AutoCloseable {
     }
 
     /** @param member if several nodes keep the directory together */
-    static DirectoryGroup open(DirectorySettings settings, Optional<GroupMember> member, Clock clock,
+    static DirectoryGroup open(DirectorySettings settings, Optional<OtherMembers> member, Optional<RootView> root, Clock clock,
             LongSupplier ticks, RandomGenerator random) throws IOException {
         DirectoryCopy.finish(settings.folder());
         Files.createDirectories(settings.folder());
-        DirectoryGroup group = new DirectoryGroup(settings, member, clock, ticks, random);
+        DirectoryGroup group = new DirectoryGroup(settings, member, root, clock, ticks, random);
         group.time().apart().ifPresent(wrong -> LOG.warn(wrong.message()));
         return group;
     }
@@ -162,7 +172,7 @@ final class DirectoryGroup implements AutoCloseable {
     }
 
     FormatLevel level() {
-        return running.files.namespace().level();
+        return (root.isPresent() ? root.get().namespace() : running.files.namespace()).level();
     }
 
     GroupApplier applier() {
@@ -186,7 +196,7 @@ final class DirectoryGroup implements AutoCloseable {
     }
 
     GroupTime time() {
-        return running.time;
+        return root.isPresent() ? root.get().time() : running.time;
     }
 
     /** Whether this node proposes for all, and does the chores. */
@@ -200,7 +210,7 @@ final class DirectoryGroup implements AutoCloseable {
     }
 
     long registryChanges() {
-        return others.isEmpty() ? 0 : 1 + copies.get() * MANY + running.applier.registryChanges();
+        return others.isEmpty() ? 0 : 1 + opening * MANY + running.applier.registryChanges();
     }
 
     /** All members; none while this node is alone. */
@@ -235,28 +245,7 @@ final class DirectoryGroup implements AutoCloseable {
         return new OperationId(HexId.inOrderOfTime(clock.millis(), random));
     }
 
-    /** For the appliance's own commands: whoever makes one finds on this node what it has changed. */
-    Outcome propose(Command command) {
-        Outcome outcome = propose(newOperation(), Origin.APPLIANCE, command, Directory.PATIENCE);
-        if (!leads()) {
-            try {
-                awaitCurrent();
-            } catch (ObjectStoreException.Unavailable e) {
-                LOG.debug("an answer is ahead of this node's files", e);
-            }
-        }
-        return outcome;
-    }
-
-    /**
-     * One of several steps that one driver takes alone: never proposed by another member, and not if another one has led since the
-     * first step.
-     *
-     * @param term at the first step
-     */
-    Outcome proposeHere(long term, Command command) {
-        return propose(newOperation(), Origin.APPLIANCE, command, Directory.PATIENCE, OptionalLong.of(term));
-    }
+    
 
     /** Has the member that leads do something that begins with a command, and waits until its effects are here. */
     Outcome elsewhere(String path, Command command) {
@@ -278,13 +267,15 @@ final class DirectoryGroup implements AutoCloseable {
         return last;
     }
 
+    
+
     /** Proposes until there is an answer or the patience is over; the operation id makes a repeat harmless. */
     Outcome propose(OperationId id, Origin origin, Command command, Duration patience) {
         return propose(id, origin, command, patience, OptionalLong.empty());
     }
 
     /** @param onlyIn the term in which this member has to lead; without it, any member may write the operation at any time */
-    private Outcome propose(OperationId id, Origin origin, Command command, Duration patience, OptionalLong onlyIn) {
+    Outcome propose(OperationId id, Origin origin, Command command, Duration patience, OptionalLong onlyIn) {
         Optional<Refusal.NoRoom> full = room.refusal(command);
         if (full.isPresent()) {
             return new Outcome.Refused(full.get());
@@ -367,15 +358,18 @@ final class DirectoryGroup implements AutoCloseable {
     }
 
     /** The same at the start, which may wait for other nodes to start too. */
-    void awaitOthers() throws IOException {
+    void awaitOthers(BooleanSupplier needless) throws IOException {
         long end = System.nanoTime() + START_LIMIT.toNanos();
-        while (true) {
+        while (!needless.getAsBoolean()) {
             long before = appliedIndex();
             try {
                 awaitCurrent();
                 discardUnfinishedCopy();
                 return;
             } catch (ObjectStoreException.Unavailable e) {
+                if (needless.getAsBoolean()) {
+                    return;
+                }
                 if (closed.get() || Thread.currentThread().isInterrupted()) {
                     throw new IOException("this node was stopped while it waited for a quorum", e);
                 }
@@ -389,10 +383,7 @@ final class DirectoryGroup implements AutoCloseable {
                             + " minutes; start them. If most are lost for good, run: spillway cluster recover", e);
                 }
                 if (others.isPresent() && others.get().isRemoved(running.log)) {
-                    throw new IOException(
-                            "the other nodes have removed or replaced this one. To use this machine again,"
-                                    + " empty its data directory and join again; \"spillway cluster invite\" on another node tells how",
-                            e);
+                    throw new IOException(OtherMembers.REMOVED, e);
                 }
                 LOG.info(
                         "waiting for a quorum of the nodes ({}). If most are lost for good, stop this node and run: spillway cluster recover",
@@ -422,7 +413,8 @@ final class DirectoryGroup implements AutoCloseable {
      *
      * @throws IOException if its log cannot be opened at that address; then it is a member after the next start
      */
-    synchronized void found(GroupMember member) throws IOException {
+    synchronized void found(OtherMembers group) throws IOException {
+        GroupMember member = group.self();
         if (others.isPresent()) {
             throw new IllegalStateException("this node is a member already");
         }
@@ -435,14 +427,14 @@ final class DirectoryGroup implements AutoCloseable {
         alone.log.close();
         Path raft = settings.folder().resolve("raft");
         ReplicatedLog.found(raft, durable, member.membership());
-        others = Optional.of(new OtherMembers(member));
+        others = Optional.of(group);
         // The files stay open, so reads go on.
         ReplicatedLog log = ReplicatedLog.open(raft, settings.log(), alone.applier, member.membership(),
                 this::fallenBehind);
         Flusher flusher = new Flusher(alone.files, room, alone.applier, log, alone.time, settings.flushEvery());
         flusher.start();
         running = new Running(alone.files, alone.applier, log, flusher, alone.time);
-        awaitOthers();
+        awaitOthers(() -> false);
     }
 
     /** Others have purged what this member needs next, since it was away for long: it copies their files. */
@@ -469,7 +461,7 @@ final class DirectoryGroup implements AutoCloseable {
                 // From here on it may fall behind anew.
                 copying.set(false);
                 running = start();
-                copies.incrementAndGet();
+                opening = OPENINGS.incrementAndGet();
                 if (closed.get()) {
                     running.flusher.close();
                     running.log.close();
@@ -493,7 +485,35 @@ final class DirectoryGroup implements AutoCloseable {
     /** As they stand on the disk: the log forgets them for moments while the leader tells it that it is behind. */
     private List<NodeAddress> knownMembers() throws IOException {
         List<Peer> known = ReplicatedLog.members(settings.folder().resolve("raft"));
-        return known.isEmpty() ? joined : known.stream().map(GroupMember::addressOf).toList();
+        return Stream.concat(joined.stream(), known.stream().map(GroupMember::addressOf)).distinct().toList();
+    }
+
+    /** Names members that this one's log may not know yet. */
+    void introduce(List<NodeAddress> members) {
+        joined = members;
+    }
+
+    /** The name of this member. */
+    String name() {
+        return others.orElseThrow().self().name();
+    }
+
+    /** @param fit whether the node can do a leader's work */
+    GroupSurvey.Status status(boolean fit) {
+        boolean leads = leads();
+        List<GroupMap.Replica> members = members().stream().map(GroupMember::replica).toList();
+        return new GroupSurvey.Status(name(), term(), appliedIndex(), leads,
+                fit && !copying.get() && applier().heldFrom() == Long.MAX_VALUE && log().takesProposals(),
+                leads && log().hasStableMembers() ? members : List.of());
+    }
+
+    /** Waits until a read of this leader's files is linearizable. */
+    void confirmLeadership() throws RefusedCall {
+        try {
+            running.log.awaitCurrent(ReadBarrier.TIMEOUT);
+        } catch (ProposalOutcomeUnknown e) {
+            throw new RefusedCall(RefusedCall.CONFLICT, String.valueOf(e.getMessage()));
+        }
     }
 
     private CopySources sources(List<NodeAddress> members) {
@@ -501,7 +521,7 @@ final class DirectoryGroup implements AutoCloseable {
     }
 
     /** As {@link DirectoryEngine#join}. */
-    void join(GroupMember joining, List<NodeAddress> members, String replaced) throws IOException {
+    void join(GroupMember joining, List<NodeAddress> members, String replaced, BooleanSupplier needless) throws IOException {
         joined = members;
         CopySources sources = sources(members);
         sources.retry("Joining the cluster", () -> {
@@ -516,7 +536,7 @@ final class DirectoryGroup implements AutoCloseable {
                 }
             }
         });
-        awaitOthers();
+        awaitOthers(needless);
         sources.release();
     }
 
@@ -531,13 +551,21 @@ final class DirectoryGroup implements AutoCloseable {
         }
     }
 
-    private static boolean pause() {
+    static boolean pause() {
         return pause(Duration.ofMillis(RETRY_PAUSE_MILLIS));
     }
 
-    /** Reads a container's file, on one committed state. */
-    <T> T read(ContainerRef ref, Function<ContainerReads, T> reads) throws ObjectStoreException {
-        return use(ref, file -> file.read(reads));
+    /**
+     * As {@link #use}, for a caller whose group map may be stale.
+     *
+     * @throws RefusedCall with GONE if this group does not serve the bucket now
+     */
+    <T> T useIfServed(ContainerRef ref, Function<ContainerFile, T> question) throws ObjectStoreException, RefusedCall {
+        // Opening a file that belongs elsewhere would quarantine it.
+        Optional<T> answer = files().containers().exists(ref) || files().index().known(ref) == WorkIndex.Known.MADE
+                ? use(ref, file -> file.handoff().serves() ? Optional.of(question.apply(file)) : Optional.<T>empty())
+                : Optional.empty();
+        return answer.orElseThrow(() -> new RefusedCall(RefusedCall.GONE, "the bucket is moving to another group"));
     }
 
     /** Asks a container's open file. */
@@ -553,7 +581,8 @@ final class DirectoryGroup implements AutoCloseable {
 
     /** A file that is listed and cannot be read is damaged; one of no listed container has been removed. */
     ObjectStoreException missing(ContainerRef ref, DamagedFileException e) {
-        if (files().namespace().byRef(ref).isEmpty()) {
+        if (root.map(RootView::namespace).orElse(files().namespace()).byRef(ref).isEmpty()
+                || files().index().known(ref) == WorkIndex.Known.DROPPED) {
             return new ObjectStoreException.Unavailable("bucket " + ref + " is no longer there", RETRY_AFTER, e);
         }
         repairs.metByReader(ref);
@@ -601,6 +630,6 @@ final class DirectoryGroup implements AutoCloseable {
         }
         open.log.close();
         open.files.close();
-        others.ifPresent(OtherMembers::close);
+        
     }
 }

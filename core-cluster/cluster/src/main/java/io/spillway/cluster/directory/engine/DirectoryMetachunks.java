@@ -10,9 +10,9 @@ import io.spillway.cluster.api.transition.Metachunks;
 
 /** How versions are cut, for those who move their bytes. */
 final class DirectoryMetachunks implements Metachunks {
-    private final DirectoryGroup group;
+    private final DirectoryRouter group;
 
-    DirectoryMetachunks(DirectoryGroup group) {
+    DirectoryMetachunks(DirectoryRouter group) {
         this.group = group;
     }
 

@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.Collectors;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.ObjectKey;
@@ -13,8 +14,8 @@ import io.spillway.cluster.api.transition.Intent.Generation;
 import io.spillway.cluster.api.transition.RemoteObjects;
 import io.spillway.cluster.directory.ContainerCommand.NoteProofs;
 import io.spillway.cluster.directory.Outcome;
-import io.spillway.cluster.directory.container.ContainerFile;
 import io.spillway.cluster.directory.container.ContainerReads;
+import io.spillway.cluster.directory.container.ContainerSettings;
 import io.spillway.cluster.directory.container.LockedWalk;
 
 /** Remote objects and their proofs, in the container files. */
@@ -22,9 +23,9 @@ final class DirectoryRemoteObjects implements RemoteObjects {
     /** In one command, so that it fits an entry of the log. */
     private static final int NOTED_AT_ONCE = 500;
 
-    private final DirectoryGroup group;
+    private final DirectoryRouter group;
 
-    DirectoryRemoteObjects(DirectoryGroup group) {
+    DirectoryRemoteObjects(DirectoryRouter group) {
         this.group = group;
     }
 
@@ -63,7 +64,7 @@ final class DirectoryRemoteObjects implements RemoteObjects {
 
     @Override
     public OptionalLong lastChangeIfLocking(ContainerRef container) throws ObjectStoreException {
-        return group.use(container, ContainerFile::locking).isPresent()
+        return group.setting(container, ContainerSettings::locking).isPresent()
                 ? OptionalLong.of(group.read(container, ContainerReads::lastChange))
                 : OptionalLong.empty();
     }
@@ -73,7 +74,8 @@ final class DirectoryRemoteObjects implements RemoteObjects {
         LockedWalk walk = new LockedWalk(group.time().now(), group.time().passed());
         return () -> walk.isOver()
                 ? Optional.empty()
-                : Optional.of(group.read(container, reads -> reads.retained(walk)));
+                : Optional.of(group.read(container, reads -> reads.retained(walk)).stream()
+                        .collect(Collectors.toMap(ContainerReads.Retained::object, ContainerReads.Retained::until)));
     }
 
     @Override

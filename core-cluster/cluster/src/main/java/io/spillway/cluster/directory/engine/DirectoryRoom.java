@@ -42,11 +42,19 @@ final class DirectoryRoom {
         this.disk = Files.getFileStore(settings.folder());
         this.kept = settings.folder().resolve("room-for-deletes");
         this.reserve = settings.reserve();
-        // The log begins its next file before it gives up the one before.
-        this.forLog = 2L * settings.log().segmentBytes() + MIB;
-        // And the files grow by what deletes write until the next flush.
-        this.keptBytes = Math.max(reserve / KEPT_SHARE, 4 * forLog);
+        this.forLog = logBytes(settings);
+        this.keptBytes = keptBytes(settings);
         this.askedAt = System.nanoTime() - FRESH_NANOS;
+    }
+
+    /** The log begins its next file before it gives up the one before. */
+    private static long logBytes(DirectorySettings settings) {
+        return 2L * settings.log().segmentBytes() + MIB;
+    }
+
+    /** And the files grow by what deletes write until the next flush. */
+    private static long keptBytes(DirectorySettings settings) {
+        return Math.max(settings.reserve() / KEPT_SHARE, 4 * logBytes(settings));
     }
 
     /** Whether small objects may put their bytes here. */
@@ -70,9 +78,9 @@ final class DirectoryRoom {
     }
 
     /** Bytes that this file may take and be removed again: all but those that deletes need meanwhile. */
-    long forCopy(Path file) throws IOException {
+    static long forCopy(DirectorySettings settings, Path file) throws IOException {
         Path folder = Objects.requireNonNull(file.toAbsolutePath().getParent(), "a file is in a folder");
-        return Math.max(0, Files.getFileStore(folder).getUsableSpace() - keptBytes);
+        return Math.max(0, Files.getFileStore(folder).getUsableSpace() - keptBytes(settings));
     }
 
     /** What is said when not even a delete can be written. */

@@ -6,8 +6,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.UUID;
 import java.util.stream.Collectors;
 
@@ -17,8 +15,8 @@ import io.spillway.cluster.directory.command.CommandCodec;
 import io.spillway.cluster.directory.command.Operation;
 import io.spillway.cluster.directory.container.ContainerFile;
 import io.spillway.cluster.directory.raft.LogPosition;
-import io.spillway.cluster.directory.raft.ReplicatedLog.Peer;
 import io.spillway.cluster.directory.sqlite.DamagedFileException;
+import io.spillway.cluster.directory.topology.GroupMap;
 import io.spillway.cluster.link.NodeAddress;
 import io.spillway.cluster.link.NodeCall;
 import io.spillway.cluster.link.RefusedCall;
@@ -48,8 +46,10 @@ public final class DirectoryService implements NodeCall.Service {
 
     private final DirectoryGroup group;
     private final ContainerCreation containers;
+    private final Groups groups;
 
-    DirectoryService(DirectoryGroup group, ContainerCreation containers) {
+    DirectoryService(DirectoryGroup group, ContainerCreation containers, Groups groups) {
+        this.groups = groups;
         this.group = group;
         this.containers = containers;
     }
@@ -96,8 +96,7 @@ public final class DirectoryService implements NodeCall.Service {
             case COPY -> copy(call);
             case FILE -> file(call);
             case JOIN -> join(call);
-            case MEMBER -> call.answer(200, Boolean.toString(group.members().stream()
-                    .anyMatch(member -> member.name().equals(call.parameter("name").orElse(""))))
+            case MEMBER -> call.answer(200, Boolean.toString(groups.isListed(holder(call)))
                     .getBytes(StandardCharsets.US_ASCII));
             default -> throw new RefusedCall(RefusedCall.NOT_FOUND, "the directory has no " + call.path());
         }
@@ -188,20 +187,13 @@ public final class DirectoryService implements NodeCall.Service {
                 group.files().snapshot(new ContainerRef(call.parameter("ref").orElse(""))), call.answer());
     }
 
-    /**
-     * Adds a member that has a copy of the directory, in place of another one if that is named. Joins run one at a time, because Raft
-     * rejects a second change.
-     */
-    private synchronized void join(NodeCall call) throws IOException {
+    /** Adds a node that has a copy of the directory, in place of another one if that is named. */
+    private void join(NodeCall call) throws IOException {
         String name = call.parameter("name").orElse("");
         NodeAddress address = NodeAddress.parse(call.parameter("address").orElse(""));
         String replaced = call.parameter("replaces").orElse("");
-        List<Peer> before = group.members();
-        List<Peer> members = new ArrayList<>(before);
-        members.removeIf(member -> member.name().equals(replaced) || member.name().equals(name));
-        members.add(new Peer(name, address.log().toString(), -1));
         try {
-            group.log().change(before, members);
+            groups.join(new GroupMap.Node(name, address.toString(), false), replaced);
         } catch (IOException e) {
             throw new RefusedCall(RefusedCall.FAILED, String.valueOf(e.getMessage()));
         }

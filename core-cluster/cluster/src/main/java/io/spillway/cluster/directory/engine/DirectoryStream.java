@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -56,17 +57,19 @@ import io.spillway.cluster.directory.sqlite.VolumeFailedException;
  */
 public final class DirectoryStream {
     private static final String REHEARSAL = "rehearsal-";
+    /** Other groups do not announce their changes. */
+    private static final Duration POLL = Duration.ofMillis(500);
     private static final Lock ONE_REHEARSAL = new ReentrantLock();
 
-    private final DirectoryGroup group;
+    private final DirectoryRouter group;
 
-    DirectoryStream(DirectoryGroup group) {
+    DirectoryStream(DirectoryRouter group) {
         this.group = group;
     }
 
     /** Tells whether anything was changed since, in whatever container or account. */
     public long lastChange() {
-        return group.applier().applied().index();
+        return group.only().map(only -> only.applier().applied().index()).orElse(0L);
     }
 
     /**
@@ -76,7 +79,12 @@ public final class DirectoryStream {
      */
     public boolean awaitChange(long last, Duration patience) {
         try {
-            group.applier().awaitBehind(last, patience);
+            Optional<DirectoryGroup> only = group.only();
+            if (only.isPresent()) {
+                only.get().applier().awaitBehind(last, patience);
+            } else {
+                Thread.sleep(Collections.min(List.of(patience, POLL)));
+            }
             return true;
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
@@ -94,7 +102,7 @@ public final class DirectoryStream {
     }
 
     private Outcome propose(ContainerCommand command) {
-        return group.proposeHere(group.term(), command);
+        return group.proposeHere(group.root().term(), command);
     }
 
     /** Keeps changes for a follower from now on. It may be sent them. */
@@ -251,7 +259,7 @@ public final class DirectoryStream {
     /** Some current versions, drawn by chance. */
     public List<ObjectVersion> sample(ContainerRef container, int count, RandomGenerator random)
             throws ObjectStoreException {
-        return group.read(container, reads -> reads.sample(count, random));
+        return group.read(container, reads -> reads.sample(count, random.nextLong()));
     }
 
     /**

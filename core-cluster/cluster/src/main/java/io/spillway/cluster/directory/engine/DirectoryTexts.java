@@ -10,20 +10,20 @@ import io.spillway.cluster.directory.Outcome;
 
 /** Texts in the settings of the namespace. */
 final class DirectoryTexts implements KeptTexts {
-    private final DirectoryGroup group;
+    private final DirectoryRouter group;
 
-    DirectoryTexts(DirectoryGroup group) {
+    DirectoryTexts(DirectoryRouter group) {
         this.group = group;
     }
 
     @Override
     public Optional<String> find(String name) {
-        return group.files().namespace().setting(name);
+        return group.namespace().setting(name);
     }
 
     @Override
     public Map<String, String> all(String prefix) {
-        return group.files().namespace().settings(prefix);
+        return group.namespace().settings(prefix);
     }
 
     @Override

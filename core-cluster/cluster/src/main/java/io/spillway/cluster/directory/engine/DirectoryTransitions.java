@@ -52,9 +52,9 @@ final class DirectoryTransitions implements Transitions {
     /** Of one plan without its key. */
     private static final int PLAN_BYTES = 160;
 
-    private final DirectoryGroup group;
+    private final DirectoryRouter group;
 
-    DirectoryTransitions(DirectoryGroup group) {
+    DirectoryTransitions(DirectoryRouter group) {
         this.group = group;
     }
 
@@ -215,7 +215,7 @@ final class DirectoryTransitions implements Transitions {
 
     @Override
     public List<ContainerRef> containersWithOpenIntents(Optional<ContainerRef> after, int limit) {
-        return group.files().index().withOpenIntents(after, limit);
+        return group.index().withOpenIntents(after, limit);
     }
 
     @Override

@@ -180,8 +180,7 @@ final class Flusher implements AutoCloseable {
         do {
             dropped = files.index().droppedUpTo(durable, REMOVED_AT_ONCE);
             for (ContainerRef ref : dropped) {
-                files.containers().remove(ref);
-                files.index().removed(ref);
+                applier.removeDropped(ref, durable);
             }
         } while (!dropped.isEmpty() && !room.forBytes());
     }

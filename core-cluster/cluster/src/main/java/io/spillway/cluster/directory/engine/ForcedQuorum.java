@@ -30,6 +30,7 @@ import io.spillway.cluster.directory.raft.LogPosition;
 import io.spillway.cluster.directory.raft.ReplicatedLog;
 import io.spillway.cluster.directory.raft.ReplicatedLog.Peer;
 import io.spillway.cluster.directory.sqlite.DamagedFileException;
+import io.spillway.cluster.directory.topology.GroupMap;
 
 /** Makes a stopped member the only member of its Raft group. After a crash, it can be run again. */
 public final class ForcedQuorum {
@@ -101,23 +102,41 @@ public final class ForcedQuorum {
     public void force(GroupMember self, RandomGenerator random) throws IOException {
         long term = LogEntries.durable(raft).term();
         LogPosition end;
+        GroupMember founder = self;
         try (GroupFiles files = GroupFiles.open(settings, clock)) {
             GroupApplier applier = new GroupApplier(files, new DirectoryRoom(settings), _ -> false);
             replay(applier, term);
             end = new LogPosition(term, Math.max(applier.applied().index(), newestIndex(files)) + 1);
             GroupTime time = new GroupTime(clock, System::nanoTime, applier::time, files.index().passed());
-            // The other site may have changes that this member lacks, at positions that will now be used again.
-            List<byte[]> _ = applier.apply(end, files.namespace().site().stream().map(site -> CommandCodec.encode(
-                    time.operation(new OperationId(HexId.inOrderOfTime(clock.millis(), random)), Origin.APPLIANCE,
-                            new NamespaceCommand.PutSite(site.in(SealedSite.Role.RESTORED)))
-                            .at(files.namespace().level())))
-                    .toList());
+            List<NamespaceCommand> commands = new ArrayList<>(fences(files.namespace()));
+            GroupMap map = files.namespace().groups().map();
+            if (map.exists()) {
+                // The other nodes stay. Former members cannot reach the new name, and drop their replicas for the new generation.
+                GroupMap.Group root = map.group(GroupMap.ROOT).recoveredBy(GroupMap.Replica.on(self.node()));
+                founder = self.named(root.wanted().getFirst().name());
+                new GroupFolders(settings.folder()).label(GroupMap.ROOT, new GroupFolders.Label(founder.name(), root.generation()));
+                commands.add(new NamespaceCommand.SwapSetting(GroupMap.SETTING, map.text(), map.with(root).text()));
+            }
+            List<byte[]> _ = applier.apply(end, commands.stream().map(command -> CommandCodec.encode(
+                    time.operation(new OperationId(HexId.inOrderOfTime(clock.millis(), random)), Origin.APPLIANCE, command)
+                            .at(files.namespace().level()))).toList());
             files.index().noteTime(applier.time(), time.passed(), end.index());
             files.index().logged().flush();
             files.namespace().logged().flush();
         }
 
-        ReplicatedLog.found(raft, end, self.membership());
+        ReplicatedLog.found(raft, end, founder.membership());
+    }
+
+    /** The other site may have changes that the survivor lacks, at positions that will now be used again. */
+    static List<NamespaceCommand> fences(NamespaceFile namespace) {
+        return namespace.site().stream()
+                .<NamespaceCommand>map(site -> new NamespaceCommand.PutSite(site.in(SealedSite.Role.RESTORED))).toList();
+    }
+
+    /** Whether the cluster has a group map, so that other nodes hold metadata which a recovery must keep. */
+    public boolean isSpread() throws IOException {
+        return !new GroupFolders(settings.folder()).seeds().isEmpty();
     }
 
     private void replay(GroupApplier applier, long term) throws IOException {

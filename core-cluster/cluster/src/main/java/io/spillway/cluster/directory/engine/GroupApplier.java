@@ -52,6 +52,7 @@ final class GroupApplier implements BatchApplier {
     private final NavigableMap<Long, Long> terms = new ConcurrentSkipListMap<>();
     private final Object arrival = new Object();
     private final Damages damages;
+    private final RootFeed feed;
     /** Held while an entry is applied, and while a file is put in the place of another one. */
     private final ReentrantLock applying = new ReentrantLock();
     private volatile LogPosition applied = LogPosition.START;
@@ -81,6 +82,32 @@ final class GroupApplier implements BatchApplier {
         this.files = files;
         this.room = room;
         this.time = files.index().time();
+        this.feed = new RootFeed(files.namespace().appliedIndex());
+    }
+
+    RootFeed feed() {
+        return feed;
+    }
+
+    /** Removes the file of a dropped container, unless the bucket has moved back here since. */
+    void removeDropped(ContainerRef ref, long durable) throws IOException {
+        applying.lock();
+        try {
+            if (!files.containers().exists(ref) || isDropped(ref, durable)) {
+                files.containers().remove(ref);
+            }
+            files.index().removed(ref);
+        } finally {
+            applying.unlock();
+        }
+    }
+
+    private boolean isDropped(ContainerRef ref, long durable) {
+        try {
+            return !files.index().isAhead(ref, durable) && files.containers().use(ref, ContainerFile::work).dropped();
+        } catch (DamagedFileException _) {
+            return true;
+        }
     }
 
     /** The latest time of an operation that was ever applied, in milliseconds. */
@@ -209,6 +236,8 @@ final class GroupApplier implements BatchApplier {
         }
         if (!ofNamespace.isEmpty()) {
             scatter(outcomes, ofNamespace, files.namespace().apply(position, pick(operations, ofNamespace)));
+            feed.add(new RootFeed.Entry(position, ofNamespace.stream().map(encoded::get).toList()),
+                    files.namespace().groups().map().exists());
             if (ofNamespace.stream().map(operations::get).anyMatch(GroupApplier::changesRegistry)) {
                 registryChanges++;
             }
@@ -271,8 +300,9 @@ final class GroupApplier implements BatchApplier {
         return registryChanges;
     }
 
-    private static boolean changesRegistry(Operation operation) {
+    static boolean changesRegistry(Operation operation) {
         return switch (operation.command()) {
+            case NamespaceCommand.SwapSetting _ -> false;
             case NamespaceCommand.CountUsage _,NamespaceCommand.RecordRun _,NamespaceCommand.NoteMissed _,NamespaceCommand.TimePolicy _,NamespaceCommand.DrawTerm _,NamespaceCommand.KeepSetting _,NamespaceCommand.ChangeIdentities _,NamespaceCommand.ChangeFunctions _,NamespaceCommand.Activate _,NamespaceCommand.ReserveName _ ->
                 false;
             case NamespaceCommand _ -> true;
@@ -293,6 +323,11 @@ final class GroupApplier implements BatchApplier {
     private List<byte[]> applyToContainer(LogPosition position, ContainerRef ref, List<Operation> operations,
             Map<ContainerRef, ContainerWork> works) {
         try {
+            for (Operation operation : operations) {
+                if (operation.command() instanceof ContainerCommand.Handoff handoff) {
+                    IncomingBucket.beforeApply(files, handoff, position);
+                }
+            }
             if (!files.containers().exists(ref) && !makeFile(position, ref, operations)) {
                 return refuse(operations, new Refusal.NoSuchContainer());
             }

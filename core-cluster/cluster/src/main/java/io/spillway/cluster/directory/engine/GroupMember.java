@@ -5,6 +5,7 @@ import java.util.UUID;
 import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.directory.raft.Membership.Member;
 import io.spillway.cluster.directory.raft.ReplicatedLog.Peer;
+import io.spillway.cluster.directory.topology.GroupMap;
 import io.spillway.cluster.link.NodeAddress;
 import io.spillway.cluster.link.NodeCertificates;
 
@@ -13,8 +14,29 @@ import io.spillway.cluster.link.NodeCertificates;
  *
  * @param name of this member
  * @param address where other nodes call it
+ * @param storageOnly whether the node must hold no replica of any group
  */
-public record GroupMember(String name, NodeAddress address, NodeCertificates certificates) {
+public record GroupMember(String name, NodeAddress address, NodeCertificates certificates, boolean storageOnly) {
+    public GroupMember(String name, NodeAddress address, NodeCertificates certificates) {
+        this(name, address, certificates, false);
+    }
+
+    GroupMember named(String replica) {
+        return new GroupMember(replica, address, certificates, storageOnly);
+    }
+
+    GroupMap.Node node() {
+        return new GroupMap.Node(name, address.toString(), storageOnly);
+    }
+
+    static GroupMap.Replica replica(Peer member) {
+        return new GroupMap.Replica(member.name(), addressOf(member).toString());
+    }
+
+    static Peer peer(String name, String address) {
+        return new Peer(name, NodeAddress.parse(address).log().toString(), 0);
+    }
+
     /** By the id of its node. */
     public static GroupMember of(NodeId node, NodeAddress address, NodeCertificates certificates) {
         return new GroupMember(node.toString(), address, certificates);

@@ -32,25 +32,25 @@ final class IdleUploads {
     private static final int CONTAINERS = 100;
     private static final int UPLOADS = 1000;
 
-    private final DirectoryGroup group;
+    private final DirectoryRouter group;
     private final Duration idle;
     private final Instant now;
     private final Instant before;
     private final List<LifecyclePause> pauses;
 
-    IdleUploads(DirectoryGroup group, Duration idle) {
+    IdleUploads(DirectoryRouter group, Duration idle) {
         this.group = group;
         this.idle = idle;
         // Uploads and parts bear the directory's time, which stays ahead for long if the clock was ahead for a moment. And
         // while the clock is ahead, it must not make them old.
         now = Instant.ofEpochMilli(Math.min(group.time().passed(), group.clock().millis()));
         before = now.minus(idle);
-        pauses = group.files().namespace().lifecyclePauses();
+        pauses = group.namespace().lifecyclePauses();
     }
 
     int abort() {
         int aborted = 0;
-        List<ContainerRef> page = group.files().index().withOpenUploads(Optional.empty(), CONTAINERS);
+        List<ContainerRef> page = group.index().withOpenUploads(Optional.empty(), CONTAINERS);
         while (!page.isEmpty()) {
             for (ContainerRef container : page) {
                 try {
@@ -59,7 +59,7 @@ final class IdleUploads {
                     LOG.warn("idle uploads of bucket {} stay for now: {}", container, e.getMessage());
                 }
             }
-            page = group.files().index().withOpenUploads(Optional.of(page.getLast()), CONTAINERS);
+            page = group.index().withOpenUploads(Optional.of(page.getLast()), CONTAINERS);
         }
         return aborted;
     }
@@ -68,7 +68,7 @@ final class IdleUploads {
         int aborted = 0;
         Optional<Deadlines> deadlines = group.read(container, ContainerReads::lifecycle)
                 .map(StoredLifecycle::deadlines);
-        boolean rests = deadlines.isPresent() && group.files().namespace().byRef(container).filter(
+        boolean rests = deadlines.isPresent() && group.namespace().byRef(container).filter(
                 entry -> pauses.stream().anyMatch(pause -> pause.covers(entry.account(), container))).isPresent();
         Optional<String> key = Optional.of("");
         Optional<UploadId> upload = Optional.empty();

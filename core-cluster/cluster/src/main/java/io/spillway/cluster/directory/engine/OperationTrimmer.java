@@ -18,15 +18,15 @@ final class OperationTrimmer {
 
     private OperationTrimmer() {}
 
-    static void run(DirectoryGroup group, Instant now) {
-        List<ContainerRef> page = group.files().namespace().activeRefs(Optional.empty(), PAGE);
-        while (!page.isEmpty() && group.leads() && group.level().isAtLeast(FormatLevel.V24)) {
+    static void run(DirectoryRouter group, Instant now) {
+        List<ContainerRef> page = group.activeRefs(Optional.empty(), PAGE);
+        while (!page.isEmpty()  && group.level().isAtLeast(FormatLevel.V24)) {
             page.forEach(container -> trim(group, container, now));
-            page = group.files().namespace().activeRefs(Optional.of(page.getLast()), PAGE);
+            page = group.activeRefs(Optional.of(page.getLast()), PAGE);
         }
     }
 
-    private static void trim(DirectoryGroup group, ContainerRef container, Instant now) {
+    private static void trim(DirectoryRouter group, ContainerRef container, Instant now) {
         try {
             while (!Thread.currentThread().isInterrupted()
                     && group.read(container, reads -> reads.needsOperationsTrimmed(now))) {

@@ -12,22 +12,59 @@ import java.util.concurrent.ConcurrentHashMap;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.command.CommandCodec;
 import io.spillway.cluster.directory.command.Operation;
+import io.spillway.cluster.directory.command.RemoteCalls;
 import io.spillway.cluster.directory.raft.ReplicatedLog;
+import io.spillway.cluster.directory.topology.GroupMap;
 import io.spillway.cluster.link.NodeAddress;
 import io.spillway.cluster.link.NodeClient;
 import io.spillway.cluster.link.RefusedCall;
 
 /** The other members of the directory's group, as this one calls them. */
 final class OtherMembers implements AutoCloseable {
+    static final String REMOVED = "the other nodes have removed or replaced this one. To use this machine again,"
+            + " empty its data directory and join again; \"spillway cluster invite\" on another node tells how";
     /** Beyond what the other node itself waits. */
     private static final Duration MARGIN = Duration.ofSeconds(2);
 
     private final GroupMember self;
     /** As many as there are members, and have been since the start. */
-    private final Map<NodeAddress, NodeClient> clients = new ConcurrentHashMap<>();
+    private final Map<NodeAddress, NodeClient> clients;
+    private final int group;
+    private final boolean member;
 
     OtherMembers(GroupMember self) {
+        this(self, GroupMap.ROOT, true, new ConcurrentHashMap<>());
+    }
+
+    private OtherMembers(GroupMember self, int group, boolean member, Map<NodeAddress, NodeClient> clients) {
         this.self = self;
+        this.group = group;
+        this.member = member;
+        this.clients = clients;
+    }
+
+    /** The members of a group as its replica of this name calls them, over the same connections. */
+    OtherMembers of(int id, String replica) {
+        return new OtherMembers(self.named(replica), id, true, clients);
+    }
+
+    /** The members of a group as an outsider calls them; one of them may run on this node. */
+    OtherMembers outside(int id) {
+        return new OtherMembers(self, id, false, clients);
+    }
+
+    boolean isSelf(NodeAddress address) {
+        return member && address.equals(self.address());
+    }
+
+    /** Addresses a path to this group. Format 23 knows only the root, and no parameter for it. */
+    String path(String path) {
+        return group == GroupMap.ROOT ? path : path + (path.contains("?") ? "&" : "?") + "group=" + group;
+    }
+
+    NodeCalls node(String address, Duration timeout) {
+        return RemoteCalls.client(NodeCalls.class,
+                request -> client(NodeAddress.parse(address)).call("POST", GroupService.NODE, request, timeout));
     }
 
     GroupMember self() {
@@ -59,7 +96,7 @@ final class OtherMembers implements AutoCloseable {
             return Optional.empty();
         }
         try {
-            byte[] answer = leader.get().call("POST", path + "?patience=" + Math.max(1, patience.toMillis()),
+            byte[] answer = leader.get().call("POST", path(path + "?patience=" + Math.max(1, patience.toMillis())),
                     CommandCodec.encode(operation), patience.plus(MARGIN));
             return Optional.of(CommandCodec.decodeOutcome(answer));
         } catch (RefusedCall e) {
@@ -75,7 +112,7 @@ final class OtherMembers implements AutoCloseable {
         return leader(log).flatMap(leader -> {
             try {
                 return Optional.of(ReadBarrier.Index
-                        .decode(leader.call("GET", DirectoryService.READ_INDEX, new byte[0], ReadBarrier.TIMEOUT)));
+                        .decode(leader.call("GET", path(DirectoryService.READ_INDEX), new byte[0], ReadBarrier.TIMEOUT)));
             } catch (IOException _) {
                 return Optional.empty();
             }
@@ -84,11 +121,15 @@ final class OtherMembers implements AutoCloseable {
 
     /** Asks one member after the other until one answers who leads. */
     NodeClient.Answer askLeader(List<NodeAddress> members, String path, Duration patience) throws IOException {
+        return askLeader(members, path, new byte[0], patience);
+    }
+
+    NodeClient.Answer askLeader(List<NodeAddress> members, String path, byte[] body, Duration patience) throws IOException {
         IOException last = new ConnectException("there is no other node");
         for (NodeAddress address : members) {
-            if (!address.equals(self.address())) {
+            if (!isSelf(address)) {
                 try {
-                    return client(address).open("GET", path, new byte[0], patience);
+                    return client(address).open(body.length == 0 ? "GET" : "POST", path(path), body, patience);
                 } catch (IOException e) {
                     last = moreTelling(last, e);
                 }
@@ -113,7 +154,11 @@ final class OtherMembers implements AutoCloseable {
 
     /** Whether the others have taken this one out, or had another one take its place. */
     boolean isRemoved(ReplicatedLog log) {
-        try (NodeClient.Answer answer = askLeader(log.peers().stream().map(GroupMember::addressOf).toList(),
+        return isRemoved(log.peers().stream().map(GroupMember::addressOf).toList());
+    }
+
+    boolean isRemoved(List<NodeAddress> nodes) {
+        try (NodeClient.Answer answer = askLeader(nodes,
                 DirectoryService.MEMBER + "?name=" + self.name(), MARGIN)) {
             return new String(answer.body().readAllBytes(), StandardCharsets.US_ASCII).equals("false");
         } catch (IOException _) {

@@ -14,9 +14,9 @@ import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.container.ContainerReads;
 /** Finds chunks by their volume (OpenIO's rdir), in time that does not depend on what other volumes hold. */
 public final class ReverseDirectory {
-    private final DirectoryGroup group;
+    private final DirectoryRouter group;
 
-    ReverseDirectory(DirectoryGroup group) {
+    ReverseDirectory(DirectoryRouter group) {
         this.group = group;
     }
 

@@ -21,7 +21,7 @@ import io.spillway.cluster.directory.sqlite.LoggedFile;
  * Containers of the group with what there is to do for each. A row is also the sign that the container's file was made,
  * by which a missing file is told from a container that never was.
  */
-public final class WorkIndex implements AutoCloseable {
+public final class WorkIndex implements WorkQueries, AutoCloseable {
     /** "SpGr". */
     private static final int APPLICATION_ID = 0x53704772;
     /** Formats before it were in no release, so they are not read. */
@@ -144,6 +144,12 @@ public final class WorkIndex implements AutoCloseable {
                 row -> row.integer(1) > 0 ? Known.DROPPED : Known.MADE, ref.value()).orElse(Known.NEVER));
     }
 
+    /** Whether a later entry than this one has changed the container's row. */
+    public boolean isAhead(ContainerRef ref, long index) {
+        return file.read(database -> database.one("SELECT 1 FROM work WHERE ref=? AND applied_index>?", _ -> true,
+                ref.value(), index)).isPresent();
+    }
+
     /** What the index knows of a container's file. */
     public enum Known {
         NEVER, MADE, DROPPED
@@ -154,10 +160,12 @@ public final class WorkIndex implements AutoCloseable {
         return refs("dropped = 0", Optional.empty(), Integer.MAX_VALUE);
     }
 
+    @Override
     public List<ContainerRef> withOpenIntents(Optional<ContainerRef> after, int limit) {
         return refs("open_intents > 0", after, limit);
     }
 
+    @Override
     public List<ContainerRef> withOpenUploads(Optional<ContainerRef> after, int limit) {
         return refs("open_uploads > 0", after, limit);
     }
@@ -178,6 +186,7 @@ public final class WorkIndex implements AutoCloseable {
      */
     public record OpenUploads(long count, long bytes) {}
 
+    @Override
     public List<ContainerRef> withGarbageDue(long now, Optional<ContainerRef> after, int limit) {
         return file.read(database -> database.all("""
                 SELECT ref FROM work WHERE garbage_notes > 0 AND oldest_due <= ? AND ref > ? ORDER BY ref LIMIT ?""",
@@ -185,22 +194,26 @@ public final class WorkIndex implements AutoCloseable {
     }
 
     /** Containers that hold something else than what the namespace has counted. */
-    public List<ContainerRef> uncounted(int limit) {
-        return refs("uncounted = 1", Optional.empty(), limit);
+    @Override
+    public List<ContainerRef> uncounted(Optional<ContainerRef> after, int limit) {
+        return refs("uncounted = 1", after, limit);
     }
 
+    @Override
     public List<ContainerRef> withUnreadChanges(Optional<ContainerRef> after, int limit) {
         return refs("unread = 1", after, limit);
     }
 
+    @Override
     public List<ContainerRef> withLifecycle(Optional<ContainerRef> after, int limit) {
         return refs("lifecycle = 1", after, limit);
     }
 
     /** Closed containers for which nothing is left to be done. */
+    @Override
     public boolean isDrained(ContainerRef ref) {
         return file.read(database -> database.one("""
-                SELECT 1 FROM work WHERE ref=? AND closed=1 AND dropped=0 AND open_intents=0 AND garbage_notes=0
+                SELECT 1 FROM work WHERE ref=? AND closed=1 AND open_intents=0 AND garbage_notes=0
                   AND unread=0""", row -> true, ref.value()).orElse(false));
     }
 

@@ -29,6 +29,7 @@ import io.spillway.cluster.directory.Refusal;
 import io.spillway.cluster.directory.SealedSecret;
 import io.spillway.cluster.directory.SealedSite;
 import io.spillway.cluster.directory.sqlite.Database;
+import io.spillway.cluster.directory.topology.BucketHome;
 
 /** How each command changes the namespace's tables. */
 final class NamespaceCommands {
@@ -72,6 +73,7 @@ final class NamespaceCommands {
                 yield new Outcome.Done();
             }
             case NamespaceCommand.KeepSetting(String name, var value) -> RegistryCommands.keep(file, name, value);
+            case NamespaceCommand.SwapSetting swap -> GroupRows.swap(file, swap);
             case NamespaceCommand.DrawTerm _ -> drawTerm(file);
         };
     }
@@ -157,7 +159,9 @@ final class NamespaceCommands {
     }
 
     private static Outcome forget(Database file, ContainerRef ref) {
-        file.update("DELETE FROM meta1 WHERE ref=? AND state='DRAINING'", ref.value());
+        if (file.update("DELETE FROM meta1 WHERE ref=? AND state='DRAINING'", ref.value()) > 0) {
+            file.update("DELETE FROM setting WHERE name=?", BucketHome.PREFIX + ref.value());
+        }
         return new Outcome.Done();
     }
 

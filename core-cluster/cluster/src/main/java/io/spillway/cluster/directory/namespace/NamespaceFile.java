@@ -60,6 +60,7 @@ public final class NamespaceFile implements AutoCloseable {
     private volatile Map<ContainerName, ContainerEntry> names = new ConcurrentHashMap<>();
 
     private volatile FormatLevel level;
+    private volatile GroupRows groups;
     private volatile Object identityStamp = new Object();
     private volatile Object functionStamp = new Object();
     private volatile Object bucketStamp = new Object();
@@ -68,6 +69,7 @@ public final class NamespaceFile implements AutoCloseable {
         this.file = file;
         this.clock = clock;
         this.level = file.write(NamespaceSchema.FORMAT::levelOf);
+        this.groups = new GroupRows(file);
     }
 
     /** Opens the file, or makes it in a directory that has never been used. */
@@ -88,6 +90,15 @@ public final class NamespaceFile implements AutoCloseable {
         return identityStamp;
     }
 
+    public GroupRows groups() {
+        return groups;
+    }
+
+    /** The last entry that changed this file; -1 for none. */
+    public long appliedIndex() {
+        return read(database -> database.one("SELECT applied_index FROM namespace", row -> row.number(1))).orElse(-1L);
+    }
+
     public Object functionStamp() {
         return functionStamp;
     }
@@ -103,8 +114,7 @@ public final class NamespaceFile implements AutoCloseable {
 
     /** Whether any entry of a log has ever been applied to this file. */
     public boolean hasApplied() {
-        return read(database -> database.one("SELECT applied_index FROM namespace", row -> row.number(1)))
-                .orElse(-1L) >= 0;
+        return appliedIndex() >= 0;
     }
 
     /** Writes a consistent copy, synced, to a path where nothing is. Writers and readers go on. */
@@ -129,6 +139,10 @@ public final class NamespaceFile implements AutoCloseable {
                 return operations.stream().map(operation -> OperationTable.remembered(database, operation)).toList();
             }
             List<byte[]> outcomes = database.transaction(() -> applyAll(database, position, operations));
+            if (operations.stream().map(Operation::command).anyMatch(
+                    command -> command instanceof NamespaceCommand.SwapSetting || command instanceof NamespaceCommand.Forget)) {
+                groups = new GroupRows(file);
+            }
             if (operations.stream().anyMatch(NamespaceFile::changesNames)) {
                 names = new ConcurrentHashMap<>();
                 bucketStamp = new Object();
@@ -151,6 +165,7 @@ public final class NamespaceFile implements AutoCloseable {
 
     private static boolean changesNames(Operation operation) {
         return switch ((NamespaceCommand) operation.command()) {
+            case NamespaceCommand.SwapSetting _ -> false;
             case NamespaceCommand.ReserveName _,NamespaceCommand.AdoptContainer _,NamespaceCommand.Activate _,NamespaceCommand.BeginClosing _,NamespaceCommand.FreeName _,NamespaceCommand.Forget _ ->
                 true;
             case NamespaceCommand.AddAccessKey _,NamespaceCommand.RemoveAccount _,NamespaceCommand.ChangeIdentities _,NamespaceCommand.ChangeFunctions _,NamespaceCommand.EndAccessKey _,NamespaceCommand.SealAccessKeys _,NamespaceCommand.RemoveAccessKey _,NamespaceCommand.LimitAccount _,NamespaceCommand.CountUsage _,NamespaceCommand.PutTarget _,NamespaceCommand.RemoveTarget _,NamespaceCommand.RegisterPolicy _,NamespaceCommand.RemovePolicy _,NamespaceCommand.TimePolicy _,NamespaceCommand.PauseLifecycles _,NamespaceCommand.ResumeLifecycles _,NamespaceCommand.RecordRun _,NamespaceCommand.DrawTerm _,NamespaceCommand.KeepSetting _,NamespaceCommand.RaiseLevel _,NamespaceCommand.PutWebhook _,NamespaceCommand.RemoveWebhook _,NamespaceCommand.NoteMissed _,NamespaceCommand.PutSite _,NamespaceCommand.RemoveSite _ ->

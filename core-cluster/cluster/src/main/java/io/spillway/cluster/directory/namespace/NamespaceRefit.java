@@ -22,6 +22,7 @@ import io.spillway.cluster.directory.command.Cbor;
 import io.spillway.cluster.directory.raft.LogPosition;
 import io.spillway.cluster.directory.sqlite.DamagedFileException;
 import io.spillway.cluster.directory.sqlite.Database;
+import io.spillway.cluster.directory.topology.GroupMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -157,6 +158,8 @@ public final class NamespaceRefit implements AutoCloseable {
 
     /** Ends the work: no entry of a log has been applied, and the next term is above this one and the file's own. */
     public void commit(long term) {
+        // The restored node holds every bucket in its root group.
+        file.update("DELETE FROM setting WHERE name GLOB ?", GroupMap.PREFIX + "*");
         file.update("UPDATE namespace SET applied_term=?, applied_index=?, term=max(term,?)",
                 LogPosition.START.term(), LogPosition.START.index(), term);
         file.update("COMMIT");

@@ -14,8 +14,6 @@ import java.util.logging.Level;
 
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
-import org.apache.ratis.grpc.GrpcConfigKeys;
-import org.apache.ratis.grpc.GrpcTlsConfig;
 import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftPeer;
@@ -79,14 +77,15 @@ final class RaftMember implements AutoCloseable {
                 .setGroup(group(membership))
                 .setStateMachine(machine)
                 .setProperties(properties(directory, settings, membership))
-                .setParameters(parameters(membership, folder))
+                .setParameters(parameters(membership))
                 .setOption(folder.isBegun() ? RaftStorage.StartupOption.RECOVER : RaftStorage.StartupOption.FORMAT)
                 .build();
         RaftMember member = new RaftMember(membership, folder, server, machine);
         try {
             server.start();
-            if (membership instanceof Membership.Alone) {
-                member.awaitReplay();
+            switch (membership) {
+                case Membership.Alone _ -> member.awaitReplay();
+                case Membership.Member self -> LogPort.attach(self, member);
             }
             return member;
         } catch (IOException e) {
@@ -160,17 +159,18 @@ final class RaftMember implements AutoCloseable {
         return properties;
     }
 
-    private static Parameters parameters(Membership membership, LogFolder folder) {
-        Parameters parameters = new Parameters();
+    private static Parameters parameters(Membership membership) {
         if (membership instanceof Membership.Member member) {
             // It tells of each start that a part of Linux is there.
             QUIET.setLevel(Level.WARNING);
-            GrpcConfigKeys.TLS.setConf(parameters, new GrpcTlsConfig(member.own(), member.trusted(), true));
-            GrpcConfigKeys.Server.setServicesCustomizer(parameters,
-                    (builder, _) -> builder.intercept(new VoteSync(folder.current()))
-                            .intercept(new RevocationCheck(member.revoked())));
+            return LogPort.outboundOnly(member);
         }
-        return parameters;
+        return new Parameters();
+    }
+
+    /** Ratis syncs the file of a vote but not its folder. After a power cut, this member could otherwise vote twice in one term. */
+    void syncVote() throws IOException {
+        Folder.sync(folder.current());
     }
 
     private void awaitReplay() throws IOException {
@@ -296,6 +296,10 @@ final class RaftMember implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        server.close();
+        try (server) {
+            if (membership instanceof Membership.Member self) {
+                LogPort.detach(self, this);
+            }
+        }
     }
 }

@@ -470,6 +470,16 @@ public final class ReplicatedLog implements AutoCloseable {
         }
     }
 
+    /** Whether the last change of members is complete and committed. */
+    public boolean hasStableMembers() {
+        try {
+            var members = member.division().getRaftConf();
+            return members.getPreviousPeers().isEmpty() && members.getLogEntryIndex() <= appliedIndex();
+        } catch (IOException _) {
+            return false;
+        }
+    }
+
     private static List<RaftPeer> raftPeers(List<Peer> members) {
         return members.stream().map(peer -> RaftPeer.newBuilder().setId(peer.name()).setAddress(peer.address()).build())
                 .toList();

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.Optional;
@@ -15,6 +16,7 @@ import io.spillway.cluster.api.name.VolumeId;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.KeptTexts;
 import io.spillway.cluster.api.registry.ReplicatedFile;
+
 /** Keeps the volumes and objects that the last restore lost in the directory, where every node finds them. */
 public final class RestoreLosses {
     /** The restore writes this file beside the directory's folder. */
@@ -55,6 +57,11 @@ public final class RestoreLosses {
             lost.addAll(latest.orElseThrow().lost());
             texts.keep(MARK, new RestoredMark(latest.orElseThrow().at(), lost).text());
         }
+    }
+
+    /** Publishes the recovery of one group. Known losses stay. */
+    public void publishRecovery(Instant at) throws IOException, ObjectStoreException {
+        texts.keep(MARK, new RestoredMark(at, mark().map(RestoredMark::lost).orElse(Set.of())).text());
     }
 
     /** The last restore of the cluster, on whichever node it ran. */

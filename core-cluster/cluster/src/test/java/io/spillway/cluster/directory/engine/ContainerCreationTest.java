@@ -185,7 +185,7 @@ class ContainerCreationTest {
             }
             directory.deleteContainer(ref);
         }
-        new ContainerCreation(directory.group(), 2).driveOn();
+        new ContainerCreation(directory.router(), directory.groups(), 2).driveOn();
         assertThat(drained).allSatisfy(ref -> assertThat(directory.findContainer(ref)).isEmpty());
     }
 

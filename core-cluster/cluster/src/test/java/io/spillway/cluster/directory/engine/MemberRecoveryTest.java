@@ -28,6 +28,7 @@ import io.spillway.cluster.directory.engine.NodesTogether.Node;
 import io.spillway.cluster.directory.raft.ReplicatedLog;
 import io.spillway.cluster.directory.raft.ReplicatedLog.Peer;
 import io.spillway.cluster.directory.sqlite.DamagedFileException;
+import io.spillway.cluster.link.NodeCall;
 import io.spillway.cluster.link.RefusedCall;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -142,7 +143,7 @@ class MemberRecoveryTest {
         Node b = nodes.join("b");
         CompletableFuture<Boolean> taken = new CompletableFuture<>();
         CompletableFuture<Boolean> deliver = new CompletableFuture<>();
-        DirectoryService real = a.engine().service();
+        NodeCall.Service real = a.engine().service();
         a.serveWith(call -> {
             if (!call.path().equals(DirectoryService.SNAPSHOT)) {
                 real.serve(call);
@@ -177,7 +178,7 @@ class MemberRecoveryTest {
         List<Peer> outdated = a.engine().members();
         nodes.join("b");
 
-        assertThatThrownBy(() -> nodes.leader().engine().change(outdated, outdated)).isInstanceOf(IOException.class);
+        assertThatThrownBy(() -> nodes.leader().engine().group().log().change(outdated, outdated)).isInstanceOf(IOException.class);
         assertThat(a.engine().members()).hasSize(2);
     }
 

@@ -8,12 +8,16 @@ import java.security.cert.Certificate;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicReference;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
@@ -22,7 +26,10 @@ import javax.net.ssl.TrustManager;
 
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.name.NodeId;
+import io.spillway.cluster.api.schedule.PeriodicTask;
 import io.spillway.cluster.directory.raft.ReplicatedLogSettings;
+import io.spillway.cluster.directory.topology.GroupMap;
+import io.spillway.cluster.directory.topology.GroupPlanner;
 import io.spillway.cluster.link.NodeAddress;
 import io.spillway.cluster.link.NodeCall;
 import io.spillway.cluster.link.NodeCertificates;
@@ -38,7 +45,7 @@ final class NodesTogether implements AutoCloseable {
     private final Path folder;
     private final ClusterId cluster = new ClusterId(UUID.randomUUID());
     private final ReplicatedLogSettings log;
-    private final Map<String, Node> nodes = new LinkedHashMap<>();
+    private final Map<String, Node> nodes = new ConcurrentSkipListMap<>();
     private NodeCertificates first;
 
     /** @param keptForOthers bytes of the log */
@@ -58,7 +65,8 @@ final class NodesTogether implements AutoCloseable {
         });
         private GroupMember member;
         private NodeServer server;
-        private DirectoryEngine engine;
+        private volatile DirectoryEngine engine;
+        private List<PeriodicTask> chores = List.of();
 
         Node(String name) throws IOException {
             path = folder.resolve(name);
@@ -112,7 +120,16 @@ final class NodesTogether implements AutoCloseable {
             service.set(engine.service());
         }
 
+        /** Balances groups and moves buckets whenever it leads the root. */
+        void balance(Duration replaceAfter) {
+            chores.forEach(PeriodicTask::close);
+            var balancer = new GroupBalancer(engine, () -> GroupPlanner.Conditions.NONE, replaceAfter);
+            chores = List.of(PeriodicTask.of("balance", Duration.ofMillis(300), balancer::run).start(),
+                    PeriodicTask.of("move", Duration.ofMillis(100), engine.groups().moves()::run).start());
+        }
+
         void close() throws IOException {
+            chores.forEach(PeriodicTask::close);
             if (engine != null) {
                 engine.close();
                 engine = null;
@@ -194,6 +211,25 @@ final class NodesTogether implements AutoCloseable {
         return node;
     }
 
+    /** Joins as an appliance does: in the root while it has fewer than three members. */
+    Node admit(String name, boolean storageOnly) throws IOException {
+        Node node = new Node(name);
+        node.member = new GroupMember(name, node.address, node.certificates, storageOnly);
+        List<NodeAddress> members = opened();
+        DirectoryEngine.prepareJoin(node.path, node.member, members, "");
+        node.open();
+        node.engine.join(node.member, members, "");
+        return node;
+    }
+
+    Node named(String name) {
+        return nodes.get(GroupMap.nodeOf(name));
+    }
+
+    List<Node> running() {
+        return nodes.values().stream().filter(node -> node.engine != null).toList();
+    }
+
     Node leader() throws InterruptedException {
         long end = System.nanoTime() + PATIENCE.toNanos();
         while (System.nanoTime() < end) {
@@ -209,8 +245,15 @@ final class NodesTogether implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        for (Node node : nodes.values()) {
-            node.close();
+        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            for (Future<Node> closed : nodes.values().stream().map(node -> threads.submit(() -> {
+                node.close();
+                return node;
+            })).toList()) {
+                closed.get();
+            }
+        } catch (ExecutionException | InterruptedException e) {
+            throw new IOException(e);
         }
     }
 }

@@ -1,0 +1,552 @@
+package io.spillway.cluster.directory.container;
+
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.stream.Collectors;
+
+import io.spillway.cluster.api.account.ContainerQuota;
+import io.spillway.cluster.api.account.Usage;
+import io.spillway.cluster.api.change.ChangeLog.Change;
+import io.spillway.cluster.api.change.ChangeLog.Feed;
+import io.spillway.cluster.api.change.ChangeLog.Mark;
+import io.spillway.cluster.api.change.ChangeLog.Page;
+import io.spillway.cluster.api.event.NotificationRule;
+import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.name.VersionId;
+import io.spillway.cluster.api.object.Containers.StoredLifecycle;
+import io.spillway.cluster.api.object.Containers.Versioning;
+import io.spillway.cluster.api.object.FileOperations;
+import io.spillway.cluster.api.object.MultipartUploads.PartStat;
+import io.spillway.cluster.api.object.MultipartUploads.UploadId;
+import io.spillway.cluster.api.object.MultipartUploads.UploadListRequest;
+import io.spillway.cluster.api.object.MultipartUploads.UploadListing;
+import io.spillway.cluster.api.object.ObjectReader.DeleteMarker;
+import io.spillway.cluster.api.object.ObjectReader.ListRequest;
+import io.spillway.cluster.api.object.ObjectReader.VersionListRequest;
+import io.spillway.cluster.api.object.ObjectReader.VersionListing;
+import io.spillway.cluster.api.object.Tags;
+import io.spillway.cluster.api.transition.Candidates.Candidate;
+import io.spillway.cluster.api.transition.Candidates.Outline;
+import io.spillway.cluster.api.transition.Candidates.Placed;
+import io.spillway.cluster.api.transition.Candidates.Standing;
+import io.spillway.cluster.api.transition.Cohort;
+import io.spillway.cluster.api.transition.ContainerBackups;
+import io.spillway.cluster.api.transition.Expiry;
+import io.spillway.cluster.api.transition.Expiry.Expired;
+import io.spillway.cluster.api.transition.Garbage;
+import io.spillway.cluster.api.transition.GarbageNote;
+import io.spillway.cluster.api.transition.Intent;
+import io.spillway.cluster.api.transition.Intent.Generation;
+import io.spillway.cluster.api.transition.Intent.IntentId;
+import io.spillway.cluster.api.transition.RemoteObjects.Held;
+import io.spillway.cluster.api.transition.RemoteObjects.Unreadable;
+import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
+import io.spillway.cluster.directory.ContainerRows.Copies;
+import io.spillway.cluster.directory.ContainerRows.UploadEntry;
+import io.spillway.cluster.directory.ContainerRows.VersionPage;
+import io.spillway.cluster.directory.ContainerRows.WriteState;
+import io.spillway.cluster.directory.DivergentChange;
+import io.spillway.cluster.directory.Holding;
+import io.spillway.cluster.directory.Metachunk;
+import io.spillway.cluster.directory.ObjectVersion;
+import io.spillway.cluster.directory.Section;
+import io.spillway.cluster.directory.Section.LateSlot;
+import io.spillway.cluster.directory.WriteId;
+import io.spillway.cluster.directory.sqlite.Database;
+import io.spillway.policy.fact.Facts.Place;
+
+/** The reads of one file; valid only inside the read transaction that {@link ContainerFile#read} opened. */
+final class FileReads implements ContainerReads {
+    /** By how much a small bucket's metadata may grow between two copies. */
+    private static final long COPY_GROWTH = 16 << 20;
+
+    private final Database file;
+    private final Versioning versioning;
+
+    FileReads(Database file, Versioning versioning) {
+        this.file = file;
+        this.versioning = versioning;
+    }
+
+    @Override
+    public Versioning versioning() {
+        return versioning;
+    }
+
+    @Override
+    public Optional<ObjectVersion> current(ObjectKey key) {
+        return VersionTable.current(file, key).map(this::named);
+    }
+
+    @Override
+    public Optional<ObjectVersion> exact(ObjectKey key, VersionId version) {
+        return VersionTable.exact(file, key, version).map(this::named);
+    }
+
+    @Override
+    public Optional<ObjectVersion> kept(ObjectKey key, VersionId version) {
+        return VersionTable.wholeKept(file, key, version).map(this::named);
+    }
+
+    private ObjectVersion named(ObjectVersion version) {
+        return versioning == Versioning.OFF || version.publicId().isPresent() ? version : version.asNull();
+    }
+
+    @Override
+    public Optional<DeleteMarker> marker(ObjectKey key, Optional<VersionId> version) {
+        return version.isPresent()
+                ? FormerTable.find(file, key, version.get()).filter(VersionRow::isMarker).map(VersionRow::marker)
+                : VersionTable.narrow(file, key, null).isPresent()
+                        ? Optional.empty()
+                        : FormerTable.latest(file, key).filter(VersionRow::isMarker).map(VersionRow::marker);
+    }
+
+    @Override
+    public VersionListing list(VersionListRequest request) {
+        return Listings.allVersions(file, Header.load(file).name, request);
+    }
+
+    @Override
+    public List<Metachunk> metachunks(VersionId version, long offset, int limit) {
+        return MetachunkTable.from(file, Ids.raw(version), offset, limit);
+    }
+
+    @Override
+    public List<Optional<Metachunk>> only(List<VersionId> versions) {
+        return versions.stream().map(this::only).toList();
+    }
+
+    private Optional<Metachunk> only(VersionId version) {
+        List<Metachunk> all = MetachunkTable.of(file, Ids.raw(version));
+        return all.size() == 1 ? Optional.of(all.getFirst()) : Optional.empty();
+    }
+
+    @Override
+    public Optional<List<Metachunk>> metachunks(Generation generation) {
+        return kept(generation.key(), generation.version())
+                .filter(found -> found.head().size() == generation.length()
+                        && found.digest().equals(generation.digest()))
+                .map(found -> MetachunkTable.whole(file, Ids.raw(generation.version()), found.metachunks()));
+    }
+
+    @Override
+    public ContainerQuota quota() {
+        Header header = Header.load(file);
+        return new ContainerQuota(header.objects, header.heldBytes(), Optional.ofNullable(header.mostObjects),
+                Optional.ofNullable(header.mostBytes));
+    }
+
+    @Override
+    public List<NotificationRule> notifications() {
+        return NotificationTable.load(file);
+    }
+
+    @Override
+    public Tags tags() {
+        return TagTable.load(file);
+    }
+
+    @Override
+    public Optional<StoredLifecycle> lifecycle() {
+        return LifecycleTable.find(file);
+    }
+
+    @Override
+    public FileOperations.DetailedListing listDetails(ListRequest request) {
+        return Listings.details(file, request);
+    }
+
+    @Override
+    public VersionPage list(ListRequest request) {
+        return Listings.versions(file, request);
+    }
+
+    @Override
+    public Optional<UploadEntry> upload(UploadId upload) {
+        return UploadTable.find(file, upload);
+    }
+
+    @Override
+    public List<PartStat> parts(UploadId upload, int after, int limit) {
+        return UploadTable.parts(file, upload, after, limit).stream().map(UploadTable.Part::stat).toList();
+    }
+
+    @Override
+    public UploadListing uploads(UploadListRequest request) {
+        return Listings.uploads(file, request);
+    }
+
+    @Override
+    public WriteState write(WriteId write) {
+        return WriteTable.state(file, write);
+    }
+
+    @Override
+    public Feed<Change> changes(String follower, long after, int limit) {
+        return ChangeTable.read(file, follower, after, limit);
+    }
+
+    @Override
+    public Optional<Section> section(Section.Ask ask) {
+        return Sections.next(file, ask);
+    }
+
+    @Override
+    public Section.Standing streamed() {
+        return StreamRow.standing(file, Header.load(file));
+    }
+
+    @Override
+    public boolean isWriting() {
+        return Header.load(file).state != Header.State.FOLLOWING;
+    }
+
+    @Override
+    public Section.Check check(Optional<Mark> after, int limit) {
+        return SlotDigest.of(file, after, limit);
+    }
+
+    @Override
+    public Section.Check check(Section.Stretch stretch) {
+        return SlotDigest.of(file, stretch);
+    }
+
+    @Override
+    public List<LateSlot> late(Optional<LateSlot> after, int limit) {
+        return StreamRow.late(file, after, limit);
+    }
+
+    @Override
+    public boolean isDropped(String follower) {
+        return ChangeTable.followers(file).stream().anyMatch(each -> each.name().equals(follower) && each.dropped());
+    }
+
+    @Override
+    public boolean isFollower(String name) {
+        return ChangeTable.followers(file).stream().anyMatch(each -> each.name().equals(name));
+    }
+
+    @Override
+    public boolean keepsCopy(String follower) {
+        return ChangeTable.keepsCopy(file, follower);
+    }
+
+    @Override
+    public boolean isPointing(String follower) {
+        return ChangeTable.followers(file).stream()
+                .anyMatch(each -> each.name().equals(follower) && each.points());
+    }
+
+    @Override
+    public int staged(WriteId write) {
+        return MetachunkTable.extent(file, Ids.raw(write)).end();
+    }
+
+    @Override
+    public boolean isUnread(String follower) {
+        return ChangeTable.isUnread(file, follower);
+    }
+
+    @Override
+    public Page page(Optional<Mark> after, int limit) {
+        return ChangeTable.page(file, after, limit);
+    }
+
+    @Override
+    public List<Backlog> backlogs() {
+        long last = lastChange();
+        return ChangeTable.followers(file).stream()
+                .filter(follower -> !follower.dropped() && follower.position() < last)
+                .map(follower -> new Backlog(follower.name(), follower.position(), last - follower.position()))
+                .sorted(Comparator.comparingLong(Backlog::position)).toList();
+    }
+
+    @Override
+    public Usage miscount() {
+        return count("version").plus(former(count("former"))).minus(Header.load(file).usage());
+    }
+
+    private Usage count(String table) {
+        return file.one("SELECT count(*), total(size) FROM " + table,
+                row -> new Usage(row.number(1), row.number(2), 0, 0)).orElseThrow();
+    }
+
+    private static Usage former(Usage counted) {
+        return new Usage(0, 0, counted.objects(), counted.bytes());
+    }
+
+    @Override
+    public Counted counted() {
+        Header header = Header.load(file);
+        return new Counted(header.account, header.usage(), header.lastChange);
+    }
+
+    @Override
+    public long lastChange() {
+        return Header.load(file).lastChange;
+    }
+
+    @Override
+    public List<ContainerBackups.Recorded> backups() {
+        return Backups.recorded(Header.load(file));
+    }
+
+    @Override
+    public long copyBytes() {
+        long file = this.file.one("""
+                SELECT (page_count - freelist_count) * page_size
+                  FROM pragma_page_count, pragma_freelist_count, pragma_page_size""", row -> row.number(1)).orElse(0L);
+        // The file has the bytes of small objects too, and a copy has not, so the last copy tells more.
+        return backups().stream().mapToLong(backup -> backup.object().length()).max().stream()
+                .map(last -> Math.min(file, last + last / 4 + COPY_GROWTH)).findFirst().orElse(file);
+    }
+
+    @Override
+    public long lastCommit(List<IntentId> committed) {
+        return IntentTable.lastCommit(file, committed);
+    }
+
+    @Override
+    public List<GarbageNote> garbage(long now, long passed, Optional<GarbageNote> after, int limit) {
+        return GarbageTable.due(file, now, passed, after, limit);
+    }
+
+    @Override
+    public Map<String, ObjectKey> keysOf(Set<String> versions) {
+        return file.all("""
+                SELECT lower(hex(version)), key FROM (SELECT version, key FROM version UNION ALL
+                SELECT version, key FROM former UNION ALL SELECT version, key FROM expired)
+                WHERE version IN (SELECT unhex(value) FROM json_each(?))""",
+                row -> Map.entry(row.text(1), Ids.key(row.bytes(2))),
+                versions.stream().collect(Collectors.joining("\",\"", "[\"", "\"]"))).stream()
+                .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue, (one, _) -> one));
+    }
+
+    @Override
+    public Optional<List<Holding>> holdings() {
+        return HeldTable.holdings(file);
+    }
+
+    @Override
+    public List<Copies> held(List<Holding> holdings, String owner, int index, int limit) {
+        return HeldTable.page(file, holdings, owner, index, limit);
+    }
+
+    @Override
+    public List<Copies> copies(String owner, int index, int limit) {
+        return MetachunkTable.copies(file, owner, index, limit);
+    }
+
+    @Override
+    public List<GarbageNote> remoteGarbage(long now, long passed, Optional<GarbageNote> after, int limit) {
+        return GarbageTable.remoteDue(file, now, passed, after, limit);
+    }
+
+    @Override
+    public Optional<Garbage.Worn> worn(RemoteObject pack) {
+        return PackTable.worn(file, pack);
+    }
+
+    @Override
+    public List<Held> remoteObjects(long after, int limit) {
+        return ProofTable.behind(file, after, limit);
+    }
+
+    @Override
+    public List<Held> doubtful(long after, int limit) {
+        return ProofTable.doubtful(file, after, limit);
+    }
+
+    @Override
+    public Optional<Held> remoteObject(long id) {
+        return ProofTable.find(file, id);
+    }
+
+    @Override
+    public Optional<Held> remoteObject(VersionId version) {
+        return ProofTable.holding(file, Ids.raw(version));
+    }
+
+    @Override
+    public Unreadable unreadable(Optional<ObjectKey> after) {
+        return ProofTable.unreadable(file, after.map(ObjectKey::utf8).orElse(new byte[0]));
+    }
+
+    @Override
+    public Optional<Intent> intent(IntentId id) {
+        return IntentTable.find(file, id);
+    }
+
+    @Override
+    public Optional<Intent> latestIntent(VersionId version) {
+        return IntentTable.latest(file, version);
+    }
+
+    @Override
+    public List<Intent> intents(Optional<IntentId> after, int limit) {
+        return IntentTable.all(file, after.orElse(null), limit);
+    }
+
+    @Override
+    public List<Cohort> cohorts(long after, int limit) {
+        return Cohorts.behind(file, after, limit);
+    }
+
+    @Override
+    public List<Intent> openIntents(Optional<IntentId> after, int limit) {
+        return IntentTable.open(file, after.orElse(null), limit);
+    }
+
+    @Override
+    public List<Candidate> candidates(Optional<ObjectKey> after, int limit) {
+        return CandidatePage.after(file, after.map(ObjectKey::utf8).orElse(new byte[0]), limit);
+    }
+
+    @Override
+    public List<Candidate> candidates(CandidateWalk walk, int limit) {
+        return walk.step(file, limit);
+    }
+
+    @Override
+    public List<Candidate> candidates(ChangedWalk walk, int limit) {
+        return walk.step(file, limit);
+    }
+
+    @Override
+    public Optional<ObjectKey> locked(LockedWalk walk) {
+        return walk.step(file);
+    }
+
+    @Override
+    public List<Retained> retained(LockedWalk walk) {
+        return walk.retained(file).entrySet().stream().map(each -> new Retained(each.getKey(), each.getValue())).toList();
+    }
+
+    @Override
+    public Optional<Instant> retainedUntil(LockedWalk walk, List<Generation> versions) {
+        return walk.retainedUntil(file, versions);
+    }
+
+    @Override
+    public List<OutlinePart> outlines() {
+        return OutlinePart.of(file);
+    }
+
+    @Override
+    public List<Outline> outlines(OutlinePart part) {
+        return part.next(file);
+    }
+
+    @Override
+    public List<Outline> outlinesWithMetadata(OutlinePart part) {
+        return part.nextWithMetadata(file);
+    }
+
+    @Override
+    public boolean hasFileTimeIndex() {
+        return FileTimeTable.isComplete(file);
+    }
+
+    @Override
+    public Map<String, String> documents() {
+        return SettingTable.load(file);
+    }
+
+    @Override
+    public Standing standing() {
+        Header header = Header.load(file);
+        return new Standing(header.current, Instant.ofEpochMilli(header.time), ReviewTable.all(file));
+    }
+
+    @Override
+    public Optional<Candidate> candidate(ObjectKey key, VersionId version) {
+        return CandidatePage.exact(file, key, version);
+    }
+
+    @Override
+    public List<Candidate> former(Optional<VersionId> after, int limit) {
+        return CandidatePage.former(file, after.map(Ids::raw).orElse(new byte[0]), limit);
+    }
+
+    @Override
+    public List<Placed> placed(PlacedVersions walk, int limit) {
+        return walk.step(file, limit);
+    }
+
+    @Override
+    public Optional<Place> place(ObjectKey key, VersionId version) {
+        return PlacedVersions.place(file, key, version);
+    }
+
+    @Override
+    public Expiry.Aside aside() {
+        return ExpiredTable.aside(file);
+    }
+
+    @Override
+    public List<Expired> expired(String prefix, Optional<Expiry.Position> after, int limit) {
+        return ExpiredTable.list(file, prefix, after, limit);
+    }
+
+    @Override
+    public Optional<Section.Item.Version> lend(ObjectKey key, VersionId slot) {
+        return Sections.lend(file, key, slot);
+    }
+
+    @Override
+    public List<ObjectVersion> sample(int count, long seed) {
+        return VersionTable.sample(file, count, new SplittableRandom(seed));
+    }
+
+    @Override
+    public List<Expired> leftBehind(String prefix, Optional<Expiry.Position> after, int limit) {
+        return countLeftBehind() == 0 ? List.of() : ExpiredTable.leftBehind(file, prefix, after, limit);
+    }
+
+    @Override
+    public List<DivergentChange> divergentChanges(long after, int limit) {
+        return DivergentTable.page(file, after, limit);
+    }
+
+    @Override
+    public DivergentChange.Count countDivergentChanges() {
+        return DivergentTable.count(file);
+    }
+
+    @Override
+    public boolean needsOperationsTrimmed(Instant now) {
+        return OperationTable.needsTrim(file, now.toEpochMilli());
+    }
+
+    @Override
+    public long countLeftBehind() {
+        return ExpiryBrake.countLeftBehind(file);
+    }
+
+    @Override
+    public List<Expiry.Held> held() {
+        return Header.load(file).state == Header.State.OPEN ? ExpiryBrake.held(file) : List.of();
+    }
+
+    @Override
+    public Optional<Candidate> candidate(ObjectKey key) {
+        return CandidatePage.current(file, key);
+    }
+
+    @Override
+    public List<Optional<Candidate>> candidates(List<ObjectKey> keys) {
+        return keys.stream().map(this::candidate).toList();
+    }
+
+    @Override
+    public ContainerSettings.Snapshot settings() {
+        Header header = Header.load(file);
+        return new ContainerSettings.Snapshot(header.isInUse(), Optional.ofNullable(header.locking), header.followers > 0,
+                documents(), lifecycle());
+    }
+}

@@ -1,0 +1,103 @@
+package io.spillway.cluster.directory.container;
+
+import java.nio.file.Path;
+import java.util.UUID;
+
+import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.name.ClusterId;
+import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.directory.ContainerCommand;
+import io.spillway.cluster.directory.ContainerCommand.Handoff;
+import io.spillway.cluster.directory.ContainerCommand.Handoff.Step;
+import io.spillway.cluster.directory.Outcome;
+import io.spillway.cluster.directory.Refusal;
+import io.spillway.cluster.directory.raft.LogPosition;
+import io.spillway.cluster.directory.sqlite.DamagedFileException;
+import io.spillway.cluster.directory.sqlite.Database;
+
+/**
+ * The last step of a move between groups that a bucket's file has taken. A file serves only after RESUME, which follows the root's
+ * decision, so at most one group serves a bucket.
+ *
+ * <pre>
+ *   source:       RESUME --> FREEZE --> EVICT (committed) | RESUME (aborted)
+ *   destination:  EXPECT --(the source's frozen file replaces it)--> FREEZE --> RESUME (committed) | EVICT (aborted)
+ * </pre>
+ */
+public record HandoffState(long move, Step step) {
+    private static final HandoffState NEVER_MOVED = new HandoffState(0, Step.RESUME);
+
+    public boolean serves() {
+        return step == Step.RESUME;
+    }
+
+    /** Creates the empty file that holds a bucket's place in its destination. */
+    public static void createPlaceholder(Path path, Handoff expect, LogPosition applied) {
+        Database.create(path, ContainerSchema.FORMAT, file -> {
+            ContainerSchema.FORMAT.migrate(file, FormatLevel.V24);
+            Header.insert(file, new ContainerCommand.CreateFile(expect.container(), AccountName.DEFAULT,
+                    new ContainerName("incoming"), new ClusterId(new UUID(0, 0)), false, false), applied, 0);
+            new HandoffState(expect.move(), Step.EXPECT).store(file);
+        });
+    }
+
+    /** Puts a closed file at a position of its new group's log. With the old index it would skip entries. */
+    public static void rebase(Path path, LogPosition applied) {
+        try (Database file = Database.open(path, ContainerSchema.FORMAT)) {
+            Header header = Header.load(file);
+            header.applied = applied;
+            header.store(file);
+            // A checkpoint at closing would fail silently.
+            file.one("PRAGMA wal_checkpoint(TRUNCATE)", row -> row.number(1));
+        }
+    }
+
+    static HandoffState load(Database file, Header header) {
+        return !header.level.isAtLeast(FormatLevel.V24) ? NEVER_MOVED : file.one("SELECT move, step, crc FROM handoff", row -> {
+            row.begin();
+            long move = row.number(1);
+            String step = row.text(2);
+            row.require("handoff", 3);
+            return new HandoffState(move, Step.valueOf(step));
+        }).orElse(NEVER_MOVED);
+    }
+
+    static void clear(Database file, Header header) {
+        if (header.level.isAtLeast(FormatLevel.V24)) {
+            file.update("DELETE FROM handoff");
+        }
+    }
+
+    private void store(Database file) {
+        file.updateChecked("REPLACE INTO handoff VALUES (?,?,?)", move, step.name());
+    }
+
+    Outcome apply(Database file, Header header, Handoff command) {
+        boolean same = command.move() == move;
+        boolean newer = command.move() > move;
+        if (command.step() == Step.ADOPT && step == Step.EXPECT && same
+                || command.step() == Step.EXPECT && step == Step.EVICT && newer) {
+            // The other members have replaced their files at this entry, and repair fetches one of those.
+            throw new DamagedFileException("this node has not received the file of bucket " + header.ref);
+        }
+        boolean allowed = same && step == command.step() || switch (command.step()) {
+            case EXPECT -> step == Step.EXPECT && newer;
+            case FREEZE -> serves() && newer && header.isInUse();
+            case ADOPT -> step == Step.FREEZE && same;
+            case RESUME -> serves() ? newer : step == Step.FREEZE && same;
+            case EVICT -> !serves() && same;
+        };
+        if (!allowed) {
+            return new Outcome.Refused(new Refusal.ConditionFailed());
+        }
+        if (command.step() != Step.ADOPT) {
+            file.update("DELETE FROM handoff");
+            new HandoffState(command.move(), command.step()).store(file);
+        }
+        if (command.step() == Step.EVICT) {
+            header.state = Header.State.DROPPED;
+        }
+        return new Outcome.Done();
+    }
+}

@@ -1,0 +1,241 @@
+package io.spillway.cluster.directory.engine;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.stream.Gatherers;
+
+import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.change.Origin;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.directory.ContainerCommand.Handoff;
+import io.spillway.cluster.directory.ContainerCommand.Handoff.Step;
+import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
+import io.spillway.cluster.directory.NamespaceCommand;
+import io.spillway.cluster.directory.Outcome;
+import io.spillway.cluster.directory.Refusal;
+import io.spillway.cluster.directory.topology.BucketHome;
+import io.spillway.cluster.directory.topology.BucketLoad;
+import io.spillway.cluster.directory.topology.GroupMap;
+import io.spillway.cluster.directory.topology.GroupMap.Group;
+import io.spillway.cluster.directory.topology.GroupPlanner;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Moves buckets between groups, one at a time, on the root's leader. One conditional write of the {@link BucketHome} decides each move. A leader
+ * that finds an undecided move aborts it and begins again; it completes a decided one.
+ */
+public final class BucketMoves {
+    private static final Logger LOG = LoggerFactory.getLogger(BucketMoves.class);
+    private static final String REQUESTS = GroupMap.PREFIX + "move/";
+    /** A bucket is frozen only after a round of catching up that was as short, so that its pause is short too. */
+    private static final Duration SHORT_ROUND = Duration.ofMillis(700);
+    /** If a copy has not caught up by then, the bucket is written faster than it can be followed. */
+    private static final Duration COPY_LIMIT = Duration.ofHours(12);
+    private static final Duration RETRY = Duration.ofSeconds(5);
+    private static final int REQUESTS_AT_ONCE = 64;
+
+    private final DirectoryRouter router;
+    private final RootView root;
+    private final Groups groups;
+    /** At most one for each request. */
+    private final Map<ContainerRef, Failure> failures = new ConcurrentHashMap<>();
+    private final AtomicLong completed = new AtomicLong();
+    private volatile Duration lastPause = Duration.ZERO;
+    private volatile Consumer<String> observer = _ -> {};
+
+    /** @param problem why the last attempt failed */
+    public record Request(ContainerRef bucket, int to, Optional<String> problem) {}
+
+    private record Failure(String message, long at) {}
+
+    BucketMoves(DirectoryRouter router, Groups groups) {
+        this.router = router;
+        this.root = router.root();
+        this.groups = groups;
+    }
+
+    /** Lets tests crash nodes between the steps. */
+    void observe(Consumer<String> steps) {
+        observer = steps;
+    }
+
+    public long completed() {
+        return completed.get();
+    }
+
+    /** How long the last moved bucket was frozen. */
+    public Duration lastPause() {
+        return lastPause;
+    }
+
+    public List<Request> pending() {
+        return root.namespace().settings(REQUESTS).entrySet().stream().map(row -> {
+            ContainerRef bucket = new ContainerRef(row.getKey().substring(REQUESTS.length()));
+            return new Request(bucket, Integer.parseInt(row.getValue()), Optional.ofNullable(failures.get(bucket)).map(Failure::message));
+        }).toList();
+    }
+
+    /** Queues a move, in place of an earlier request. Naming the bucket's own group cancels that one. */
+    public void request(ContainerRef bucket, int to) throws ObjectStoreException {
+        if (root.map().group(to).id() == GroupMap.ROOT && root.home(bucket).group() != GroupMap.ROOT) {
+            throw new IllegalArgumentException("the root group takes no more buckets; name another group");
+        }
+        Outcome.Applied _ = queue(bucket, to).applied();
+    }
+
+    private Outcome queue(ContainerRef bucket, int to) {
+        return router.propose(new NamespaceCommand.KeepSetting(REQUESTS + bucket.value(), Optional.of(Integer.toString(to))));
+    }
+
+    /** Queues the moves that empty the root and level the other groups. */
+    public void rebalance() throws ObjectStoreException {
+        List<Integer> open = groups.open();
+        if (open.isEmpty()) {
+            throw new IllegalArgumentException("no other group is ready; a cluster gets more groups when it has more than three nodes");
+        }
+        for (Outcome outcome : BucketLoad.rebalance(groups.loads(), open).entrySet().stream()
+                .gather(Gatherers.mapConcurrent(REQUESTS_AT_ONCE, move -> queue(move.getKey(), move.getValue()))).toList()) {
+            Outcome.Applied _ = outcome.applied();
+        }
+    }
+
+    /** Works off the requests, first those whose buckets may be frozen. */
+    public void run() {
+        if (!root.map().exists() || !root.leads()) {
+            failures.clear();
+            return;
+        }
+        for (Request request : pending().stream().sorted(Comparator.comparing(each -> isSettled(each.bucket))).toList()) {
+            Failure failed = failures.get(request.bucket);
+            if (!root.leads() || Thread.currentThread().isInterrupted()) {
+                return;
+            }
+            try {
+                if (failed == null || !isSettled(request.bucket) || System.nanoTime() - failed.at > RETRY.toNanos()) {
+                    carryOut(request);
+                    failures.remove(request.bucket);
+                }
+            } catch (IOException e) {
+                if (failures.put(request.bucket, new Failure(String.valueOf(e.getMessage()), System.nanoTime())) == null) {
+                    LOG.warn("Bucket {} has not moved to group {}; retrying: {}", request.bucket, request.to, e.getMessage());
+                }
+                if (failed == null && !isSettled(request.bucket)) {
+                    return;
+                }
+            }
+        }
+    }
+
+    private boolean isSettled(ContainerRef bucket) {
+        return root.home(bucket).phase() == BucketHome.Phase.SETTLED;
+    }
+
+    private boolean isWanted(Request request) {
+        return root.leads() && root.namespace().setting(REQUESTS + request.bucket.value()).equals(Optional.of(Integer.toString(request.to)))
+                && root.namespace().byRef(request.bucket).filter(entry -> entry.state() != ContainerEntry.State.DRAINING).isPresent();
+    }
+
+    private void carryOut(Request request) throws IOException {
+        settle(request.bucket);
+        if (root.home(request.bucket).group() != request.to && isWanted(request)) {
+            try {
+                move(request);
+            } finally {
+                settle(request.bucket);
+            }
+        }
+        groups.swap(REQUESTS + request.bucket.value(), Integer.toString(request.to), "");
+    }
+
+    private void move(Request request) throws IOException {
+        ContainerRef bucket = request.bucket;
+        Group destination = root.map().group(request.to);
+        if (destination.changing() || !destination.members().stream().allMatch(groups.survey()::runs)) {
+            throw new IOException("group " + request.to + " lacks a member, or is changing its members");
+        }
+        BucketHome settled = root.home(bucket);
+        BucketHome home = swap(bucket, settled, settled.copyingTo(request.to));
+        var move = new IncomingBucket.Move(bucket, home.move(), home.group());
+        step(request.to, new Handoff(bucket, home.move(), Step.EXPECT));
+        long deadline = System.nanoTime() + COPY_LIMIT.toNanos();
+        // A round can end an earlier, long one, so only the second short round in a row proves a short backlog.
+        for (int shortRounds = 0; shortRounds < 2;) {
+            long begun = System.nanoTime();
+            shortRounds = stage(destination, move, false) && System.nanoTime() - begun < SHORT_ROUND.toNanos() ? shortRounds + 1 : 0;
+            if (!isWanted(request) || begun - deadline > 0 || !root.map().group(request.to).equals(destination)) {
+                throw new IOException("the copy was cancelled, or cannot keep up with the bucket's writes");
+            }
+        }
+        observer.accept("COPIED");
+        long frozen = System.nanoTime();
+        step(home.group(), new Handoff(bucket, home.move(), Step.FREEZE));
+        if (!stage(destination, move, true)) {
+            throw new IOException("the last changes took too long to copy");
+        }
+        observer.accept("STAGED");
+        step(request.to, new Handoff(bucket, home.move(), Step.ADOPT));
+        BucketHome _ = swap(bucket, home, home.committed());
+        step(request.to, new Handoff(bucket, home.move(), Step.RESUME));
+        lastPause = Duration.ofNanos(System.nanoTime() - frozen);
+        completed.incrementAndGet();
+        LOG.info("Bucket {} moved from group {} to group {}, and paused for {} ms", bucket, home.group(), request.to, lastPause.toMillis());
+    }
+
+    private boolean stage(Group destination, IncomingBucket.Move move, boolean frozen) throws IOException {
+        try {
+            return !destination.members().stream().gather(Gatherers.mapConcurrent(GroupPlanner.GROUP_SIZE, member -> {
+                try {
+                    return root.others().node(member.address(), frozen ? SHORT_ROUND.multipliedBy(2) : RemoteGroup.TIMEOUT)
+                            .stage(destination.id(), move, frozen);
+                } catch (IOException e) {
+                    throw new UncheckedIOException(member.address() + " cannot copy the bucket: " + e.getMessage(), e);
+                }
+            })).toList().contains(false);
+        } catch (UncheckedIOException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+
+    private void settle(ContainerRef bucket) throws IOException {
+        BucketHome home = root.home(bucket);
+        if (home.phase() == BucketHome.Phase.COPYING) {
+            home = swap(bucket, home, home.aborted());
+        }
+        if (home.phase() == BucketHome.Phase.DECIDED) {
+            step(home.group(), new Handoff(bucket, home.move(), Step.RESUME));
+            step(home.other(), new Handoff(bucket, home.move(), Step.EVICT));
+            BucketHome _ = swap(bucket, home, home.settled());
+        }
+    }
+
+    private BucketHome swap(ContainerRef bucket, BucketHome from, BucketHome to) throws IOException {
+        groups.swap(BucketHome.PREFIX + bucket.value(), from.text(), to.text());
+        observer.accept(to.phase().name());
+        return to;
+    }
+
+    private void step(int group, Handoff step) throws IOException {
+        Outcome outcome = new RoutedProposal(router, router.newOperation(), Origin.APPLIANCE, step, OptionalLong.of(root.term()))
+                .sendTo(group, System.nanoTime() + RemoteGroup.DOWN_AFTER.toNanos());
+        // A destination that the move never reached has nothing to evict.
+        if (!(step.step() == Step.EVICT && outcome instanceof Outcome.Refused(Refusal refusal)
+                && (refusal instanceof Refusal.NoSuchContainer || refusal instanceof Refusal.ConditionFailed))) {
+            try {
+                Outcome.Applied _ = outcome.applied();
+            } catch (ObjectStoreException e) {
+                throw new IOException("group " + group + " did not take the step " + step.step() + ": " + e.getMessage(), e);
+            }
+        }
+        observer.accept(step.step().name());
+    }
+}

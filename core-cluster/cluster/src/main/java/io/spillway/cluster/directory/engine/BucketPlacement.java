@@ -1,0 +1,59 @@
+package io.spillway.cluster.directory.engine;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.directory.NamespaceCommand;
+import io.spillway.cluster.directory.topology.BucketHome;
+import io.spillway.cluster.directory.topology.BucketLoad;
+
+/** Gives each new bucket to the group with the least load. */
+final class BucketPlacement {
+    /** Counting reads a row for each bucket, so a burst of new ones adds to the last count. */
+    private static final Duration RECOUNT = Duration.ofSeconds(10);
+
+    private final Groups groups;
+    private final RootView root;
+    private Map<Integer, Long> loads = Map.of();
+    private long countedAt;
+
+    BucketPlacement(Groups groups, RootView root) {
+        this.groups = groups;
+        this.root = root;
+    }
+
+    /** Empty if the bucket has a home already, or stays in the root. */
+    Optional<NamespaceCommand> place(ContainerRef bucket) {
+        if (!groups.isSpread() || !root.home(bucket).equals(BucketHome.ROOT)
+                || root.replica().filter(replica -> !replica.files().containers().exists(bucket)).isEmpty()) {
+            return Optional.empty();
+        }
+        List<Integer> open = new ArrayList<>(groups.open());
+        while (!open.isEmpty()) {
+            Integer group = lightest(open);
+            try {
+                long _ = root.remote(group).leader().applied();
+                return Optional.of(new NamespaceCommand.SwapSetting(BucketHome.PREFIX + bucket.value(), "", BucketHome.in(group).text()));
+            } catch (IOException _) {
+                open.remove(group);
+            }
+        }
+        return Optional.empty();
+    }
+
+    private synchronized int lightest(List<Integer> open) {
+        if (!loads.keySet().equals(Set.copyOf(open)) || System.nanoTime() - countedAt > RECOUNT.toNanos()) {
+            loads = BucketLoad.byGroup(groups.loads(), open);
+            countedAt = System.nanoTime();
+        }
+        int group = BucketLoad.lightest(loads);
+        loads.merge(group, BucketLoad.EMPTY, Long::sum);
+        return group;
+    }
+}

@@ -1,0 +1,287 @@
+package io.spillway.cluster.directory.engine;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Function;
+import java.util.random.RandomGenerator;
+
+import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.change.Origin;
+import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.name.HexId;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.directory.Command;
+import io.spillway.cluster.directory.ContainerCommand;
+import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
+import io.spillway.cluster.directory.Directory;
+import io.spillway.cluster.directory.Directory.OperationId;
+import io.spillway.cluster.directory.Outcome;
+import io.spillway.cluster.directory.command.RemoteCalls;
+import io.spillway.cluster.directory.container.ContainerFile;
+import io.spillway.cluster.directory.container.ContainerReads;
+import io.spillway.cluster.directory.container.ContainerSettings;
+import io.spillway.cluster.directory.group.WorkQueries;
+import io.spillway.cluster.directory.namespace.NamespaceFile;
+import io.spillway.cluster.directory.sqlite.Database;
+import io.spillway.cluster.directory.topology.BucketHome;
+import io.spillway.cluster.directory.topology.GroupMap;
+import io.spillway.cluster.link.RefusedCall;
+
+/**
+ * Sends each command and query to the group that holds its bucket, and retries through elections and moves. Members of the root read its buckets
+ * locally, after a barrier. Every other read goes to the group's leader, and is linearizable by itself.
+ */
+final class DirectoryRouter {
+    private static final Duration SCAN_TIMEOUT = Duration.ofMinutes(30);
+
+    private final HostedGroups hosted;
+    private final RootView root;
+    private final DirectorySettings settings;
+    private final Clock clock;
+    private final RandomGenerator random;
+    private final RemoteSettings remoteSettings;
+    private final Scope scope;
+
+    /** Which buckets the lists of buckets and of work contain. */
+    enum Scope { ALL, LED }
+
+    DirectoryRouter(HostedGroups hosted, DirectorySettings settings, Clock clock, RandomGenerator random, Scope scope) {
+        this.hosted = hosted;
+        this.root = hosted.root();
+        this.settings = settings;
+        this.clock = clock;
+        this.random = random;
+        this.scope = scope;
+        this.remoteSettings = new RemoteSettings(root);
+    }
+
+    DirectoryRouter led() {
+        return new DirectoryRouter(hosted, settings, clock, random, Scope.LED);
+    }
+
+    HostedGroups hosted() {
+        return hosted;
+    }
+
+    RootView root() {
+        return root;
+    }
+
+    NamespaceFile namespace() {
+        return root.namespace();
+    }
+
+    DirectorySettings settings() {
+        return settings;
+    }
+
+    Clock clock() {
+        return clock;
+    }
+
+    GroupTime time() {
+        return root.time();
+    }
+
+    FormatLevel level() {
+        return namespace().level();
+    }
+
+    OperationId newOperation() {
+        return new OperationId(HexId.inOrderOfTime(clock.millis(), random));
+    }
+
+    boolean leads(int group) {
+        return hosted.replica(group).filter(DirectoryGroup::leads).isPresent();
+    }
+
+    boolean lists(int group) {
+        return scope == Scope.ALL || !root.map().exists() || leads(group);
+    }
+
+    boolean lists(ContainerRef bucket) {
+        return scope == Scope.ALL || lists(root.home(bucket).group());
+    }
+
+    /** Fills a page with the items in scope. The source returns the page after an item. */
+    <T> List<T> page(Function<Optional<T>, List<T>> source, Function<T, ContainerRef> bucket, int limit) {
+        List<T> next = source.apply(Optional.empty());
+        if (scope == Scope.ALL || !root.map().exists()) {
+            return next;
+        }
+        List<T> page = new ArrayList<>();
+        while (!next.isEmpty()) {
+            next.stream().filter(item -> lists(bucket.apply(item))).limit(limit - page.size()).forEach(page::add);
+            next = page.size() < limit ? source.apply(Optional.of(next.getLast())) : List.of();
+        }
+        return page;
+    }
+
+    List<ContainerRef> activeRefs(Optional<ContainerRef> after, int limit) {
+        return page(last -> namespace().activeRefs(last.or(() -> after), limit), Function.identity(), limit);
+    }
+
+    WorkQueries index() {
+        return only().<WorkQueries>map(group -> group.files().index()).orElseGet(() -> new MergedWork(this));
+    }
+
+    /** The root's replica, while the cluster has no group map. */
+    Optional<DirectoryGroup> only() {
+        return root.replica().filter(replica -> !replica.files().namespace().groups().map().exists());
+    }
+
+    /** The replica on this node that takes a group's requests. */
+    Optional<DirectoryGroup> local(int group) {
+        return group == GroupMap.ROOT ? root.replica() : hosted.replica(group).filter(DirectoryGroup::leads);
+    }
+
+    /** For the appliance's own commands: the caller finds its change on this node. */
+    Outcome propose(Command command) {
+        Outcome outcome = propose(newOperation(), Origin.APPLIANCE, command, Directory.PATIENCE);
+        if (!root.leads() && root.replica().isPresent() && home(command).group() == GroupMap.ROOT) {
+            boolean _ = root.catchUp();
+        }
+        return outcome;
+    }
+
+    Outcome propose(OperationId id, Origin origin, Command command, Duration timeout) {
+        return new RoutedProposal(this, id, origin, command, OptionalLong.empty()).send(timeout);
+    }
+
+    /** Proposes what only the root's leader of this term may decide. */
+    Outcome proposeHere(long term, Command command) {
+        return new RoutedProposal(this, newOperation(), Origin.APPLIANCE, command, OptionalLong.of(term)).send(Directory.PATIENCE);
+    }
+
+    BucketHome home(Command command) {
+        return command instanceof ContainerCommand change ? root.home(change.container()) : BucketHome.ROOT;
+    }
+
+    /** Finds a bucket for a request. What the request reads afterwards includes everything that was acknowledged before. */
+    Optional<ContainerEntry> enter(ContainerName name, ReadBarrier.Scope reads) throws ObjectStoreException {
+        if (root.map().exists() && root.confirmedWithin(RootView.LEASE)) {
+            Optional<ContainerEntry> cached = find(name).filter(entry -> !readsLocally(entry.ref()));
+            try {
+                // A file closes before its name is freed, so a stale name is noticed.
+                if (cached.isPresent() && currentSettings(cached.get().ref()).isInUse()) {
+                    return cached;
+                }
+            } catch (ObjectStoreException e) {
+                if (find(name).equals(cached) && !(e instanceof ObjectStoreException.Damaged)) {
+                    throw e;
+                }
+            }
+        }
+        root.awaitCurrent(reads);
+        Optional<ContainerEntry> found = find(name);
+        found.filter(_ -> root.map().exists()).ifPresent(entry -> remoteSettings.expire(entry.ref()));
+        return found;
+    }
+
+    private boolean readsLocally(ContainerRef bucket) {
+        return root.home(bucket).group() == GroupMap.ROOT && root.replica().isPresent();
+    }
+
+    Optional<ContainerEntry> find(ContainerName name) {
+        return namespace().byName(name).filter(entry -> !entry.state().isCreating());
+    }
+
+    /** Makes the next reads of a bucket include everything that was acknowledged before. */
+    void awaitCurrent(ContainerRef bucket) throws ObjectStoreException.Unavailable {
+        if (readsLocally(bucket)) {
+            root.awaitCurrent(ReadBarrier.Scope.EVERYTHING);
+        }
+    }
+
+    private ContainerSettings currentSettings(ContainerRef bucket) throws ObjectStoreException {
+        return route(bucket, file -> file, group -> remoteSettings.fetch(group, bucket));
+    }
+
+    /** Reads a setting as of the last {@link #enter}, or later. */
+    <T> T setting(ContainerRef bucket, Function<ContainerSettings, T> setting) throws ObjectStoreException {
+        return route(bucket, setting::apply, group -> setting.apply(remoteSettings.recent(group, bucket)));
+    }
+
+    /** The function may run more than once. */
+    <T> T read(ContainerRef bucket, Function<ContainerReads, T> reads) throws ObjectStoreException {
+        return route(bucket, file -> file.read(reads),
+                group -> reads.apply(remoteReads(group, GroupService.READ, bucket, RemoteGroup.TIMEOUT)));
+    }
+
+    /** As {@link #read}, for a query over all rows. */
+    <T> T scan(ContainerRef bucket, Function<ContainerReads, T> reads) throws ObjectStoreException {
+        return route(bucket, file -> file.scan(reads),
+                group -> reads.apply(remoteReads(group, GroupService.SCAN, bucket, SCAN_TIMEOUT)));
+    }
+
+    private ContainerReads remoteReads(int group, String path, ContainerRef bucket, Duration timeout) {
+        return RemoteCalls.client(ContainerReads.class,
+                request -> root.remote(group).call(path + "?ref=" + bucket.value(), request, timeout));
+    }
+
+    /** Works on a bucket's file. A node that does not lead the bucket's group fetches a whole snapshot for that. */
+    <T> T use(ContainerRef bucket, Function<ContainerFile, T> work) throws ObjectStoreException {
+        return route(bucket, work, group -> {
+            Path snapshot = FileTransfer.scratch(hosted.scratch());
+            try {
+                RemoteGroup remote = root.remote(group);
+                ContainerSettings _ = remoteSettings.fetch(group, bucket);
+                remote.sources(() -> true).fetch(bucket.value(), remote.leader().applied(), OptionalLong.empty(), snapshot);
+                try (ContainerFile file = ContainerFile.open(snapshot, bucket)) {
+                    if (!file.handoff().serves()) {
+                        throw new RefusedCall(RefusedCall.GONE, "the bucket is moving to another group");
+                    }
+                    return work.apply(file);
+                }
+            } finally {
+                Database.deleteWithCompanions(snapshot);
+            }
+        });
+    }
+
+    private interface RemoteRead<T> {
+        T from(int group) throws IOException;
+    }
+
+    private <T> T route(ContainerRef bucket, Function<ContainerFile, T> here, RemoteRead<T> there) throws ObjectStoreException {
+        Optional<DirectoryGroup> only = only();
+        if (only.isPresent()) {
+            return only.get().use(bucket, here);
+        }
+        long deadline = System.nanoTime() + RemoteGroup.DOWN_AFTER.toNanos();
+        while (true) {
+            int group = root.home(bucket).group();
+            IOException failure;
+            try {
+                Optional<DirectoryGroup> local = local(group);
+                if (local.isPresent() && group != GroupMap.ROOT) {
+                    local.get().confirmLeadership();
+                }
+                return local.isPresent() ? local.get().useIfServed(bucket, here) : there.from(group);
+            } catch (IOException e) {
+                failure = e;
+            } catch (UncheckedIOException e) {
+                failure = Objects.requireNonNull(e.getCause());
+            }
+            if (CopySources.isRefusal(failure, GroupService.DAMAGED)) {
+                throw new ObjectStoreException.Damaged(String.valueOf(failure.getMessage()), failure);
+            }
+            if (CopySources.isRefusal(failure, RefusedCall.GONE) && root.catchUp() && namespace().byRef(bucket).isEmpty()) {
+                throw new ObjectStoreException.Unavailable("bucket " + bucket + " is no longer there", RemoteGroup.DOWN_AFTER);
+            }
+            if (CopySources.isRefusal(failure, RefusedCall.FAILED) || root.remote(group).isDown()
+                    || System.nanoTime() - deadline > 0 || !DirectoryGroup.pause()) {
+                throw new ObjectStoreException.Unavailable(String.valueOf(failure.getMessage()), RemoteGroup.DOWN_AFTER, failure);
+            }
+        }
+    }
+}

@@ -1,0 +1,233 @@
+package io.spillway.cluster.directory.engine;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
+
+import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.name.NodeId;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.directory.NamespaceCommand;
+import io.spillway.cluster.directory.Outcome;
+import io.spillway.cluster.directory.raft.ReplicatedLog.Peer;
+import io.spillway.cluster.directory.rebuild.RestoreLosses;
+import io.spillway.cluster.directory.topology.BucketLoad;
+import io.spillway.cluster.directory.topology.GroupMap;
+import io.spillway.cluster.directory.topology.GroupMap.Group;
+import io.spillway.cluster.directory.topology.GroupMap.Node;
+import io.spillway.cluster.directory.topology.GroupMap.Replica;
+import io.spillway.cluster.directory.topology.GroupPlanner;
+import io.spillway.cluster.directory.topology.GroupSurvey;
+import io.spillway.cluster.link.RefusedCall;
+
+/** The cluster's nodes and Raft groups, as membership and operators see and change them. Only the root's leader can make changes. */
+public final class Groups {
+    private static final Duration SURVEY_TIMEOUT = Duration.ofSeconds(2);
+
+    private final DirectoryRouter router;
+    private final RootView root;
+    private final BucketMoves moves;
+    private volatile boolean mayLead = true;
+
+    Groups(DirectoryRouter router) {
+        this.router = router;
+        this.root = router.root();
+        this.moves = new BucketMoves(router, this);
+    }
+
+    /** Whether the cluster has outgrown one group of which every node is a member. */
+    public boolean isSpread() {
+        return root.map().exists();
+    }
+
+    /** The stored map, or else one that describes the root's members. It is empty on a single node. */
+    public GroupMap map() {
+        return router.only().map(DirectoryGroup::members).filter(members -> !members.isEmpty()).map(peers -> {
+            List<Replica> members = peers.stream().map(GroupMember::replica).toList();
+            return new GroupMap(members.stream().map(member -> new Node(member.name(), member.address(), false)).toList(),
+                    List.of(new Group(GroupMap.ROOT, 0, members, members)));
+        }).orElseGet(root::map);
+    }
+
+    List<Peer> nodes() {
+        return router.only().map(DirectoryGroup::members).orElseGet(
+                () -> root.map().nodes().stream().map(node -> GroupMember.peer(node.name(), node.address())).toList());
+    }
+
+    boolean isListed(String name) {
+        return isSpread() ? map().node(GroupMap.nodeOf(name)).isPresent() : nodes().stream().map(Peer::name).anyMatch(name::equals);
+    }
+
+    public int groupOf(ContainerRef bucket) {
+        return root.home(bucket).group();
+    }
+
+    /** The groups that this node leads, each with its Raft term. */
+    public Map<Integer, Long> led() {
+        return router.hosted().all().entrySet().stream().filter(replica -> replica.getValue().leads())
+                .collect(Collectors.toMap(Map.Entry::getKey, replica -> replica.getValue().term()));
+    }
+
+    /** Tells the balancer whether this node can do a leader's work. */
+    public void mayLead(boolean fit) {
+        mayLead = fit;
+    }
+
+    boolean mayLead() {
+        return mayLead;
+    }
+
+    public List<BucketLoad> loads() {
+        return root.namespace().groups().loads();
+    }
+
+    public BucketMoves moves() {
+        return moves;
+    }
+
+    /** Asks all nodes side by side. */
+    public GroupSurvey survey() {
+        Map<String, GroupSurvey.Status> replicas = new ConcurrentHashMap<>();
+        Set<String> answered = map().nodes().stream().gather(Gatherers.mapConcurrent(GroupMap.MAX_NODES, node -> {
+            try {
+                root.others().node(node.address(), SURVEY_TIMEOUT).replicas().forEach(status -> replicas.put(status.name(), status));
+                return Optional.of(node.id());
+            } catch (IOException _) {
+                return Optional.<String>empty();
+            }
+        })).flatMap(Optional::stream).collect(Collectors.toSet());
+        return new GroupSurvey(answered, replicas);
+    }
+
+    /** The groups that may get buckets. */
+    List<Integer> open() {
+        return root.map().groups().stream().skip(1).filter(group -> group.members().size() >= GroupPlanner.GROUP_SIZE)
+                .map(Group::id).filter(id -> !root.remote(id).isDown()).toList();
+    }
+
+    /** Lists a node in the group map, or changes its role. Returns false if it must join the root instead, as one of the first three. */
+    synchronized boolean admit(Node node, String replaced) throws IOException {
+        GroupMap stored = root.map();
+        GroupMap next = map().without(GroupMap.nodeOf(replaced)).with(node);
+        boolean possible = router.level().isAtLeast(FormatLevel.V24);
+        if (node.storageOnly() && (!possible || next.nodes().stream().allMatch(Node::storageOnly))) {
+            throw new RefusedCall(RefusedCall.FORBIDDEN, possible
+                    ? "at least one node must hold metadata; set cluster.role=auto"
+                    : "cluster.role=storage needs format level 24; run: spillway upgrade finish");
+        }
+        if (!possible || !isSpread() && !node.storageOnly() && next.nodes().size() <= GroupPlanner.GROUP_SIZE) {
+            return false;
+        }
+        if (next.nodes().size() > GroupMap.MAX_NODES) {
+            throw new RefusedCall(RefusedCall.FORBIDDEN, "a cluster has at most " + GroupMap.MAX_NODES + " nodes");
+        }
+        store(stored, next);
+        return true;
+    }
+
+    /** Joins run one at a time, because Raft rejects a second change. */
+    synchronized void join(Node node, String replaced) throws IOException {
+        if (!isSpread() || !admit(node, replaced)) {
+            List<Peer> before = nodes();
+            List<Peer> members = new ArrayList<>(before);
+            members.removeIf(member -> member.name().equals(replaced) || member.name().equals(node.name()));
+            members.add(GroupMember.peer(node.name(), node.address()));
+            root.replica().orElseThrow().log().change(before, members);
+        }
+    }
+
+    public boolean holdsReplicas(NodeId node) {
+        return root.map().groups().stream().anyMatch(group -> group.on(node.toString()).isPresent());
+    }
+
+    /** Takes a node out; its groups then replace it. */
+    public synchronized void remove(NodeId node) throws IOException {
+        if (!isSpread()) {
+            List<Peer> members = nodes();
+            root.replica().orElseThrow().log().change(members,
+                    members.stream().filter(member -> !GroupMember.nodeOf(member.name()).equals(node)).toList());
+            return;
+        }
+        GroupSurvey survey = survey();
+        for (Group group : map().groups()) {
+            if (survey.tolerance(group) <= 0 && group.members().stream()
+                    .anyMatch(member -> member.node().equals(node.toString()) && survey.runs(member))) {
+                throw new IllegalArgumentException("metadata group " + group.id()
+                        + " cannot spare this node now; run: spillway services decommission " + node);
+            }
+        }
+        update(map -> map.without(node.toString()));
+    }
+
+    /**
+     * Continues a group from its last member, or empty if it has none. Writes that only the lost members had are gone. Those members' nodes
+     * must have been removed, which revokes their certificates.
+     */
+    public synchronized void recover(int id) throws IOException {
+        GroupMap map = root.map();
+        Group group = map.group(id);
+        GroupSurvey survey = survey();
+        if (id == GroupMap.ROOT || survey.tolerance(group) >= 0 || survey.leader(group).isPresent()) {
+            throw new IllegalArgumentException("group " + id + " has a quorum, and needs no recovery");
+        }
+        for (Replica replica : group.replicas()) {
+            if (map.node(replica.node()).isPresent() && !survey.nodes().contains(replica.node())) {
+                throw new IllegalArgumentException("node " + replica.node() + " is a member of group " + id
+                        + " and may return. Start it, which loses nothing, or run: spillway cluster remove " + replica.node());
+            }
+        }
+        Optional<Node> survivor = group.replicas().stream().flatMap(replica -> survey.of(replica).stream())
+                .max(Comparator.comparingLong(GroupSurvey.Status::applied)).flatMap(status -> map.node(GroupMap.nodeOf(status.name())));
+        if (survivor.isEmpty() && group.replicas().stream().anyMatch(replica -> map.node(replica.node()).isPresent())) {
+            throw new IllegalArgumentException("a node has files of group " + id
+                    + " that it has not opened; see its log. To give them up, remove that node");
+        }
+        try {
+            // Chunks of lost writes must not be swept as orphans, and another site may be ahead now.
+            new RestoreLosses(new DirectoryTexts(router), router.settings().folder()).publishRecovery(router.clock().instant());
+            for (NamespaceCommand fence : ForcedQuorum.fences(root.namespace())) {
+                Outcome.Applied _ = router.propose(fence).applied();
+            }
+        } catch (ObjectStoreException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+        store(map, map.with(group.recoveredBy(Replica.on(survivor.orElseGet(root.others().self()::node)))));
+    }
+
+    /** How many more nodes can fail before some group lacks a quorum; negative if one does. */
+    public int tolerance(Predicate<NodeId> reachable) {
+        GroupMap map = map();
+        return map.groups().stream().filter(group -> !group.forming()).mapToInt(group -> map.tolerance(group,
+                node -> reachable.test(GroupMember.nodeOf(node)))).min().orElse(0);
+    }
+
+    /** Applies a change to the current map. */
+    synchronized void update(UnaryOperator<GroupMap> change) throws IOException {
+        store(root.map(), change.apply(map()));
+    }
+
+    private void store(GroupMap stored, GroupMap next) throws IOException {
+        if (!next.equals(stored)) {
+            swap(GroupMap.SETTING, stored.text(), next.text());
+        }
+    }
+
+    void swap(String name, String expected, String value) throws IOException {
+        try {
+            Outcome.Applied _ = router.proposeHere(root.term(), new NamespaceCommand.SwapSetting(name, expected, value)).applied();
+        } catch (ObjectStoreException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+}

@@ -1,0 +1,179 @@
+package io.spillway.cluster.directory.engine;
+
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
+
+import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.directory.ContainerCommand.Handoff;
+import io.spillway.cluster.directory.ContainerCommand.Handoff.Step;
+import io.spillway.cluster.directory.container.ContainerFile;
+import io.spillway.cluster.directory.container.HandoffState;
+import io.spillway.cluster.directory.group.WorkIndex;
+import io.spillway.cluster.directory.raft.LogPosition;
+import io.spillway.cluster.directory.sqlite.Database;
+import io.spillway.cluster.directory.sqlite.VolumeFailedException;
+import io.spillway.cluster.link.RefusedCall;
+
+/**
+ * A bucket's file on its way into this replica's group. It is copied while clients write, and follows the source's log up to the entry that
+ * freezes it. All members stop at that entry, so they adopt equal rows.
+ */
+final class IncomingBucket {
+    private static final Duration WAIT = Duration.ofSeconds(1);
+
+    private final Move move;
+    private final DirectoryGroup destination;
+    private final LeaderCalls source;
+    private final CopySources sources;
+    private final Path file;
+    private CompletableFuture<Boolean> round = CompletableFuture.completedFuture(false);
+    private long reached = -1;
+    private volatile boolean cancelled;
+
+    record Move(ContainerRef bucket, long number, int source) {}
+
+    IncomingBucket(Move move, DirectoryGroup destination, RemoteGroup source) throws IOException {
+        this.move = move;
+        this.destination = destination;
+        this.source = source.leader();
+        this.sources = source.sources(() -> !cancelled && !destination.isClosed());
+        this.file = FileTransfer.scratch(destination.settings().folder());
+    }
+
+    boolean isFor(Move other) {
+        return move.equals(other);
+    }
+
+    /**
+     * Advances the copy, and returns false if that takes more than a second; it then continues in the background.
+     *
+     * @param frozen whether the source has frozen the bucket; true is then returned once the file can be adopted
+     */
+    synchronized boolean stage(boolean frozen) throws IOException {
+        try {
+            if (round.isDone() && !round.get()) {
+                round = CompletableFuture.supplyAsync(() -> advance(frozen),
+                        Thread.ofPlatform().name("directory-incoming").daemon()::start);
+            }
+            return round.get(WAIT.toMillis(), TimeUnit.MILLISECONDS) || !frozen;
+        } catch (TimeoutException _) {
+            return false;
+        } catch (ExecutionException e) {
+            throw new RefusedCall(RefusedCall.FAILED, String.valueOf(e.getMessage()));
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("this node is stopping");
+        }
+    }
+
+    private boolean advance(boolean frozen) {
+        try {
+            if (!frozen) {
+                sources.lease();
+            }
+            if (reached < 0) {
+                fetch();
+            }
+            boolean complete = catchUp();
+            if (Files.exists(Database.walOf(file))) {
+                throw new IOException("the bucket's file cannot be checkpointed; free some space on the metadata disk");
+            }
+            Database.sync(file);
+            if (complete) {
+                Path ready = ready(destination.files(), move.bucket, move.number);
+                Files.move(file, ready, StandardCopyOption.ATOMIC_MOVE);
+                Database.syncFolderOf(ready);
+                Thread.startVirtualThread(sources::release);
+            }
+            return complete;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private void fetch() throws IOException {
+        long base = source.applied();
+        sources.fetch(move.bucket.value(), base, OptionalLong.empty(), file);
+        try (ContainerFile copy = ContainerFile.open(file, move.bucket)) {
+            if (!copy.handoff().serves()) {
+                throw new IOException("the bucket was frozen before this node had a copy");
+            }
+            reached = Math.max(base, copy.appliedIndex());
+        }
+    }
+
+    private boolean catchUp() throws IOException {
+        try (ContainerFile copy = ContainerFile.open(file, move.bucket)) {
+            LeaderCalls.Entries next;
+            do {
+                next = source.entries(move.bucket, reached);
+                for (RootFeed.Entry entry : next.entries()) {
+                    ContainerFile.Applied _ = copy.apply(entry.position(), entry.decoded());
+                    if (copy.handoff().equals(new HandoffState(move.number, Step.FREEZE))) {
+                        return true;
+                    }
+                }
+                reached = next.reached();
+            } while (!next.last() && !cancelled);
+            return false;
+        }
+    }
+
+    synchronized void cancel() {
+        cancelled = true;
+        var _ = round.whenComplete((_, _) -> delete(file));
+    }
+
+    private static Path ready(GroupFiles files, ContainerRef bucket, long move) {
+        return files.index().logged().path().resolveSibling("incoming-" + bucket.value() + "-" + move + ".db");
+    }
+
+    /** Puts the file in place to which a step is then applied. A replay finds it there, and changes nothing. */
+    static void beforeApply(GroupFiles files, Handoff handoff, LogPosition position) {
+        ContainerRef bucket = handoff.container();
+        Path ready = ready(files, bucket, handoff.move());
+        LogPosition before = new LogPosition(position.term(), position.index() - 1);
+        Predicate<Predicate<ContainerFile>> fileIs = state -> files.containers().exists(bucket)
+                && files.containers().use(bucket, file -> file.appliedIndex() < position.index() && state.test(file));
+        switch (handoff.step()) {
+            case EXPECT -> {
+                if (fileIs.test(file -> file.work().dropped()) || !files.containers().exists(bucket)
+                        && files.index().known(bucket) != WorkIndex.Known.MADE && !files.index().isAhead(bucket, position.index())) {
+                    Path placeholder = ready.resolveSibling("incoming.db");
+                    delete(placeholder);
+                    HandoffState.createPlaceholder(placeholder, handoff, before);
+                    files.containers().swap(bucket, placeholder);
+                }
+            }
+            case ADOPT -> {
+                if (Files.exists(ready)
+                        && fileIs.test(file -> file.handoff().equals(new HandoffState(handoff.move(), Step.EXPECT)))) {
+                    HandoffState.rebase(ready, before);
+                    files.containers().swap(bucket, ready);
+                }
+            }
+            case RESUME, EVICT -> delete(ready);
+            case FREEZE -> {
+            }
+        }
+    }
+
+    private static void delete(Path file) {
+        try {
+            Database.deleteWithCompanions(file);
+        } catch (IOException e) {
+            throw VolumeFailedException.making(file, e);
+        }
+    }
+}

@@ -1,0 +1,38 @@
+package io.spillway.cluster.directory.engine;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.directory.container.ContainerSettings;
+import io.spillway.cluster.directory.topology.GroupMap.Node;
+import io.spillway.cluster.directory.topology.GroupMap.Replica;
+
+/** What the leader of a group answers, after it has confirmed its leadership. */
+interface LeaderCalls {
+    /** The last entry that was applied. */
+    long applied() throws IOException;
+
+    /** @param known the version of an earlier answer of this group */
+    Settings settings(ContainerRef bucket, long known) throws IOException;
+
+    /** @param changed empty if the caller has this version */
+    record Settings(long version, Optional<ContainerSettings.Snapshot> changed) {}
+
+    /** The operations on one bucket in the next entries of the log. */
+    Entries entries(ContainerRef bucket, long after) throws IOException;
+
+    record Entries(List<RootFeed.Entry> entries, long reached, boolean last) {}
+
+    void changeMembers(List<Replica> expected, List<Replica> wanted) throws IOException;
+
+    void transferLeadership(Replica to) throws IOException;
+
+    /** The root's changes of {@code directory.db} after an entry. It waits for one at most so long. */
+    RootFeed.Update changes(long after, Duration wait) throws IOException;
+
+    /** As {@link Groups#admit}, at the root. */
+    boolean admit(Node node, String replaced) throws IOException;
+}

@@ -1,0 +1,57 @@
+package io.spillway.cluster.directory.engine;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+
+import io.spillway.cluster.directory.Directory;
+import io.spillway.cluster.directory.command.RemoteCalls;
+import io.spillway.cluster.directory.topology.GroupMap;
+import io.spillway.cluster.directory.topology.GroupMap.Node;
+import io.spillway.cluster.link.NodeAddress;
+import io.spillway.cluster.link.NodeClient;
+import io.spillway.cluster.link.RefusedCall;
+
+/** A node's side of its entry in the group map. */
+final class NodeAdmission {
+    private NodeAdmission() {}
+
+    /** Asks the root's leader to list a new node. Returns false if the node must join the root instead. */
+    static boolean request(GroupFolders folders, GroupMember joining, List<NodeAddress> nodes, String replaced) throws IOException {
+        try (OtherMembers others = new OtherMembers(joining)) {
+            LeaderCalls leader = RemoteCalls.client(LeaderCalls.class, request -> {
+                try (NodeClient.Answer answer = others.askLeader(nodes, GroupService.LEADER, request, Directory.PATIENCE)) {
+                    return answer.body().readAllBytes();
+                }
+            });
+            new CopySources(others, nodes, () -> true).retry("Joining the cluster", () -> {
+                try {
+                    if (leader.admit(joining.node(), replaced)) {
+                        folders.seed(nodes);
+                    }
+                } catch (RefusedCall e) {
+                    // A format 23 leader has no group map.
+                    if (e.status() != RefusedCall.NOT_FOUND) {
+                        throw e;
+                    }
+                }
+            });
+            return !folders.seeds().isEmpty();
+        }
+    }
+
+    /** At a start: refuses a node that was replaced, and reports a changed role. */
+    static void confirm(RootView root, GroupMap map) throws IOException {
+        if (root.isAlone()) {
+            return;
+        }
+        Node self = root.others().self().node();
+        Optional<Node> listed = map.node(self.id()).filter(node -> node.name().equals(self.name()));
+        if (listed.isEmpty() && root.map().exists()) {
+            throw new IOException(OtherMembers.REMOVED);
+        }
+        if (listed.filter(node -> node.storageOnly() != self.storageOnly()).isPresent()) {
+            boolean _ = root.remote(GroupMap.ROOT).leader(Directory.PATIENCE).admit(self, "");
+        }
+    }
+}

@@ -1,0 +1,111 @@
+package io.spillway.cluster.directory.raft;
+
+import org.apache.ratis.grpc.GrpcConfigKeys;
+import org.apache.ratis.grpc.GrpcTlsConfig;
+import java.io.IOException;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+import org.apache.ratis.conf.Parameters;
+import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.grpc.GrpcFactory;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.ReadIndexRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.RaftServerRpc;
+import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
+import org.apache.ratis.thirdparty.io.netty.channel.DefaultEventLoopGroup;
+import org.apache.ratis.thirdparty.io.netty.channel.EventLoopGroup;
+import org.apache.ratis.thirdparty.io.netty.channel.local.LocalAddress;
+import org.apache.ratis.thirdparty.io.netty.channel.local.LocalServerChannel;
+
+/**
+ * The one gRPC port of all Raft groups on a node. Each group has its own Ratis server, so that it can fail, be copied and be reopened alone.
+ * Member names are unique across groups, and the port passes each message to the member that it is addressed to.
+ */
+final class LogPort {
+    /** By address; a port is open while it has members. */
+    private static final Map<String, LogPort> OPEN = new HashMap<>();
+    private static final EventLoopGroup IDLE = new DefaultEventLoopGroup(1,
+            Thread.ofPlatform().name("directory-log-port").daemon().factory());
+
+    private final Map<String, RaftMember> members = new ConcurrentHashMap<>();
+    private final RaftServerRpc listener;
+
+    private LogPort(Membership.Member first, RaftProperties properties) throws IOException {
+        RaftServer router = (RaftServer) Proxy.newProxyInstance(LogPort.class.getClassLoader(),
+                new Class<?>[]{RaftServer.class}, (_, method, arguments) -> switch (method.getName()) {
+                    case "getId" -> first.id();
+                    case "getProperties" -> properties;
+                    default -> deliver(method, arguments[0]);
+                });
+        Parameters parameters = tls(first);
+        GrpcConfigKeys.Server.setServicesCustomizer(parameters,
+                (builder, _) -> builder.intercept(new RevocationCheck(first.revoked())));
+        listener = new GrpcFactory(parameters).newRaftServerRpc(router);
+        listener.start();
+    }
+
+    /** Parameters of a server that calls its peers and opens no socket of its own. */
+    static Parameters outboundOnly(Membership.Member member) {
+        Parameters parameters = tls(member);
+        GrpcConfigKeys.Server.setServicesCustomizer(parameters, (_, _) -> NettyServerBuilder.forAddress(LocalAddress.ANY)
+                .channelType(LocalServerChannel.class).bossEventLoopGroup(IDLE).workerEventLoopGroup(IDLE));
+        return parameters;
+    }
+
+    private static Parameters tls(Membership.Member member) {
+        Parameters parameters = new Parameters();
+        GrpcConfigKeys.TLS.setConf(parameters, new GrpcTlsConfig(member.own(), member.trusted(), true));
+        return parameters;
+    }
+
+    static synchronized void attach(Membership.Member member, RaftMember running) throws IOException {
+        LogPort port = OPEN.get(member.peer().getAddress());
+        if (port == null) {
+            port = new LogPort(member, running.server().getProperties());
+            OPEN.put(member.peer().getAddress(), port);
+        }
+        port.members.put(member.name(), running);
+    }
+
+    static synchronized void detach(Membership.Member member, RaftMember running) throws IOException {
+        LogPort port = OPEN.get(member.peer().getAddress());
+        if (port != null && port.members.remove(member.name(), running) && port.members.isEmpty()) {
+            OPEN.remove(member.peer().getAddress());
+            port.listener.close();
+        }
+    }
+
+    private Object deliver(Method method, Object request) throws Throwable {
+        RaftRpcRequestProto envelope = switch (request) {
+            case AppendEntriesRequestProto append -> append.getServerRequest();
+            case ReadIndexRequestProto read -> read.getServerRequest();
+            case RequestVoteRequestProto vote -> vote.getServerRequest();
+            case InstallSnapshotRequestProto snapshot -> snapshot.getServerRequest();
+            case StartLeaderElectionRequestProto election -> election.getServerRequest();
+            default -> throw new IllegalArgumentException("this port serves only members, not " + method.getName());
+        };
+        RaftMember member = members.get(envelope.getReplyId().toStringUtf8());
+        if (member == null) {
+            throw new IOException("member " + envelope.getReplyId().toStringUtf8() + " does not run on this node");
+        }
+        try {
+            Object reply = method.invoke(member.server(), request);
+            if (request instanceof RequestVoteRequestProto) {
+                member.syncVote();
+            }
+            return reply;
+        } catch (InvocationTargetException e) {
+            throw e.getTargetException();
+        }
+    }
+}

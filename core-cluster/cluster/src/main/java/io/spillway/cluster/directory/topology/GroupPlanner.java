@@ -1,0 +1,199 @@
+package io.spillway.cluster.directory.topology;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+
+import io.spillway.cluster.directory.topology.GroupMap.Group;
+import io.spillway.cluster.directory.topology.GroupMap.Node;
+import io.spillway.cluster.directory.topology.GroupMap.Replica;
+
+/**
+ * Decides the next step towards a balanced cluster: a root of three or five, and above three nodes one group of three for each node. A group
+ * changes by one member at a time, and only while it has a leader.
+ */
+public final class GroupPlanner {
+    public static final int GROUP_SIZE = 3;
+    private static final int LARGE_ROOT = 5;
+
+    private final GroupSurvey survey;
+    private final Conditions conditions;
+    private final Set<String> lost;
+    private final List<Node> eligible;
+    private GroupMap map;
+
+    /**
+     * What operators have said of nodes, by id.
+     *
+     * @param leaving must hold no replica
+     * @param locked should lead no group, and get no new replica
+     */
+    public record Conditions(Set<String> leaving, Set<String> locked, Map<String, String> locations) {
+        public static final Conditions NONE = new Conditions(Set.of(), Set.of(), Map.of());
+    }
+
+    /** Leadership of a group that should go to another member. */
+    public record Transfer(int group, Replica to) {}
+
+    /** @param lost the names of replicas that have been missing for too long */
+    public GroupPlanner(GroupMap map, GroupSurvey survey, Conditions conditions, Set<String> lost) {
+        this.map = map;
+        this.survey = survey;
+        this.conditions = conditions;
+        this.lost = lost;
+        this.eligible = map.nodes().stream()
+                .filter(node -> !node.storageOnly() && !conditions.leaving.contains(node.id())).toList();
+    }
+
+    /** A root with buckets does not grow to five, since each of their writes would cost more. */
+    public GroupMap next(BooleanSupplier rootHoldsBuckets) {
+        for (Group group : map.groups()) {
+            List<Replica> members = survey.leader(group).map(GroupSurvey.Status::members).orElse(List.of());
+            if (!members.isEmpty()) {
+                boolean large = group.id() == GroupMap.ROOT && eligible.size() >= LARGE_ROOT
+                        && (members.size() >= LARGE_ROOT || !rootHoldsBuckets.getAsBoolean());
+                map = map.with(step(new Group(group.id(), group.generation(), members, group.wanted()),
+                        large ? LARGE_ROOT : Math.clamp(eligible.size(), 1, GROUP_SIZE)));
+            } else if (group.members().isEmpty() && group.generation() == 0 && mustGo(group.wanted().getFirst())) {
+                found(group.id());
+            }
+        }
+        for (int id = map.groups().size(); eligible.size() > GROUP_SIZE && id <= eligible.size(); id++) {
+            found(id);
+        }
+        if (map.groups().stream().noneMatch(Group::changing)) {
+            map.groups().stream().flatMap(group -> improvement(group).stream()).findFirst()
+                    .ifPresent(group -> map = map.with(group));
+        }
+        return map;
+    }
+
+    private void found(int id) {
+        best(List.of()).ifPresent(node -> map = map.with(new Group(id, 0, List.of(), List.of(Replica.on(node)))));
+    }
+
+    private Group step(Group group, int size) {
+        List<Replica> members = group.members();
+        if (group.changing() && group.wanted().stream().noneMatch(replica -> !members.contains(replica) && mustGo(replica))
+                && members.stream().allMatch(member -> group.wanted().contains(member) || canSpare(members, member))) {
+            return group;
+        }
+        String leader = survey.leader(group).map(GroupSurvey.Status::name).orElse("");
+        Replica worst = Collections.min(members, Comparator.comparing((Replica member) -> !mustGo(member))
+                .thenComparing(survey::runs).thenComparing(member -> member.name().equals(leader)));
+        List<Replica> rest = without(members, worst);
+        if (members.size() > size) {
+            return group.wanting(canSpare(members, worst) ? rest : members);
+        }
+        if (mustGo(worst) && members.size() >= GROUP_SIZE) {
+            return group.wanting(best(rest).filter(_ -> canSpare(members, worst)).map(node -> plus(rest, node)).orElse(members));
+        }
+        return group.wanting(best(members).filter(_ -> members.size() < size || mustGo(worst))
+                .map(node -> plus(members, node)).orElse(members));
+    }
+
+    /** A running member leaves only a group whose other members run. */
+    private boolean canSpare(List<Replica> members, Replica member) {
+        return !survey.runs(member) || members.stream().allMatch(survey::runs);
+    }
+
+    private boolean mustGo(Replica replica) {
+        return lost.contains(replica.name()) || eligible.stream()
+                .noneMatch(node -> node.id().equals(replica.node()) && node.address().equals(replica.address()));
+    }
+
+    private Optional<Group> improvement(Group group) {
+        if (!group.members().stream().allMatch(survey::runs) || group.members().size() < GROUP_SIZE) {
+            return Optional.empty();
+        }
+        return group.members().stream().flatMap(member -> {
+            List<Replica> rest = without(group.members(), member);
+            return best(rest).filter(node -> {
+                long closer = nearness(node.id(), rest) - nearness(member.node(), rest);
+                return closer < 0 || closer == 0 && group.id() != GroupMap.ROOT && load(member.node()) - load(node.id()) > 1;
+            }).map(node -> group.wanting(plus(rest, node))).stream();
+        }).findFirst();
+    }
+
+    /** The node for one more member: the farthest from the others, then the least loaded. */
+    private Optional<Node> best(List<Replica> others) {
+        return eligible.stream()
+                .filter(node -> survey.nodes().contains(node.id()) && !conditions.locked.contains(node.id())
+                        && others.stream().noneMatch(other -> other.node().equals(node.id())))
+                .min(Comparator.comparingLong((Node node) -> nearness(node.id(), others))
+                        .thenComparingLong(node -> load(node.id())));
+    }
+
+    /** Counts the sites, rooms and racks that a node shares with these replicas. */
+    private long nearness(String node, List<Replica> others) {
+        String[] own = location(node);
+        return others.stream().mapToInt(other -> Arrays.mismatch(own, location(other.node())))
+                .map(shared -> shared < 0 ? own.length : shared).sum();
+    }
+
+    private String[] location(String node) {
+        return conditions.locations.getOrDefault(node, "").split("[.]", -1);
+    }
+
+    private long load(String node) {
+        return map.groups().stream().skip(1).flatMap(group -> group.wanted().stream())
+                .filter(replica -> replica.name().startsWith(node) && replica.node().equals(node)).count();
+    }
+
+    private static List<Replica> without(List<Replica> members, Replica member) {
+        return members.stream().filter(other -> !other.equals(member)).toList();
+    }
+
+    private static List<Replica> plus(List<Replica> members, Node node) {
+        return Stream.concat(members.stream(), Stream.of(Replica.on(node))).toList();
+    }
+
+    /** The next transfer that takes leadership off an unfit node, or levels it. The root's leader stays. */
+    public Optional<Transfer> transfer() {
+        Map<String, List<Group>> led = new TreeMap<>();
+        map.groups().stream().skip(1).forEach(group -> survey.leader(group).ifPresent(
+                leader -> led.computeIfAbsent(GroupMap.nodeOf(leader.name()), _ -> new ArrayList<>()).add(group)));
+        for (var leader : led.entrySet()) {
+            for (Group group : leader.getValue()) {
+                if (successors(group).stream().noneMatch(member -> member.node().equals(leader.getKey()))
+                        && !successors(group).isEmpty()) {
+                    return Optional.of(new Transfer(group.id(), successors(group).getFirst()));
+                }
+            }
+        }
+        return map.groups().stream().anyMatch(Group::changing) ? Optional.empty() : led.entrySet().stream()
+                .flatMap(leader -> relief(leader.getKey(), leader.getValue().size(), led).stream()).findFirst();
+    }
+
+    /** Finds the shortest chain of transfers from a busy node to one that leads two groups fewer, and returns its last link. */
+    private Optional<Transfer> relief(String busy, int count, Map<String, List<Group>> led) {
+        List<String> reached = new ArrayList<>(List.of(busy));
+        for (int next = 0; next < reached.size(); next++) {
+            for (Group group : led.getOrDefault(reached.get(next), List.of())) {
+                for (Replica member : successors(group)) {
+                    if (led.getOrDefault(member.node(), List.of()).size() < count - 1) {
+                        return Optional.of(new Transfer(group.id(), member));
+                    }
+                    if (!reached.contains(member.node())) {
+                        reached.add(member.node());
+                    }
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    private List<Replica> successors(Group group) {
+        return group.members().stream().filter(member -> group.wanted().contains(member)
+                && !conditions.locked.contains(member.node())
+                && survey.of(member).filter(GroupSurvey.Status::mayLead).isPresent()).toList();
+    }
+}

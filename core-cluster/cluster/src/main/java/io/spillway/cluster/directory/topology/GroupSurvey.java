@@ -1,0 +1,47 @@
+package io.spillway.cluster.directory.topology;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+import io.spillway.cluster.directory.topology.GroupMap.Group;
+import io.spillway.cluster.directory.topology.GroupMap.Replica;
+
+/**
+ * What the nodes say of their replicas at one moment.
+ *
+ * @param nodes those that answered
+ * @param replicas those that run, by name
+ */
+public record GroupSurvey(Set<String> nodes, Map<String, Status> replicas) {
+    /**
+     * @param mayLead false while the replica lacks a file, or its node cannot do a leader's work
+     * @param members of a leader whose last change of members is committed; otherwise none
+     */
+    public record Status(String name, long term, long applied, boolean leads, boolean mayLead, List<Replica> members) {}
+
+    public Optional<Status> of(Replica replica) {
+        return Optional.ofNullable(replicas.get(replica.name()));
+    }
+
+    public boolean runs(Replica replica) {
+        return replicas.containsKey(replica.name());
+    }
+
+    public Optional<Status> leader(Group group) {
+        return group.replicas().stream().flatMap(replica -> of(replica).stream()).filter(Status::leads)
+                .max(Comparator.comparingLong(Status::term));
+    }
+
+    /** How many more members the group can lose; negative without a quorum. */
+    public int tolerance(Group group) {
+        return (int) group.members().stream().filter(this::runs).count() - group.members().size() / 2 - 1;
+    }
+
+    /** The entries that a running replica lacks. */
+    public long behind(Group group, Replica replica) {
+        return leader(group).flatMap(leader -> of(replica).map(own -> Math.max(0, leader.applied - own.applied))).orElse(0L);
+    }
+}
