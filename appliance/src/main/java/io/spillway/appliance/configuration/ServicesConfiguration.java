@@ -1,6 +1,7 @@
 package io.spillway.appliance.configuration;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -36,12 +36,12 @@ final class BucketPlacement {
         }
         List<Integer> open = new ArrayList<>(groups.open());
         while (!open.isEmpty()) {
-            Integer group = lightest(open);
+            int group = lightest(open);
             try {
                 long _ = root.remote(group).leader().applied();
                 return Optional.of(new NamespaceCommand.SwapSetting(BucketHome.PREFIX + bucket.value(), "", BucketHome.in(group).text()));
             } catch (IOException _) {
-                open.remove(group);
+                open.removeIf(id -> id == group);
             }
         }
         return Optional.empty();

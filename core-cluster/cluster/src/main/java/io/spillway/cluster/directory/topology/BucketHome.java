@@ -27,7 +27,7 @@ public record BucketHome(int group, long move, Phase phase, int other) {
     }
 
     public BucketHome committed() {
-        return new BucketHome(other, move, Phase.DECIDED, group);
+        return new BucketHome(/* group= */ other, move, Phase.DECIDED, /* other= */ group);
     }
 
     public BucketHome aborted() {
