@@ -36,6 +36,9 @@
 @endfor
 </div>
 <p><small>Scores go from 0 to 100. At a write score of 0, a node or disk gets no new data.</small></p>
+@for(var groups : nodes.groups().stream().toList())
+@template.cluster.groups(visit = visit, groups = groups)
+@endfor
 <section>
 <div class="title"><h2>Background jobs</h2><p>Repair rebuilds missing chunks, verify scrubs them, balance fills new disks</p></div>
 !{var repair = nodes.cluster().repair();}
@@ -56,6 +59,13 @@
 </table>
 </section>
 </div>
+@if(nodes.groups().isPresent())
+@template.part.operatorDialog(visit = visit, id = "move", title = "Move a bucket", action = "/nodes/move", label = "Move", content = @`
+<p>Only the bucket's metadata moves. Clients keep writing, with a pause of up to two seconds.</p>
+<label>Bucket <input name="bucket" required></label>
+<label>To group <input name="group" type="number" min="0" required></label>
+`)
+@endif
 @template.part.operatorDialog(visit = visit, id = "add", title = "Add a node", action = "/nodes/invite", label = "Create invitation", content = @`
 <p>The new node receives the metadata and the master key, then its share of the data. Clients can keep writing.</p>
 @if(nodes.services().nodes().size() == 1)

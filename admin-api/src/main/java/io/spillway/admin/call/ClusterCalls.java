@@ -6,6 +6,7 @@ import io.spillway.admin.AuditAnswer;
 import io.spillway.admin.Call;
 import io.spillway.admin.ClusterAnswer;
 import io.spillway.admin.ConfigurationAnswer;
+import io.spillway.admin.GroupsAnswer;
 import io.spillway.admin.JobAnswer;
 import io.spillway.admin.ServicesAnswer;
 import io.spillway.admin.StatisticsAnswer;
@@ -38,6 +39,26 @@ public final class ClusterCalls {
 
     public static Call<Void> removeNode(String node) {
         return Call.delete(Void.class, "/v1/cluster/nodes/%s", node);
+    }
+
+    public static Call<GroupsAnswer> groups() {
+        return Call.get(GroupsAnswer.class, "/v1/cluster/groups");
+    }
+
+    public static Call<GroupsAnswer> recoverGroup(int group) {
+        return Call.post(GroupsAnswer.class, "/v1/cluster/groups/%s/recovery", Integer.toString(group));
+    }
+
+    public static Call<GroupsAnswer> rebalance() {
+        return Call.post(GroupsAnswer.class, "/v1/cluster/rebalance");
+    }
+
+    public static Call<GroupsAnswer.BucketMove> bucketGroup(String bucket) {
+        return Call.get(GroupsAnswer.BucketMove.class, "/v1/cluster/buckets/%s", bucket);
+    }
+
+    public static Call<GroupsAnswer.BucketMove> moveBucket(String bucket, int group) {
+        return Call.post(GroupsAnswer.BucketMove.class, "/v1/cluster/moves").with(Map.of("bucket", bucket, "group", group));
     }
 
     public static Call<JobAnswer[]> jobs() {

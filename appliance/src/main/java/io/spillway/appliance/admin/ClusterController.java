@@ -24,6 +24,9 @@ import io.spillway.appliance.admin.AccessFilter.Needs;
 import io.spillway.appliance.credentials.AdminKeys.Role;
 import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.api.name.NodeId;
+import io.spillway.cluster.directory.engine.Groups;
+import io.spillway.cluster.directory.topology.GroupMap;
+import io.spillway.cluster.directory.topology.GroupSurvey;
 import io.spillway.cluster.link.NodeAddress;
 import io.spillway.cluster.upkeep.Job;
 import io.spillway.cluster.upkeep.Repair;
@@ -45,11 +48,20 @@ class ClusterController {
     @Get
     @Needs(Role.VIEWER)
     ClusterAnswer status() {
+        Groups groups = nodes.cluster().directory().groups();
+        GroupMap map = groups.map();
+        Optional<GroupSurvey> survey = groups.isSpread() ? Optional.of(groups.survey()) : Optional.empty();
         return new ClusterAnswer(nodes.nodes().stream()
                 .map(node -> new ClusterAnswer.NodeAnswer(node.node().toString(), node.address().toString(),
-                        node.leads(), node.answers(), node.behind(), node.volumes()))
+                        node.leads(), node.answers(), survey.map(all -> all.behind(map, node.node().toString())).orElse(node.behind()), node.volumes(), role(map, node.node())))
                 .toList(),
-                repair(), Job.order(nodes.cluster().directory(), Repair.NAME).isPaused());
+                repair(), Job.order(nodes.cluster().directory(), Repair.NAME).isPaused(),
+                groups.isSpread() ? Integer.valueOf(groups.tolerance(nodes.cluster().conscience()::reaches)) : null);
+    }
+
+    private static String role(GroupMap map, NodeId node) {
+        return map.groups().stream().filter(group -> group.on(node.toString()).isPresent()).findFirst()
+                .map(group -> group.id() == GroupMap.ROOT ? "root" : "metadata").orElse("storage");
     }
 
     /** Each node makes copies, and each counts all. */

@@ -3,6 +3,7 @@ package io.spillway.appliance.command;
 import java.io.PrintWriter;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 
 import io.spillway.admin.AdminClient;
 import io.spillway.admin.ClusterAnswer;
@@ -17,18 +18,22 @@ import io.spillway.cluster.api.text.DataSize;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 @Command(name = "cluster", description = {
         "Manages the nodes of a cluster. Three nodes tolerate the failure of one; during failover, requests"
                 + " may pause or fail, and clients must retry.",
-        "Create an invitation on a running node, then join with its token on the new machine. Clients can keep writing."}, synopsisSubcommandLabel = "(invite | status | replace | remove | recover)", footer = {
+        "Create an invitation on a running node, then join with its token on the new machine. Clients can keep writing."}, synopsisSubcommandLabel = "COMMAND", footer = {
                 "%nExamples:", "  spillway cluster invite", "  spillway serve --join TOKEN",
                 "  spillway cluster status"})
 final class ClusterCommand {
 
     private final PrintWriter out;
+    @Spec
+    private @Nullable CommandSpec spec;
 
     ClusterCommand(PrintWriter out) {
         this.out = out;
@@ -86,15 +91,15 @@ final class ClusterCommand {
         if (cluster.nodes().isEmpty()) {
             return "this appliance has one node; \"spillway cluster invite\" lets another one join%n".formatted();
         }
-        TextTable table = new TextTable("NODE", "ADDRESS", "STATE", "BEHIND", "VOLUMES");
+        TextTable table = new TextTable("NODE", "ADDRESS", "STATE", "BEHIND", "VOLUMES", "ROLE");
         for (NodeAnswer node : cluster.nodes()) {
             table.add(node.node(), node.address(),
                     !node.answers() ? "away" : node.leads() ? "leader" : "follower",
-                    String.valueOf(node.behind()), String.valueOf(node.volumes()));
+                    String.valueOf(node.behind()), String.valueOf(node.volumes()), Objects.requireNonNullElse(node.role(), "root"));
         }
         long away = cluster.nodes().stream().filter(node -> !node.answers()).count();
         int more = (cluster.nodes().size() - 1) / 2 - (int) away;
-        return table + "%n%s%n%s%n".formatted(cluster.nodes().size() == 1
+        return table + "%n%s%n%s%n".formatted(cluster.outlook().map(text -> text + " See \"spillway cluster groups\".").orElse(cluster.nodes().size() == 1
                 ? "There is one node. \"spillway cluster invite\" lets another one join."
                 : more >= 0 && cluster.nodes().stream().noneMatch(NodeAnswer::leads)
                         ? "This node knows of no leader. If it was removed or decommissioned, shut it down."
@@ -106,7 +111,7 @@ final class ClusterCommand {
                                 : more == 0
                                         ? "If one more node fails, reads and writes stop until it is back."
                                         : "Too many nodes are down for a quorum, so nothing can be read or written. Start them."
-                                                + " If they are lost for good, see \"spillway cluster recover\".",
+                                                + " If they are lost for good, see \"spillway cluster recover\"."),
                 (cluster.repairPaused()
                         ? "Repair is paused: copies are neither counted nor made until \"spillway jobs resume repair\"."
                         : text(cluster.repair()))
@@ -155,11 +160,78 @@ final class ClusterCommand {
                     "  spillway cluster recover --config spillway.yaml"})
     int recover(@Mixin ConfigurationOptions options, @Mixin Confirmation confirmation) throws Exception {
         NodeConfiguration node = options.builder().build().node();
-        new ClusterRecovery(node, confirmation, out).run();
+        if (new ClusterRecovery(node, confirmation, out).run()) {
+            out.printf("%nRecovered. Start the node, remove the lost nodes, and check the other groups:%n%n  spillway serve --data %s%s%n"
+                    + "  spillway cluster remove NODE%n  spillway cluster groups%n", Shell.quote(node.data()), options.repeated());
+            return ExitCode.DONE;
+        }
         out.printf(
                 "%nRecovered. Start the node, take over each target, and add nodes:%n%n  spillway serve --data %s%s%n"
                         + "  spillway target take-over NAME%n  spillway cluster invite%n",
                 Shell.quote(node.data()), options.repeated());
+        return ExitCode.DONE;
+    }
+
+    @Command(name = "groups", description = "Shows the Raft groups that hold the metadata, or the group of one bucket.", footer = {
+            "%nExamples:", "  spillway cluster groups", "  spillway cluster groups photos"})
+    int groups(@Parameters(paramLabel = "BUCKET", arity = "0..1", description = "Show only this bucket's group.") @Nullable String bucket,
+            @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
+        try (AdminClient client = appliance.connect()) {
+            if (bucket == null) {
+                answer.print(out, client, ClusterCalls.groups(), GroupText::of);
+            } else {
+                answer.print(out, client, ClusterCalls.bucketGroup(bucket), GroupText::of);
+            }
+        }
+        return ExitCode.DONE;
+    }
+
+    @Command(name = "move", description = {"Moves a bucket's metadata to another group. Its chunks stay where they are.",
+            "Clients keep writing, with a pause of up to two seconds at the end."}, footer = {"%nExample:",
+                    "  spillway cluster move photos --to 3 --wait"})
+    int move(@Parameters(paramLabel = "BUCKET", description = "The bucket.") String bucket,
+            @Option(names = "--to", required = true, paramLabel = "GROUP", description = "The destination. The bucket's own group cancels a pending move.") int to,
+            @Mixin Waiting waiting, @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
+        try (AdminClient client = appliance.connect()) {
+            client.execute(ClusterCalls.moveBucket(bucket, to));
+            int code = awaitMoves(waiting, () -> client.call(ClusterCalls.bucketGroup(bucket)).to() == null ? 0 : 1);
+            answer.print(out, client, ClusterCalls.bucketGroup(bucket), GroupText::of);
+            return code;
+        }
+    }
+
+    @Command(name = "rebalance", description = "Moves buckets out of the root group, and levels the other groups by their objects.", footer = {
+            "%nExample:", "  spillway cluster rebalance --wait"})
+    int rebalance(@Mixin Waiting waiting, @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
+        try (AdminClient client = appliance.connect()) {
+            client.execute(ClusterCalls.rebalance());
+            int code = awaitMoves(waiting, () -> client.call(ClusterCalls.groups()).pendingMoves());
+            answer.print(out, client, ClusterCalls.groups(), GroupText::of);
+            return code;
+        }
+    }
+
+    private int awaitMoves(Waiting waiting, Waiting.Question<Integer> pending) throws Exception {
+        PrintWriter err = Objects.requireNonNull(spec).commandLine().getErr();
+        if (!waiting.wanted()
+                || Waiting.until(left -> left == 0, waiting.end(), pending.ask(), pending, left -> "pending moves: " + left, err) == 0) {
+            return ExitCode.DONE;
+        }
+        err.println("spillway: not finished after " + waiting.limit() + "; the appliance continues");
+        return ExitCode.FAILED;
+    }
+
+    @Command(name = "recover-group", description = {"Continues a metadata group after most of its nodes are lost for good.",
+            "Remove the lost nodes first. Asks for confirmation. For the root group, use \"cluster recover\"."}, footer = {
+                    "%nExample:", "  spillway cluster recover-group 3"})
+    int recoverGroup(@Parameters(paramLabel = "GROUP", description = "The group, as \"cluster groups\" names it.") int group,
+            @Mixin Confirmation confirmation, @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
+        try (AdminClient client = appliance.connect()) {
+            confirmation.requireWord("The latest writes to this group's buckets may be lost. If no member is left, its buckets need"
+                    + " \"spillway salvage\". With a second site, this one refuses writes until \"spillway site remove\".", "recover");
+            answer.print(out, client, ClusterCalls.recoverGroup(group),
+                    _ -> "group %d is being recovered; watch \"spillway cluster groups\"%n".formatted(group));
+        }
         return ExitCode.DONE;
     }
 }

@@ -28,7 +28,8 @@ import io.spillway.membership.QuorumRecovery;
 
 /** Carries out {@code cluster recover} on the data directory of a stopped node. */
 record ClusterRecovery(NodeConfiguration node, Confirmation confirmation, PrintWriter out) {
-    void run() throws StartException, DataDirectoryException, RefusedException {
+    /** Returns whether the other nodes stay in the cluster. */
+    boolean run() throws StartException, DataDirectoryException, RefusedException {
         Path data = node.data();
         NodeIdentity identity = DataDirectory.identityOf(data).orElseThrow(() -> new StartException(
                 "there is no node in " + data + "; name the survivor's data directory with --data"));
@@ -38,13 +39,14 @@ record ClusterRecovery(NodeConfiguration node, Confirmation confirmation, PrintW
             List<VolumeIdentity> volumes = volumes(identity);
             out.println(
                     report(recovery.survey(volumes.stream().map(VolumeIdentity::volume).collect(Collectors.toSet())),
-                            recovery.others()));
+                            recovery.others(), recovery.keepsNodes()));
             out.flush();
             confirmation.requireWord(
                     "This node will be the only member. If enough other nodes can still be started, do that instead: it loses nothing.",
                     "recover");
             recovery.run(new SecureRandom());
             AdoptedVolumes.add(data, identity.node(), volumes);
+            return recovery.keepsNodes();
         } catch (DamagedFileException e) {
             throw new StartException(e.getMessage() + "; recover from another survivor, or run: spillway restore", e);
         } catch (IOException e) {
@@ -66,12 +68,14 @@ record ClusterRecovery(NodeConfiguration node, Confirmation confirmation, PrintW
         return volumes;
     }
 
-    private static String report(ForcedQuorum.Survey survey, List<Peer> others) {
+    private static String report(ForcedQuorum.Survey survey, List<Peer> others, boolean keepsNodes) {
         List<String> lines = new ArrayList<>();
         others.forEach(peer -> lines
-                .add("Node to remove: " + GroupMember.nodeOf(peer.name()) + " at " + GroupMember.addressOf(peer)));
+                .add((keepsNodes ? "Leaves the root group: " : "Node to remove: ") + GroupMember.nodeOf(peer.name()) + " at " + GroupMember.addressOf(peer)));
         lines.add("Last change on this node: " + survey.lastChange() + ". Later writes and deletes are lost.");
-        lines.add("Object versions and parts that are unreadable until other volumes return: " + survey.unreadable());
+        if (!keepsNodes) {
+            lines.add("Object versions and parts that are unreadable until other volumes return: " + survey.unreadable());
+        }
         if (survey.damagedBuckets() > 0) {
             lines.add("Buckets with corrupt metadata, which only another survivor or a restore can bring back: "
                     + survey.damagedBuckets());

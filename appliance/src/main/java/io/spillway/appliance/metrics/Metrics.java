@@ -7,6 +7,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
@@ -24,6 +25,8 @@ import io.micrometer.core.instrument.binder.system.UptimeMetrics;
 import io.micrometer.core.instrument.config.MeterFilter;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.spillway.cluster.api.name.NodeId;
+import io.spillway.cluster.directory.engine.Groups;
 import io.spillway.functions.api.Outcome;
 import io.spillway.functions.trigger.ActiveFunction;
 import io.spillway.functions.trigger.FunctionTriggers;
@@ -111,6 +114,11 @@ public final class Metrics implements RequestObserver, AutoCloseable {
 
     public void observe(FunctionTriggers triggers) {
         functions = triggers::all;
+    }
+
+    public Metrics withGroups(Groups groups, Predicate<NodeId> reachable) {
+        GroupMetrics.register(registry, groups, reachable);
+        return this;
     }
 
     public void inventoryFailed() {

@@ -9,11 +9,13 @@ import java.util.function.Supplier;
 import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.view.ClusterView;
+import io.spillway.cluster.directory.topology.GroupMap;
 import io.spillway.membership.ClusterMembership;
 import io.spillway.notifications.alert.Alerts;
 import io.spillway.tier.alarm.Alarm;
 import io.spillway.tiering.alarm.ActiveAlarms;
 import io.spillway.tiering.status.TierStatistics;
+
 /** Connects alerts to the alarms and the membership of this node. */
 final class ClusterAlarms implements Alerts.Source {
     /** Counting objects scans the metadata, and only the alarm about lost objects needs it. */
@@ -54,12 +56,13 @@ final class ClusterAlarms implements Alerts.Source {
         var nodes = membership.nodes();
         List<String> reachable = nodes.stream().filter(node -> node.answers() || node.node().equals(self))
                 .map(node -> node.node().toString()).sorted().toList();
-        if (reachable.size() > nodes.size() / 2 || reachable.indexOf(self.toString()) != 0) {
+        GroupMap map = membership.cluster().directory().groups().map();
+        if (!map.exists() || map.tolerance(map.group(GroupMap.ROOT), reachable::contains) >= 0 || reachable.indexOf(self.toString()) != 0) {
             return Optional.empty();
         }
         return Optional.of(new Alarm("cluster quorum",
                 "This node reaches only " + reachable.size() + " of " + nodes.size()
-                        + " nodes, so it can neither read nor write. Start the others or repair the network."
+                        + " nodes, so " + (map.groups().size() > 1 ? "it stops serving within five minutes" : "it can neither read nor write") + ". Start the others or repair the network."
                         + " If they are lost: spillway cluster recover",
                 clock.instant(), 1));
     }

@@ -57,7 +57,7 @@ final class MetricsFactory {
                         statistics, backups, webhooks, alerts, transfers.jobs(),
                         cluster::jobs,
                         certificates(), configuration.node().data().resolve(NodeFolders.DIRECTORY), logs::dropped,
-                        pair::lag, directory.levels(), clock)));
+                        pair::lag, directory.levels(), clock)).withGroups(directory.groups(), cluster.conscience()::reaches));
     }
 
     @Singleton

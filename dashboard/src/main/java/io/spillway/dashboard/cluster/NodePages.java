@@ -24,6 +24,7 @@ import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.admin.AdminClient.UnreachableException;
 import io.spillway.admin.ClusterAnswer;
 import io.spillway.admin.ClusterAnswer.NodeAnswer;
+import io.spillway.admin.GroupsAnswer;
 import io.spillway.admin.JobAnswer;
 import io.spillway.admin.JobAnswer.NodeRun;
 import io.spillway.admin.RedundancyAnswer;
@@ -46,7 +47,8 @@ public class NodePages {
     @Get
     HttpResponse<String> nodes(HttpRequest<?> request) throws UnreachableException, RefusedException {
         Visit visit = PageAccess.visit(request);
-        Nodes nodes = new Nodes(visit.call(ClusterCalls.nodes()),
+        ClusterAnswer cluster = visit.call(ClusterCalls.nodes());
+        Nodes nodes = new Nodes(cluster, cluster.tolerance() == null ? Optional.empty() : Optional.of(visit.call(ClusterCalls.groups())),
                 visit.call(ClusterCalls.services()), List.of(visit.call(ClusterCalls.jobs())),
                 visit.call(ClusterCalls.upgradeStatus()),
                 Optional.ofNullable(visit.call(ClusterCalls.status()).redundancy()));
@@ -89,6 +91,19 @@ public class NodePages {
         return Visit.again();
     }
 
+    @Post("/rebalance")
+    HttpResponse<String> rebalance(HttpRequest<?> request) throws UnreachableException, RefusedException {
+        PageAccess.visit(request).execute(ClusterCalls.rebalance());
+        return Visit.again();
+    }
+
+    @Post("/move")
+    HttpResponse<String> move(HttpRequest<?> request, @Body("bucket") String bucket, @Body("group") int group)
+            throws UnreachableException, RefusedException {
+        PageAccess.visit(request).execute(ClusterCalls.moveBucket(bucket.strip(), group));
+        return Visit.again();
+    }
+
     @Post("/upgrade")
     HttpResponse<String> finishUpgrade(HttpRequest<?> request) throws UnreachableException, RefusedException {
         PageAccess.visit(request).execute(ClusterCalls.finishUpgrade());
@@ -96,11 +111,14 @@ public class NodePages {
     }
 
     /** What the page says. */
-    public record Nodes(ClusterAnswer cluster, ServicesAnswer services, List<JobAnswer> jobs, UpgradeAnswer upgrade,
+    public record Nodes(ClusterAnswer cluster, Optional<GroupsAnswer> groups, ServicesAnswer services, List<JobAnswer> jobs, UpgradeAnswer upgrade,
             Optional<RedundancyAnswer> redundancy) {
 
         /** What the loss of more nodes would mean. */
         public String outlook() {
+            if (cluster.outlook().isPresent()) {
+                return cluster.outlook().get();
+            }
             int all = Math.max(1, cluster.nodes().size());
             long more = (all - 1) / 2 - cluster.nodes().stream().filter(node -> !node.answers()).count();
             if (all == 1) {
@@ -137,6 +155,9 @@ public class NodePages {
         /** States what the quorum tolerates once this node has left. */
         public String without(NodeService node) {
             int left = services.nodes().size() - 1;
+            if (groups.isPresent() && left >= 3) {
+                return "The cluster then has " + Words.count(left, "node") + ", which take over this one's metadata groups.";
+            }
             long spare = online() - (isOnline(node) ? 1 : 0) - (left / 2 + 1);
             return "The cluster then has " + Words.count(left, "node")
                     + (spare > 0

@@ -1,10 +1,13 @@
 package io.spillway.cluster.view;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 import io.spillway.cluster.api.account.AccountUsage;
@@ -35,7 +38,9 @@ import io.spillway.cluster.directory.Metachunk;
 import io.spillway.cluster.directory.ObjectVersion;
 import io.spillway.cluster.directory.container.ContainerFiles.Damage;
 import io.spillway.cluster.directory.engine.DirectoryEngine;
+import io.spillway.cluster.directory.engine.GroupMember;
 import io.spillway.cluster.directory.sqlite.DamagedRowException;
+import io.spillway.cluster.directory.topology.GroupMap;
 import io.spillway.cluster.placement.StoragePolicies;
 import io.spillway.cluster.upkeep.Repair;
 import io.spillway.cluster.upkeep.Verification;
@@ -52,6 +57,7 @@ public final class NodeView implements ClusterView {
     private final Conscience conscience;
     private final DirectoryEngine directory;
     private final Repair repair;
+    private final Map<Integer, Instant> stoppedSince = new ConcurrentHashMap<>();
     private final Authoriser authoriser;
 
     public NodeView(VolumeOwner identity, StoragePolicies policies, Conscience conscience,
@@ -100,6 +106,7 @@ public final class NodeView implements ClusterView {
 
     private List<DamageReport> damages(Optional<Damage> standstill) {
         return Stream.of(standstill.stream().map(stands -> report("the directory", stands)),
+                stoppedGroups(),
                 directory.wrongClock().stream().map(wrong -> report("the clock", wrong)),
                 directory.namespaceDamages().stream().map(damage -> report("the directory", damage)),
                 Verification.damage(directory).entrySet().stream()
@@ -121,6 +128,17 @@ public final class NodeView implements ClusterView {
                 directory.damages().entrySet().stream()
                         .map(met -> report("bucket " + nameOf(met.getKey()), met.getValue())))
                 .flatMap(reports -> reports).sorted(Comparator.comparing(DamageReport::subject)).toList();
+    }
+
+    private Stream<DamageReport> stoppedGroups() {
+        GroupMap map = directory.groups().map();
+        List<Integer> stopped = map.groups().stream().skip(1).filter(group -> !group.forming()
+                && map.tolerance(group, node -> conscience.reaches(GroupMember.nodeOf(node))) < 0).map(GroupMap.Group::id).toList();
+        stoppedSince.keySet().retainAll(stopped);
+        return stopped.stream().map(id -> new DamageReport("directory group " + id,
+                "it has no quorum, so its buckets are unavailable. Start its nodes, which \"spillway cluster groups\" names."
+                        + " If they are lost for good: spillway cluster recover-group " + id,
+                stoppedSince.computeIfAbsent(id, _ -> directory.time()), 1));
     }
 
     private static DamageReport report(String subject, Damage damage) {

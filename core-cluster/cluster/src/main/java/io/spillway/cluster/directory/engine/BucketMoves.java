@@ -9,7 +9,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.Gatherers;
 
@@ -49,7 +48,7 @@ public final class BucketMoves {
     private final Groups groups;
     /** At most one for each request. */
     private final Map<ContainerRef, Failure> failures = new ConcurrentHashMap<>();
-    private final AtomicLong completed = new AtomicLong();
+    
     private volatile Duration lastPause = Duration.ZERO;
     private volatile Consumer<String> observer = _ -> {};
 
@@ -69,9 +68,7 @@ public final class BucketMoves {
         observer = steps;
     }
 
-    public long completed() {
-        return completed.get();
-    }
+    
 
     /** How long the last moved bucket was frozen. */
     public Duration lastPause() {
@@ -187,7 +184,7 @@ public final class BucketMoves {
         BucketHome _ = swap(bucket, home, home.committed());
         step(request.to, new Handoff(bucket, home.move(), Step.RESUME));
         lastPause = Duration.ofNanos(System.nanoTime() - frozen);
-        completed.incrementAndGet();
+        
         LOG.info("Bucket {} moved from group {} to group {}, and paused for {} ms", bucket, home.group(), request.to, lastPause.toMillis());
     }
 

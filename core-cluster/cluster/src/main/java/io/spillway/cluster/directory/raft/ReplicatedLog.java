@@ -209,8 +209,11 @@ public final class ReplicatedLog implements AutoCloseable {
     public synchronized void durableUpTo(LogPosition position) throws IOException {
         RaftMember running = member;
         running.machine().publishDurable(position);
-        running.machine().keepBehind(
-                retention.purgeable(running.machine().durable().index(), peers(), running.bytes(), mayGrow()));
+        if (!running.machine().keepBehind(
+                retention.purgeable(running.machine().durable().index(), peers(), running.bytes(), mayGrow()))) {
+            // Ratis would leave the request unanswered until its timeout.
+            return;
+        }
         RaftClientReply reply = running.server()
                 .snapshotManagement(SnapshotManagementRequest.newCreate(client, running.id(), LogFolder.GROUP,
                         calls.incrementAndGet(), PURGE_LIMIT.toMillis(), 1));

@@ -300,6 +300,7 @@ class ManyGroupsTest {
             storage.engine().propose(writes.inline(buckets.get("new-" + i), "before", 10)).applied();
         }
         GroupMap map = groups().map();
+        nodes.named("c").engine().awaitCurrent();
         nodes.named("a").close();
         nodes.named("b").close();
         List<Integer> stopped = map.groups().stream().filter(group -> group.on("a").isPresent() && group.on("b").isPresent())
