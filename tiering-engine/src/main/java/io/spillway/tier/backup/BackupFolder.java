@@ -34,8 +34,7 @@ import io.spillway.tier.target.Target;
 
 /** The backups of one file in one target. */
 record BackupFolder(Target target, String folder, Failpoints failpoints, LockedBackups locked) {
-    /** As long as objects in a target outlive their last reference, unless that is configured. */
-    private static final int DAYS = 7;
+    
 
     /** What became of older copies. */
     sealed interface Pruned {
@@ -51,7 +50,7 @@ record BackupFolder(Target target, String folder, Failpoints failpoints, LockedB
      *
      * @param before the copies that stood there, newest first, so that nobody has to ask for them again
      */
-    record Sent(RemoteObject remote, SortedMap<BackupName, ExactRef> before) {}
+    record Sent(RemoteObject remote, StoredBackups before) {}
 
     /**
      * Sends a copy and proves it, if the target is still ours: a node that came back after it was replaced would remove
@@ -64,11 +63,14 @@ record BackupFolder(Target target, String folder, Failpoints failpoints, LockedB
     Sent put(BackupName wanted, FileSource clear, Optional<EncryptionKey> encryption, Step step, Instant now)
             throws CloudException, IOException {
         target.ownership().prove();
-        SortedMap<BackupName, ExactRef> copies = copies();
-        BackupName name = copies.isEmpty() ? wanted : wanted.newerThan(copies.firstKey());
+        StoredBackups copies = copies();
+        BackupName name = copies.newest().map(newest -> wanted.newerThan(newest.name())).orElse(wanted);
+        if (name.parent().filter(parent -> copies.chain(parent).isEmpty()).isPresent()) {
+            throw new IOException("a backup was removed from target " + target.name() + " meanwhile; the next one will be full");
+        }
         if (name.term() > BackupName.LAST_TERM) {
             throw new IOException(
-                    "no backup can be newer than \"" + copies.firstEntry().getValue().key() + "\" in target "
+                    "no backup can be newer than \"" + copies.newest().orElseThrow() + "\" in target "
                             + target.name() + ", which Spillway has not made; remove it");
         }
         CloudKey key = BackupKeys.key(folder, name);
@@ -95,20 +97,18 @@ record BackupFolder(Target target, String folder, Failpoints failpoints, LockedB
     Pruned prune(Sent sent, Step step) throws CloudException {
         BackupName name = nameOf(sent.remote());
         // Uploads are left by a process that has ended, and the first backup of each process has removed them.
-        boolean first = sent.before().isEmpty() || sent.before().firstKey().term() != name.term();
-        return prune(replacedBy(name, sent.before()), first ? uploadsUpTo(name) : List.of(), step);
+        boolean first = sent.before().newest().filter(newest -> newest.name().term() == name.term()).isEmpty();
+        return prune(sent.before().replacedBy(name), first ? uploadsUpTo(name) : List.of(), step);
     }
 
     /**
-     * Removes the copies that this one replaces, and what a crash left of uploads of such. The newest copy of each of the
-     * last {@value #DAYS} days with one stays, for the case that newer ones are damaged. Copies that are newer than this
-     * one are somebody else's.
+     * Removes the copies that this one replaces, and what a crash left of uploads of such. See {@link StoredBackups#replacedBy}.
      *
      * @return {@link Pruned.Kept} where the target does not let them go: a legal hold, or a key that may not remove
      */
     Pruned prune(RemoteObject kept, Step step) throws CloudException {
         BackupName name = nameOf(kept);
-        return prune(replacedBy(name, copies()), uploadsUpTo(name), step);
+        return prune(copies().replacedBy(name), uploadsUpTo(name), step);
     }
 
     private BackupName nameOf(RemoteObject copy) {
@@ -135,35 +135,8 @@ record BackupFolder(Target target, String folder, Failpoints failpoints, LockedB
         return new Pruned.Nothing();
     }
 
-    private static List<ExactRef> replacedBy(BackupName newest, SortedMap<BackupName, ExactRef> copies) {
-        SortedMap<BackupName, ExactRef> older = new TreeMap<>(copies.tailMap(newest));
-        older.remove(newest);
-        Set<LocalDate> days = new HashSet<>(Set.of(newest.day()));
-        older.keySet().removeIf(name -> days.size() < DAYS && days.add(name.day()));
-        return List.copyOf(older.values());
-    }
-
-    /** All copies, newest first: at most a few for each of the last days. */
-    private SortedMap<BackupName, ExactRef> copies() throws CloudException {
-        SortedMap<BackupName, ExactRef> copies = new TreeMap<>(Comparator.reverseOrder());
-        Optional<ListCursor> at = Optional.of(ListCursor.START);
-        while (at.isPresent()) {
-            Listing page = target.store().list(folder, at.get(), CloudRemover.MAX_DELETES);
-            for (Listing.Item item : page.items()) {
-                if (item instanceof Listing.Stored stored) {
-                    BackupName.of(stored.key()).ifPresent(name -> copies.put(name, stored.ref()));
-                }
-            }
-            at = page.next();
-        }
-        return copies;
-    }
-
-    /** Whether this copy is what a restore would take: anybody may have emptied the bucket, or written to it. */
-    boolean isNewest(RemoteObject copy) throws CloudException {
-        SortedMap<BackupName, ExactRef> copies = copies();
-        return !copies.isEmpty()
-                && BackupName.of(target.exact(copy).key()).filter(copies.firstKey()::equals).isPresent();
+    StoredBackups copies() throws CloudException {
+        return StoredBackups.in(target.store(), folder);
     }
 
     /** Nobody goes on with one: each backup has a key of its own, and this one is complete. */

@@ -21,7 +21,7 @@ public final class BackupKeys {
     }
 
     /** Every backup of the container, with the slash that ends the folder's name. */
-    static String folder(ClusterId cluster, ContainerRef container) {
+    public static String folder(ClusterId cluster, ContainerRef container) {
         return all(cluster) + container + "/";
     }
 

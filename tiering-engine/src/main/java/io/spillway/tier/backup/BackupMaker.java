@@ -105,6 +105,54 @@ public final class BackupMaker {
         return result;
     }
 
+    BackupListing listing(Target target) throws CloudException {
+        return new BackupListing(target, place.cluster());
+    }
+
+    /** Makes no request for a bucket that has not changed, and whose backups the listing shows to be in order. */
+    Backup backUp(ContainerRef container, Target target, BackupListing listing)
+            throws ObjectStoreException, CloudException, IOException {
+        Optional<Recorded> last = recorded(container, target).filter(Recorded::complete);
+        if (last.isPresent() && hasKey(last.get(), key(container, target)) && !listing.hasOpenUpload(container)) {
+            StoredBackups stored = listing.advanceTo(container);
+            BackupName name = nameOf(last.get().object());
+            if (stored.restores(name) && locked.removable(stored.replacedBy(name)).isEmpty()) {
+                return new Backup.Unchanged(last.get().object());
+            }
+        }
+        Backup backup = backUp(container, target);
+        if (backup instanceof Backup.Unchanged && last.isPresent() && last.get().chain().isEmpty()) {
+            // A restore or an earlier release recorded it. Its encryption has been verified now, which the next run can skip.
+            var chain = new ContainerBackups.Chain(List.of(), idOf(key(container, target)));
+            return inScratch(target, _ -> {
+                if (recorded(container, target).equals(last)) {
+                    containers.record(container, last.get().object(), last.get().sequence(), Optional.of(chain));
+                }
+                return backup;
+            });
+        }
+        return backup;
+    }
+
+    private Optional<Recorded> recorded(ContainerRef container, Target target) throws ObjectStoreException {
+        return containers.recorded(container).stream()
+                .filter(backup -> backup.object().fingerprint().equals(target.fingerprint())).findFirst();
+    }
+
+    private Optional<EncryptionKey> key(ContainerRef container, Target target)
+            throws ObjectStoreException, CloudException, IOException {
+        Optional<Candidates.ContainerEntry> entry = candidates.container(container);
+        return entry.isPresent() ? target.keys().of(entry.get().account()) : target.keys().ofNamespace();
+    }
+
+    private static Optional<String> idOf(Optional<EncryptionKey> key) {
+        return key.map(found -> found.id().toString());
+    }
+
+    private static boolean hasKey(Recorded backup, Optional<EncryptionKey> key) {
+        return backup.chain().filter(chain -> chain.key().equals(idOf(key))).isPresent();
+    }
+
     private Backup all(ContainerRef container, Target target)
             throws ObjectStoreException, CloudException, IOException {
         Backup backup = with(container, target, Recorded::complete);
@@ -138,7 +186,7 @@ public final class BackupMaker {
         return waitedFor(container, () -> {
             long last = containers.lastCommit(container, committed.stream().map(Intent::id).toList());
             Optional<RemoteObject> former = containers.recorded(container).stream()
-                    .filter(backup -> backup.sequence() < last).map(Recorded::object)
+                    .filter(backup -> backup.sequence() < last && backup.marks().isEmpty()).map(Recorded::object)
                     .filter(backup -> target.members().stream()
                             .anyMatch(member -> member.fingerprint().equals(backup.fingerprint())))
                     .findFirst();
@@ -156,15 +204,17 @@ public final class BackupMaker {
     }
 
     private static Instant made(RemoteObject backup) {
-        return BackupName.of(new CloudKey(backup.key())).orElseThrow().made();
+        return nameOf(backup).made();
+    }
+
+    private static BackupName nameOf(RemoteObject backup) {
+        return BackupName.of(new CloudKey(backup.key())).orElseThrow();
     }
 
     private Backup with(ContainerRef container, Target target, Predicate<Recorded> enough)
             throws ObjectStoreException, CloudException, IOException {
-        Optional<RemoteObject> recorded = containers.recorded(container).stream()
-                .filter(backup -> backup.object().fingerprint().equals(target.fingerprint())).filter(enough)
-                .map(Recorded::object).findFirst();
-        return recorded.isPresent() && folder(container, target).isNewest(recorded.get())
+        Optional<RemoteObject> recorded = recorded(container, target).filter(enough).map(Recorded::object);
+        return recorded.isPresent() && folder(container, target).copies().restores(nameOf(recorded.get()))
                 && target.reader().canDecrypt(target.exact(recorded.get()).ref())
                         ? new Backup.Unchanged(recorded.get())
                         : new Backup.Sent(
@@ -193,18 +243,26 @@ public final class BackupMaker {
             throws ObjectStoreException, CloudException, IOException {
         // Before the copy, so that it knows all that happened by then.
         long made = tools.time().millis();
+        Optional<EncryptionKey> key = key(container, folder.target());
+        Optional<Recorded> last = recorded(container, folder.target())
+                .filter(backup -> !backup.marks().isEmpty() && hasKey(backup, key));
+        List<StoredBackups.Entry> parents = last.isEmpty()
+                ? List.of()
+                : folder.copies().continued(nameOf(last.get().object()), Instant.ofEpochMilli(made));
+        List<Long> earlier = last.map(backup -> backup.marks().subList(0, parents.size())).orElse(List.of());
         tools.failpoints().before(Step.BACKUP_COPY);
-        long sequence = containers.copyTo(container, scratch);
+        ContainerBackups.Copy copy = containers.copyTo(container, scratch, earlier.reversed().stream().findFirst());
         tools.failpoints().after(Step.BACKUP_COPY);
-        Optional<Candidates.ContainerEntry> entry = candidates.container(container);
-        EncryptionKeys keys = folder.target().keys();
-        BackupFolder.Sent sent = folder.put(name(sequence, made), FileSource.of(scratch),
-                entry.isPresent() ? keys.of(entry.get().account()) : keys.ofNamespace(), Step.BACKUP_PUT,
+        List<Long> marks = new ArrayList<>(copy.incremental() ? earlier : List.of());
+        copy.mark().ifPresent(marks::add);
+        BackupName name = name(copy.sequence(), made);
+        BackupFolder.Sent sent = folder.put(copy.incremental() ? name.after(parents.getLast().name()) : name,
+                FileSource.of(scratch), key, Step.BACKUP_PUT,
                 tools.time().instant());
         RemoteObject remote = sent.remote();
         tools.failpoints().before(Step.BACKUP_RECORD);
         try {
-            containers.record(container, remote, sequence);
+            containers.record(container, remote, copy.sequence(), Optional.of(new ContainerBackups.Chain(marks, idOf(key))));
         } catch (ObjectStoreException.Unavailable e) {
             // The container is going, so nothing would ever replace this copy.
             folder.remove(List.of(folder.target().exact(remote)));

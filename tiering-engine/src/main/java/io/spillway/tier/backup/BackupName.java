@@ -18,21 +18,36 @@ import io.spillway.cloud.api.CloudKey;
  * @param sequence of the last change in it; of a namespace's copy, the last entry of the log
  * @param term of the node that made it
  * @param millis when it was made, by the directory's time, so that it compares with when garbage is due
+ * @param parent the backup that an incremental one builds on, without its own parent; no part of the order
  */
-public record BackupName(long sequence, long term, long millis) implements Comparable<BackupName> {
+public record BackupName(long sequence, long term, long millis, Optional<BackupName> parent) implements Comparable<BackupName> {
     /** Of 18 digits. */
     static final long LAST_TERM = 999_999_999_999_999_999L;
-    private static final Pattern NAME = Pattern.compile("([0-8][0-9]{18})-([0-9]{1,18})-([0-9]{1,18})\\.sqlite");
+    private static final String ID = "([0-8][0-9]{18})-([0-9]{1,18})-([0-9]{1,18})";
+    private static final Pattern NAME = Pattern.compile(ID + "\\.(?:sqlite|after-" + ID + ")");
     private static final Comparator<BackupName> ORDER = Comparator.comparingLong(BackupName::term)
             .thenComparingLong(BackupName::sequence).thenComparingLong(BackupName::millis);
+
+    public BackupName(long sequence, long term, long millis) {
+        this(sequence, term, millis, Optional.empty());
+    }
 
     /** Empty if the key is not of a backup. */
     public static Optional<BackupName> of(CloudKey key) {
         Matcher name = NAME.matcher(key.value().substring(key.value().lastIndexOf('/') + 1));
-        return name.matches()
-                ? Optional.of(new BackupName(Long.parseLong(name.group(1)), Long.parseLong(name.group(2)),
-                        Long.parseLong(name.group(3))))
-                : Optional.empty();
+        if (!name.matches()) {
+            return Optional.empty();
+        }
+        return Optional.of(name.group(4) == null ? parse(name, 1) : parse(name, 1).after(parse(name, 4)));
+    }
+
+    private static BackupName parse(Matcher name, int group) {
+        return new BackupName(Long.parseLong(name.group(group)), Long.parseLong(name.group(group + 1)),
+                Long.parseLong(name.group(group + 2)));
+    }
+
+    BackupName after(BackupName other) {
+        return new BackupName(sequence, term, millis, Optional.of(new BackupName(other.sequence, other.term, other.millis)));
     }
 
     /** This name, or one with a term that makes it newer than the other. */
@@ -40,8 +55,8 @@ public record BackupName(long sequence, long term, long millis) implements Compa
         if (compareTo(other) > 0) {
             return this;
         }
-        BackupName sameTerm = new BackupName(sequence, other.term, millis);
-        return sameTerm.compareTo(other) > 0 ? sameTerm : new BackupName(sequence, other.term + 1, millis);
+        BackupName sameTerm = new BackupName(sequence, other.term, millis, parent);
+        return sameTerm.compareTo(other) > 0 ? sameTerm : new BackupName(sequence, other.term + 1, millis, parent);
     }
 
     public Instant made() {
@@ -60,6 +75,10 @@ public record BackupName(long sequence, long term, long millis) implements Compa
 
     @Override
     public String toString() {
-        return "%019d-%d-%d.sqlite".formatted(sequence, term, millis);
+        return id() + parent.map(other -> ".after-" + other.id()).orElse(".sqlite");
+    }
+
+    private String id() {
+        return "%019d-%d-%d".formatted(sequence, term, millis);
     }
 }

@@ -49,11 +49,12 @@ public final class FullBackup {
 
     private End end() {
         try {
+            BackupListing listing = maker.listing(target);
             Optional<ContainerRef> after = Optional.empty();
             List<ContainerRef> page = containers.containers(after, PAGE);
             while (!page.isEmpty()) {
                 for (ContainerRef container : page) {
-                    container(container);
+                    container(container, listing);
                     soFar.accept(report(new End.Reached()));
                 }
                 page = containers.containers(Optional.of(page.getLast()), PAGE);
@@ -68,9 +69,9 @@ public final class FullBackup {
         }
     }
 
-    private void container(ContainerRef container) throws CloudException, IOException {
+    private void container(ContainerRef container, BackupListing listing) throws CloudException, IOException {
         try {
-            count(maker.backUp(container, target));
+            count(target.members().size() == 1 ? maker.backUp(container, target, listing) : maker.backUp(container, target));
         } catch (ObjectStoreException e) {
             failures.add(new Failure(maker.name(container), String.valueOf(e.getMessage())));
         }

@@ -22,20 +22,14 @@ import io.spillway.tier.backup.BackupName;
  *
  * @param containers as many as the lost node had, with one or two copies each
  */
-record Copies(List<Copy> namespace, Map<ContainerRef, List<Copy>> containers) {
+record Copies(List<StoredBackups.Entry> namespace, Map<ContainerRef, List<StoredBackups.Entry>> containers) {
     private static final int PAGE = 1000;
 
-    /** One copy. */
-    record Copy(ExactRef ref, BackupName name) {
-        @Override
-        public String toString() {
-            return ref.key().value();
-        }
-    }
+    
 
     static Copies in(CloudReader target, ClusterId cluster) throws CloudException {
-        List<Copy> namespace = new ArrayList<>();
-        Map<ContainerRef, List<Copy>> containers = new LinkedHashMap<>();
+        List<StoredBackups.Entry> namespace = new ArrayList<>();
+        Map<ContainerRef, List<StoredBackups.Entry>> containers = new LinkedHashMap<>();
         Optional<ListCursor> at = Optional.of(ListCursor.START);
         while (at.isPresent()) {
             Listing page = target.list(BackupKeys.all(cluster), at.get(), PAGE);
@@ -43,7 +37,7 @@ record Copies(List<Copy> namespace, Map<ContainerRef, List<Copy>> containers) {
                 // A marker hides copies that somebody else removed; where versions are kept they still stand there.
                 Optional<BackupName> name = BackupName.of(item.key());
                 if (item instanceof Listing.Stored stored && name.isPresent()) {
-                    Copy copy = new Copy(stored.ref(), name.get());
+                    StoredBackups.Entry copy = new StoredBackups.Entry(name.get(), stored.ref(), stored.length());
                     if (stored.key().value().startsWith(BackupKeys.namespaceFolder(cluster))) {
                         namespace.add(copy);
                     } else {
@@ -54,7 +48,7 @@ record Copies(List<Copy> namespace, Map<ContainerRef, List<Copy>> containers) {
             }
             at = page.next();
         }
-        Comparator<Copy> newestFirst = Comparator.comparing(Copy::name).reversed();
+        Comparator<StoredBackups.Entry> newestFirst = Comparator.comparing(StoredBackups.Entry::name).reversed();
         namespace.sort(newestFirst);
         containers.values().forEach(copies -> copies.sort(newestFirst));
         return new Copies(namespace, containers);
@@ -67,7 +61,7 @@ record Copies(List<Copy> namespace, Map<ContainerRef, List<Copy>> containers) {
     /** The highest term of a node that has made one of them. */
     long newestTerm() {
         long newest = namespace.stream().mapToLong(copy -> copy.name().term()).max().orElse(0);
-        for (List<Copy> copies : containers.values()) {
+        for (List<StoredBackups.Entry> copies : containers.values()) {
             newest = Math.max(newest, copies.getFirst().name().term());
         }
         return newest;

@@ -29,7 +29,6 @@ import io.spillway.tier.backup.FileSource;
 import io.spillway.tier.encryption.DecryptingReader;
 import io.spillway.tier.encryption.DecryptingReader.MissingKeyException;
 import io.spillway.tier.proof.Proofs;
-import io.spillway.tier.restore.Copies.Copy;
 import io.spillway.tier.restore.RestoreReport.UnusableCopy;
 import io.spillway.tier.target.Target;
 
@@ -39,10 +38,6 @@ import io.spillway.tier.target.Target;
  * cut short is run again from the start.
  */
 public final class Restore {
-    private static final int BUFFER = 64 * 1024;
-    /** A connection that breaks three times in a row is no accident. */
-    private static final int FETCHES = 3;
-
     private final Target target;
     private final TargetOwnership ownership;
     private final Path scratch;
@@ -147,12 +142,15 @@ public final class Restore {
                     + " and holds no backup of it; a backup is made by the first release, or by spillway backup");
         }
         Files.createDirectories(scratch);
-        Optional<Copy> namespace = first(copies.namespace(), (file, _, _) -> rebuild.takeNamespace(file));
+        var reader = new BackupReader(target, scratch, plain, rebuild::merge, unusable::add);
+        Optional<StoredBackups.Entry> namespace = reader.first(copies.namespace(), (file, _, _) -> rebuild.takeNamespace(file));
+        namespace.ifPresent(this::noteTime);
         int fetched = 0;
-        for (Map.Entry<ContainerRef, List<Copy>> container : copies.containers().entrySet()) {
+        for (Map.Entry<ContainerRef, List<StoredBackups.Entry>> container : copies.containers().entrySet()) {
             progress.fetching(++fetched, copies.containers().size());
-            Optional<Copy> taken = first(container.getValue(),
+            Optional<StoredBackups.Entry> taken = reader.first(container.getValue(),
                     (file, backup, made) -> rebuild.takeContainer(container.getKey(), file, backup, made));
+            taken.ifPresent(this::noteTime);
             if (taken.isEmpty()) {
                 notBrought.add(container.getKey());
             }
@@ -161,72 +159,12 @@ public final class Restore {
         requireName(rebuilt);
         Owner owner = claim.owner(former, copies);
         rebuild.publish();
-        return new RestoreReport(cluster, owner, namespace.map(Copy::toString), newest, unusable, notBrought,
+        return new RestoreReport(cluster, owner, namespace.map(StoredBackups.Entry::toString), newest, unusable, notBrought,
                 others(rebuilt), rebuilt);
     }
 
-    /** Takes in a copy that was fetched and proven; what it takes it moves away. */
-    @FunctionalInterface
-    private interface Taker {
-        void take(Path file, RemoteObject backup, Instant made) throws UnusableCopyException, IOException;
-    }
-
-    /** The newest copy that can be used. */
-    private Optional<Copy> first(List<Copy> copies, Taker taker) throws RestoreException, CloudException, IOException {
-        for (Copy copy : copies) {
-            Path file = scratch.resolve("copy.sqlite");
-            Files.deleteIfExists(file);
-            try {
-                taker.take(file, fetchPatiently(copy, file), copy.name().made());
-                newest = newest.isBefore(copy.name().made()) ? copy.name().made() : newest;
-                return Optional.of(copy);
-            } catch (MissingKeyException e) {
-                unusable.add(new UnusableCopy(copy.toString(), String.valueOf(e.getMessage())));
-                return Optional.empty();
-            } catch (UnusableCopyException | CloudException.Corrupt | CloudException.NotFound
-                    | CloudException.PreconditionFailed e) {
-                unusable.add(new UnusableCopy(copy.toString(), String.valueOf(e.getMessage())));
-            } finally {
-                Files.deleteIfExists(file);
-            }
-        }
-        return Optional.empty();
-    }
-
-    /** A connection that breaks makes a copy look damaged; one that stays damaged is. */
-    private RemoteObject fetchPatiently(Copy copy, Path file) throws RestoreException, CloudException, IOException {
-        for (int tried = 1;; tried++) {
-            try {
-                return fetch(copy, file);
-            } catch (CloudException.Corrupt e) {
-                if (tried == FETCHES) {
-                    throw e;
-                }
-            }
-        }
-    }
-
-    /** Fetches a copy and compares it with what the target vouches for. */
-    private RemoteObject fetch(Copy copy, Path file) throws RestoreException, CloudException, IOException {
-        StoredObject stored = target.store().recorded(copy.ref().ref());
-        try (CloudContent content = target.store().open(copy.ref().ref(), ReadRange.WHOLE);
-                OutputStream out = Files.newOutputStream(file)) {
-            ByteBuffer buffer = ByteBuffer.allocate(BUFFER);
-            while (content.read(buffer.clear()) >= 0) {
-                out.write(buffer.array(), 0, buffer.position());
-            }
-        }
-        FileSource source = FileSource.of(file);
-        RemoteObject remote = target.remote(stored, source.length(), source.crc32c());
-        Proofs.compare(stored, remote, () -> source, Instant.EPOCH);
-        if (!DecryptingReader.decrypt(file, copy.ref().key(), target.keys()) && plain == PlainBackups.REFUSED) {
-            throw new RestoreException("nothing was restored: the backup \"" + copy.ref().key()
-                    + "\" is not encrypted, so anyone with write access to target " + target.name()
-                    + " could have forged it. If encryption was off there at "
-                    + copy.name().made().truncatedTo(ChronoUnit.SECONDS)
-                    + ", add --trust-plain-backups. Otherwise remove that object, and run the restore again");
-        }
-        return remote;
+    private void noteTime(StoredBackups.Entry taken) {
+        newest = newest.isBefore(taken.name().made()) ? taken.name().made() : newest;
     }
 
     /** Pointers name a target by the name that it had; under another they would not find it. */

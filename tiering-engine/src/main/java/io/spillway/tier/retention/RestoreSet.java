@@ -81,7 +81,7 @@ final class RestoreSet {
         }
         boolean knowsAll = wanted.isPresent() && newest.filter(one -> one.sequence() >= wanted.getAsLong()).isPresent();
         if (newest.isPresent() && (backupsDue || knowsAll)) {
-            if (locks.lock(target, target.exact(newest.get().object()), until) == Outcome.GONE
+            if (!lockChain(target, target.exact(newest.get().object()))
                     || !lockNamespace(target)) {
                 return false;
             }
@@ -89,6 +89,21 @@ final class RestoreSet {
             wanted = knowsAll ? OptionalLong.empty() : wanted;
         }
         return true;
+    }
+
+    /** An incremental backup is useless without those that it builds on. */
+    private boolean lockChain(Target target, ExactRef backup) throws CloudException {
+        Optional<BackupName> parent = BackupName.of(backup.key()).flatMap(BackupName::parent);
+        boolean whole = true;
+        if (parent.isPresent()) {
+            String key = backup.key().value();
+            var chain = StoredBackups.in(target.store(), key.substring(0, key.lastIndexOf('/') + 1)).chain(parent.get());
+            whole = !chain.isEmpty();
+            for (StoredBackups.Entry link : chain) {
+                whole &= locks.lock(target, link.ref(), until) != Outcome.GONE;
+            }
+        }
+        return whole && locks.lock(target, backup, until) != Outcome.GONE;
     }
 
     /** A backup that is in the target already may be older than the bucket or its account, so the set makes its own. */

@@ -386,7 +386,11 @@ public sealed interface ContainerCommand extends Command {
     record CorrectUsage(ContainerRef container, Usage missing) implements ContainerCommand {}
 
     /** The namespace has counted what the container held as of this change. */
-    record NoteCount(ContainerRef container, long position) implements ContainerCommand {}
+    record NoteCount(ContainerRef container, long position, Optional<OpenUploads> uploads) implements ContainerCommand {
+        public NoteCount(ContainerRef container, long position) {
+            this(container, position, Optional.empty());
+        }
+    }
 
     record SettleGarbage(ContainerRef container, List<Long> notes) implements ContainerCommand {
         public SettleGarbage {
@@ -622,7 +626,20 @@ public sealed interface ContainerCommand extends Command {
     record LimitContainer(ContainerRef container, Optional<Long> objects,
             Optional<Long> bytes) implements ContainerCommand {}
 
-    record RecordBackup(ContainerRef container, RemoteObject backup, long sequence) implements ContainerCommand {}
+    record RecordBackup(ContainerRef container, RemoteObject backup, long sequence, Optional<ContainerBackups.Chain> chain)
+            implements ContainerCommand {
+        public RecordBackup(ContainerRef container, RemoteObject backup, long sequence) {
+            this(container, backup, sequence, Optional.empty());
+        }
+    }
+
+    /** Starts the journal of changed rows that incremental backups need. */
+    record StartJournal(ContainerRef container) implements ContainerCommand {
+        @Override
+        public FormatLevel minimumLevel() {
+            return FormatLevel.V24;
+        }
+    }
 
     /** A commit whose version has the time that it had in another system. Answers {@link Outcome.Written}. */
     record ImportObject(CommitObject commit, Instant modified) implements ContainerCommand {

@@ -119,7 +119,12 @@ public sealed interface NamespaceCommand extends Command {
         }
     }
 
-    record Count(ContainerRef container, AccountName account, Usage usage) {}
+    /** @param uploads counted from format level 24 on */
+    record Count(ContainerRef container, AccountName account, Usage usage, Optional<OpenUploads> uploads) {
+        public Count(ContainerRef container, AccountName account, Usage usage) {
+            this(container, account, usage, Optional.empty());
+        }
+    }
 
     /**
      * Adds a target, or gives a known one other settings, credentials or a higher owner's epoch. Refused if the name

@@ -33,6 +33,9 @@ public interface DirectoryRebuild {
     void takeContainer(ContainerRef container, Path copy, RemoteObject backup, Instant made)
             throws UnusableCopyException, IOException;
 
+    /** Merges an incremental backup into a full copy of its parent, before that is taken. */
+    void merge(Path full, Path increment) throws UnusableCopyException, IOException;
+
     /**
      * Puts the files in order with each other: rows of containers that the namespace's copy does not know, what
      * accounts hold, the index of open work, terms, and what ended with the node.

@@ -27,12 +27,35 @@ public interface ContainerBackups {
     long copyTo(ContainerRef container, Path file) throws ObjectStoreException, IOException;
 
     /**
+     * Writes a backup, with the guarantees and errors of {@link #copyTo(ContainerRef, Path)}. From its first backup on, a large
+     * container keeps track of its changes.
+     *
+     * @param since a recorded mark; the copy then has only the changes since, if they are still known
+     */
+    Copy copyTo(ContainerRef container, Path file, Optional<Long> since) throws ObjectStoreException, IOException;
+
+    /** @param mark lets a later backup build on this one; empty if changes are not tracked */
+    record Copy(long sequence, Optional<Long> mark, boolean incremental) {}
+
+    /**
+     * A full backup and the increments on top of it. Recorded from format level 24 on.
+     *
+     * @param marks of each, oldest first; none if the next backup has to be full
+     * @param key identifies the encryption key that was in force; empty if encryption was off
+     */
+    record Chain(List<Long> marks, Optional<String> key) {
+        public Chain {
+            marks = List.copyOf(marks);
+        }
+    }
+
+    /**
      * Records that a copy with all changes up to {@code sequence} is safe in a target, in the place of what was recorded
      * of that target before.
      *
      * @throws ObjectStoreException.Unavailable if the container is gone or going; then the copy is of no use
      */
-    void record(ContainerRef container, RemoteObject backup, long sequence) throws ObjectStoreException;
+    void record(ContainerRef container, RemoteObject backup, long sequence, Optional<Chain> chain) throws ObjectStoreException;
 
     /** The newest backup in each target, as recorded. */
     List<Recorded> recorded(ContainerRef container) throws ObjectStoreException;
@@ -46,5 +69,9 @@ public interface ContainerBackups {
      * @param sequence of the last change in it
      * @param complete whether the container has had no change since
      */
-    record Recorded(RemoteObject object, long sequence, boolean complete) {}
+    record Recorded(RemoteObject object, long sequence, boolean complete, Optional<Chain> chain) {
+        public List<Long> marks() {
+            return chain.map(Chain::marks).orElse(List.of());
+        }
+    }
 }

@@ -88,6 +88,7 @@ final class TypeNames {
             Map.entry(ContainerCommand.ReleaseIntents.class, "release"),
             Map.entry(ContainerCommand.AdvanceIntent.class, "advance"),
             Map.entry(ContainerCommand.RecordBackup.class, "backup"),
+            Map.entry(ContainerCommand.StartJournal.class, "start-journal"),
             Map.entry(ContainerCommand.LimitContainer.class, "limit-container"),
             Map.entry(ContainerCommand.TakeSection.class, "take-section"),
             Map.entry(ContainerCommand.TakeLate.class, "take-late"),

@@ -21,13 +21,13 @@ final class Backups {
      * @param sequence of the last change that it holds
      * @param owed backups that are due because chunks have moved, which is no change of an object
      */
-    record Recorded(RemoteObject object, long sequence, Optional<Integer> owed) {}
+    record Recorded(RemoteObject object, long sequence, Optional<Integer> owed, Optional<ContainerBackups.Chain> chain) {}
 
     /** Chunk files were replaced. Two backups are due, since the next to be recorded may have been copied already. */
     static void outdate(Header header) {
         if (header.backup != null && header.level.isAtLeast(FormatLevel.V24)) {
             header.backup = Cbor.encodeList(
-                    of(header).stream().map(each -> new Recorded(each.object, each.sequence, Optional.of(2))).toList(),
+                    of(header).stream().map(each -> new Recorded(each.object, each.sequence, Optional.of(2), each.chain)).toList(),
                     Recorded.class);
         }
     }
@@ -38,17 +38,29 @@ final class Backups {
     }
 
     static Outcome record(Transaction tx, RecordBackup command) {
-        store(tx.header(), command.backup(), command.sequence());
+        store(tx.header(), command.backup(), command.sequence(), command.chain());
         return new Outcome.Done();
     }
 
-    static void store(Header header, RemoteObject backup, long sequence) {
+    /** A restored file has no journal, so it continues no chain. */
+    static void restored(Header header, RemoteObject backup) {
+        header.backup = Cbor.encodeList(
+                of(header).stream().map(each -> new Recorded(each.object, each.sequence, each.owed, Optional.empty())).toList(),
+                Recorded.class);
+        store(header, backup, header.lastChange, Optional.empty());
+    }
+
+    static Optional<Long> oldestMark(Header header) {
+        return of(header).stream().flatMap(each -> each.chain.stream()).flatMap(chain -> chain.marks().stream()).min(Long::compare);
+    }
+
+    private static void store(Header header, RemoteObject backup, long sequence, Optional<ContainerBackups.Chain> chain) {
         List<Recorded> all = new ArrayList<>(of(header));
         Optional<Recorded> former = all.stream()
                 .filter(each -> each.object().fingerprint().equals(backup.fingerprint())).findFirst();
         former.ifPresent(all::remove);
         all.add(new Recorded(backup, sequence,
-                former.flatMap(Recorded::owed).map(owed -> owed - 1).filter(owed -> owed > 0)));
+                former.flatMap(Recorded::owed).map(owed -> owed - 1).filter(owed -> owed > 0), chain));
         header.backup = Cbor.encodeList(all, Recorded.class);
         header.backupSequence = Math.max(header.backupSequence, sequence);
     }
@@ -61,6 +73,6 @@ final class Backups {
 
     static List<ContainerBackups.Recorded> recorded(Header header) {
         return of(header).stream().map(each -> new ContainerBackups.Recorded(each.object(), each.sequence(),
-                each.sequence() == header.lastChange && each.owed().isEmpty())).toList();
+                each.sequence() == header.lastChange && each.owed().isEmpty(), each.chain())).toList();
     }
 }

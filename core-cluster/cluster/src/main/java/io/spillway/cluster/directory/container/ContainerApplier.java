@@ -16,6 +16,7 @@ import io.spillway.cluster.directory.Section;
 
 /** Which command is applied by what, and which ones a closed container still takes. */
 final class ContainerApplier {
+    private static final long SECOND = 1000;
     private static final long HOUR = Duration.ofHours(1).toMillis();
 
     private ContainerApplier() {}
@@ -106,9 +107,9 @@ final class ContainerApplier {
                 tx.header().correct(missing);
                 yield new Outcome.Done();
             }
-            case ContainerCommand.NoteCount(_, long position) -> {
+            case ContainerCommand.NoteCount(_, long position, var uploads) -> {
                 // Where changes were taken back since, they have to be counted again.
-                if (position <= tx.header().lastChange) {
+                if (position <= tx.header().lastChange && uploads.map(tx.header().uploads()::equals).orElse(true)) {
                     tx.header().counted = Math.max(tx.header().counted, position);
                 }
                 yield new Outcome.Done();
@@ -133,6 +134,7 @@ final class ContainerApplier {
             case ContainerCommand.ReleaseIntents release -> IntentCommands.release(tx, release);
             case ContainerCommand.AdvanceIntent advance -> IntentCommands.advance(tx, advance);
             case ContainerCommand.RecordBackup backup -> Backups.record(tx, backup);
+            case ContainerCommand.StartJournal _ -> BackupJournal.start(tx);
             case ContainerCommand.TakeSection take -> StreamCommands.take(tx, take);
             case ContainerCommand.TakeLate late -> StreamCommands.takeLate(tx, late);
             case ContainerCommand.StopWriting stop -> StreamCommands.stopWriting(tx, stop);
@@ -158,6 +160,7 @@ final class ContainerApplier {
                 true;
             case ContainerCommand.CreateFile _,ContainerCommand.CloseFile _,ContainerCommand.DropFile _,ContainerCommand.AbandonWrite _,ContainerCommand.AcknowledgeChanges _,ContainerCommand.CarryOut _,ContainerCommand.StopFollowing _,ContainerCommand.KeepCopy _,ContainerCommand.EndCopy _,ContainerCommand.DropFollower _,ContainerCommand.NoteCount _,ContainerCommand.CorrectUsage _,ContainerCommand.RemoveExpired _,ContainerCommand.DropLeftBehind _,ContainerCommand.DropExpired _,ContainerCommand.SettleGarbage _,ContainerCommand.DeferGarbage _,ContainerCommand.ExpectCopies _,ContainerCommand.TakeCopies _,ContainerCommand.GiveUpShares _,ContainerCommand.NoteProofs _,ContainerCommand.ReleaseIntents _,ContainerCommand.AdvanceIntent _,ContainerCommand.IndexFileTimes _,ContainerCommand.IndexChunks _ ->
                 false;
+            case ContainerCommand.StartJournal _ -> false;
         };
     }
 
@@ -200,6 +203,9 @@ final class ContainerApplier {
 
     /** What is kept for a time only is forgotten once an hour of the log's time. */
     static void forgetOld(Transaction tx, long before) {
+        if (tx.now() / SECOND != before / SECOND) {
+            BackupJournal.trim(tx);
+        }
         if (tx.now() / HOUR != before / HOUR) {
             WriteTable.forgetOld(tx);
             UploadCommands.forgetOld(tx);

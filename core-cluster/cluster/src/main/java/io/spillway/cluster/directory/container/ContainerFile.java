@@ -188,6 +188,7 @@ public final class ContainerFile implements ContainerSettings, AutoCloseable {
             Outcome applied = ContainerApplier.apply(new Transaction(database, header, header.time,
                     operation.passed().toEpochMilli(), operation.clock().toEpochMilli(),
                     operation.origin().orElse(Origin.APPLIANCE)), command);
+            header.noteUploads(counts);
             // A full bucket can be emptied, though each marker counts, and its figures can be corrected. What another site has
             // allowed is not judged again.
             return command instanceof DeleteObject || command instanceof ExpireVersions

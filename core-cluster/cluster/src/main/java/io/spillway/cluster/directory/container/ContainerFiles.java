@@ -48,12 +48,15 @@ public final class ContainerFiles implements AutoCloseable {
     /** What a person has to know of; bounded alike. */
     private final Map<ContainerRef, Damage> met = new ConcurrentHashMap<>();
     private final AtomicLong uses = new AtomicLong();
+    /** The files that are used most often, by Caffeine's W-TinyLFU. They are closed last, so a walk over all buckets spares them. */
+    private final Cache<ContainerRef, Boolean> busy;
     private volatile boolean closed;
     private final InstantSource clock;
 
     public ContainerFiles(Path folder, int most, InstantSource clock) {
         this.folder = folder;
         this.most = most;
+        this.busy = Caffeine.newBuilder().maximumSize(most - 2L * most / FREE_SHARE).executor(Runnable::run).build();
         this.clock = clock;
     }
 
@@ -184,6 +187,9 @@ public final class ContainerFiles implements AutoCloseable {
                 return used;
             });
             entry.lastUse = uses.incrementAndGet();
+            if (open.size() > most / 2) {
+                Boolean _ = busy.get(ref, _ -> true);
+            }
             return entry;
         } catch (DamagedFileException e) {
             quarantine(ref, e);
@@ -258,16 +264,19 @@ public final class ContainerFiles implements AutoCloseable {
     }
 
     private void closeCold(int wanted) {
-        List<Map.Entry<ContainerRef, Open>> byAge = new ArrayList<>(open.entrySet());
-        byAge.sort(Comparator.comparingLong(entry -> entry.getValue().lastUse));
-        int left = wanted;
-        for (Map.Entry<ContainerRef, Open> entry : byAge) {
-            if (left == 0) {
-                return;
-            }
-            if (closeUnlessUsed(entry.getKey())) {
+        Queue<Candidate> coldest = new PriorityQueue<>(open.entrySet().stream().map(
+                entry -> new Candidate(entry.getKey(), busy.asMap().containsKey(entry.getKey()), entry.getValue().lastUse)).toList());
+        for (int left = wanted; left > 0 && !coldest.isEmpty();) {
+            if (closeUnlessUsed(coldest.remove().ref)) {
                 left--;
             }
+        }
+    }
+
+    private record Candidate(ContainerRef ref, boolean busy, long lastUse) implements Comparable<Candidate> {
+        @Override
+        public int compareTo(Candidate other) {
+            return busy == other.busy ? Long.compare(lastUse, other.lastUse) : Boolean.compare(busy, other.busy);
         }
     }
 

@@ -102,7 +102,7 @@ public final class ContainerRefit {
             // A restored node belongs to no pair of sites.
             header.state = header.state == Header.State.FOLLOWING ? Header.State.OPEN : header.state;
             header.time = Math.max(header.time, manner.now().toEpochMilli());
-            Backups.store(header, backup, header.lastChange);
+            Backups.restored(header, backup);
             Transaction tx = new Transaction(file, header, header.time);
             // Positions behind the copy are given once more, and mean other changes.
             ChangeTable.nextEpoch(file, header.lastChange);

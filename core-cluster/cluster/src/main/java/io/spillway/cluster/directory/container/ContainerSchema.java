@@ -183,7 +183,7 @@ final class ContainerSchema {
                             CREATE TABLE held (
                               holding INTEGER NOT NULL, owner BLOB NOT NULL, idx INTEGER NOT NULL,
                               PRIMARY KEY (holding, owner, idx)) STRICT, WITHOUT ROWID""",
-                    HeldTable.NEEDS_FILL.formatted("main")))));
+                    BackupJournal.SCHEMA, HeldTable.NEEDS_FILL.formatted("main")))));
 
     private ContainerSchema() {}
 }

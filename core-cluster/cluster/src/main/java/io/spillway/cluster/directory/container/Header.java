@@ -207,6 +207,17 @@ final class Header {
         return new Usage(current, currentBytes, objects - current, bytes - currentBytes);
     }
 
+    OpenUploads uploads() {
+        return new OpenUploads(openUploads, partBytes);
+    }
+
+    /** Uploads and parts are no changes of objects, but the account's quota counts them. */
+    void noteUploads(Counts before) {
+        if ((openUploads != before.openUploads || partBytes != before.partBytes) && level.isAtLeast(FormatLevel.V24)) {
+            counted = Math.min(counted, lastChange - 1);
+        }
+    }
+
     /** Adds to the figures, and has the namespace count anew. */
     void correct(Usage missing) {
         current += missing.objects();

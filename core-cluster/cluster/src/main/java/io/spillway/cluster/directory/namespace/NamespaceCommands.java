@@ -87,8 +87,7 @@ final class NamespaceCommands {
             return new Outcome.Refused(new Refusal.NameTaken(holder.get().account()));
         }
         long most = NamespaceRows.limits(file, command.account()).getOrDefault(Limit.BUCKETS, command.most());
-        if (file.one("SELECT count(*) FROM meta1 WHERE account=? AND state<>'DRAINING'", row -> row.number(1),
-                command.account().value()).orElse(0L) >= most) {
+        if (AccountTotals.buckets(file, command.account()) >= most) {
             return new Outcome.Refused(new Refusal.TooManyContainers(most));
         }
         addAccount(file, command.account());

@@ -271,6 +271,11 @@ public final class NamespaceFile implements AutoCloseable {
         return read(database -> NamespaceRows.usage(database, account));
     }
 
+    /** As last counted. Needs format level 24. */
+    public OpenUploads openUploads(AccountName account) {
+        return read(database -> AccountTotals.uploads(database, account));
+    }
+
     /** What each bucket holds, as it was counted last. */
     public List<BucketUsage> usages() {
         return read(NamespaceRows::usages);

@@ -117,6 +117,9 @@ final class NamespaceRows {
     }
 
     static Optional<AccountUsage> usage(Database file, AccountName account) {
+        if (AccountTotals.exist(file)) {
+            return AccountTotals.usage(file, account);
+        }
         return file.one(
                 """
                         SELECT (SELECT count(*) FROM meta1 WHERE account=?1 AND state IN ('ACTIVE','CLOSING')),
@@ -143,11 +146,14 @@ final class NamespaceRows {
     static void count(Database file, Count count) {
         file.update(
                 """
-                        INSERT INTO usage VALUES (?,?,?,?,?,?)
+                        INSERT INTO usage (ref, account, objects, bytes, former, former_bytes) VALUES (?,?,?,?,?,?)
                         ON CONFLICT (ref) DO UPDATE SET objects=excluded.objects, bytes=excluded.bytes,
                           former=excluded.former, former_bytes=excluded.former_bytes""",
                 count.container().value(), count.account().value(), count.usage().objects(),
                 count.usage().bytes(), count.usage().former(), count.usage().formerBytes());
+        count.uploads().ifPresent(open -> file.update(
+                "UPDATE usage SET uploads=?1, part_bytes=?2 WHERE ref=?3 AND (uploads, part_bytes)<>(?1,?2)", open.count(),
+                open.bytes(), count.container().value()));
     }
 
     static List<NamespaceFile.SealedKey> keys(Database file, Consumer<DamagedRowException> damage) {

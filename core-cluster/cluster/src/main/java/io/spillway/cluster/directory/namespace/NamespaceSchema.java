@@ -75,7 +75,7 @@ final class NamespaceSchema {
                       name TEXT NOT NULL, number INTEGER NOT NULL, open INTEGER NOT NULL, value BLOB NOT NULL,
                       PRIMARY KEY (name, number)) STRICT""",
             OperationTable.SCHEMA),
-            List.of(new FileFormat.Migration(FormatLevel.V24, List.of())));
+            List.of(new FileFormat.Migration(FormatLevel.V24, List.of(AccountTotals.MIGRATION))));
 
     private NamespaceSchema() {}
 }

@@ -161,6 +161,17 @@ public final class DirectoryRebuilder implements DirectoryRebuild {
         backups.put(container, new Backup(backup, made));
     }
 
+    @Override
+    public void merge(Path full, Path increment) throws UnusableCopyException, IOException {
+        try {
+            BackupIncrement.apply(full, increment);
+        } catch (FormatTooNewException e) {
+            throw tooNew(e);
+        } catch (VolumeFailedException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+
     /** Ends the restore: falling back to an older backup would silently lose what was written since. */
     private static IOException tooNew(FormatTooNewException e) {
         return new IOException("a backup cannot be restored: " + e.getMessage(), e);

@@ -39,7 +39,7 @@ public final class Database implements AutoCloseable {
     private static final int CACHE_KIB = 256;
     /** A writer of the same file holds its lock for one transaction; readers of WAL do not wait at all. */
     private static final int BUSY_MILLIS = 10_000;
-    /** The flusher checkpoints long before 32 MiB. No checkpoint passes an open reader: see {@link LoggedFile#scan}. */
+    /** The flusher checkpoints long before 32 MiB. No checkpoint passes an open reader: see {@link LoggedFile#step}. */
     static final int AUTOCHECKPOINT_PAGES = 8192;
 
     /** Instructions of SQLite's virtual machine: some milliseconds. */

@@ -47,8 +47,8 @@ public final class LoggedFile implements AutoCloseable {
     private boolean folderSynced;
     private volatile boolean shrinking;
 
-    /** Guarded by the writer's lock. */
-    private int scans;
+    /** Steps of different long reads must not overlap, or the WAL would never be without a reader. */
+    private final ReentrantLock stepping = new ReentrantLock(true);
     /** A sync that failed once is not tried again: a second one may succeed although pages are lost. */
     private @Nullable VolumeFailedException failure;
 
@@ -160,7 +160,7 @@ public final class LoggedFile implements AutoCloseable {
         } finally {
             positions.unlock();
         }
-        if (write(database -> scans == 0 && checkpoint(database, "NOOP") >= CHECKPOINT_PAGES)) {
+        if (write(database -> !stepping.isLocked() && checkpoint(database, "NOOP") >= CHECKPOINT_PAGES)) {
             checkpoint();
         }
     }
@@ -235,45 +235,56 @@ public final class LoggedFile implements AutoCloseable {
 
     /** Returns the pages that are still only in the WAL. PASSIVE waits for nobody, and NOOP only counts. */
     private static long checkpoint(Database database, String mode) {
-        return database.one("PRAGMA wal_checkpoint(" + mode + ")", row -> row.number(2) - row.number(3)).orElse(0L);
+        return database.one("PRAGMA main.wal_checkpoint(" + mode + ")", row -> row.number(2) - row.number(3)).orElse(0L);
+    }
+
+    /** A further connection, for {@link #step}. The caller closes it. */
+    public Database connect() {
+        return Database.open(path, format);
     }
 
     /**
-     * Runs a read of the whole file on a connection of its own. The WAL grows meanwhile, because no checkpoint passes a
-     * reader. The calling thread checkpoints that backlog afterwards, so that the writer does not.
+     * Runs one short transaction of a long read. No checkpoint passes an open reader, so the WAL is checkpointed between the steps.
      *
-     * @param proceed asked every few milliseconds
-     * @throws VolumeExhaustedException if {@code proceed} says no, or the WAL has grown by more than the disk has left
+     * @param atStart runs on the writer, in exactly the state that {@code work} then reads
      */
-    public <T> T scan(BooleanSupplier proceed, Function<Database, T> work) {
-        File wal = Database.walOf(path).toFile();
-        long before = wal.length();
-        countScans(1);
-        try (Database beside = Database.open(path, format)) {
-            beside.runWhile(() -> wal.length() - before <= wal.getUsableSpace() && proceed.getAsBoolean());
-            return work.apply(beside);
-        } finally {
-            try {
-                if (write(database -> checkpoint(database, "NOOP")) >= CHECKPOINT_PAGES) {
-                    checkpoint();
-                }
-            } finally {
-                countScans(-1);
+    public <S, T> T step(Database reader, Function<Database, S> atStart, Function<S, T> work) {
+        stepping.lock();
+        try {
+            boolean due = write(database -> checkpoint(database, "NOOP")) >= CHECKPOINT_PAGES;
+            if (due) {
+                long _ = checkpoint(reader, "PASSIVE");
             }
+            T result = work.apply(write(database -> {
+                if (due) {
+                    // A reader that begins on a fully checkpointed WAL lets the next commit start at its front.
+                    long _ = checkpoint(database, "PASSIVE");
+                }
+                reader.update("BEGIN");
+                // The first read fixes the snapshot.
+                reader.execute("SELECT 1 FROM main.sqlite_schema LIMIT 1");
+                return atStart.apply(database);
+            }));
+            reader.update("COMMIT");
+            return result;
+        } finally {
+            stepping.unlock();
         }
     }
 
-    private void countScans(int change) {
+    /** Drops a temporary table of the writer, and the triggers whose names begin with its name and an underscore. */
+    public void dropTemporary(String table) {
         boolean _ = write(database -> {
-            scans += change;
-            database.execute("PRAGMA wal_autocheckpoint=" + (scans > 0 ? 0 : Database.AUTOCHECKPOINT_PAGES));
+            database.all("SELECT name FROM temp.sqlite_schema WHERE type='trigger' AND name GLOB ?", row -> row.text(1),
+                    table + "_*").forEach(trigger -> database.execute("DROP TRIGGER temp." + trigger));
+            database.execute("DROP TABLE IF EXISTS temp." + table);
             return true;
         });
     }
 
-    /** Writes a consistent copy, not synced, to a new or empty file. It is a {@link #scan}. */
+    /** Writes a consistent copy, not synced. See {@link OnlineCopy#write}. */
     public void copyTo(Path copy, BooleanSupplier proceed) {
-        int _ = scan(proceed, beside -> beside.update("VACUUM INTO ?", copy.toString()));
+        OnlineCopy.write(this, copy, OnlineCopy.Content.ALL, Long.MAX_VALUE, proceed);
     }
 
     /** Counts a user, so that the file is not closed under it. */

@@ -92,6 +92,19 @@ public final class Row {
         return absent ? null : value;
     }
 
+    /** All columns, which are those of a primary key, as parameters for another statement. */
+    Object[] key() throws SQLException {
+        Object[] values = new Object[driver.column_count(statement)];
+        for (int i = 0; i < values.length; i++) {
+            values[i] = switch (driver.column_type(statement, i)) {
+                case Codes.SQLITE_INTEGER -> number(i + 1);
+                case Codes.SQLITE_TEXT -> text(i + 1);
+                default -> bytes(i + 1);
+            };
+        }
+        return values;
+    }
+
     /** Reads one row into a value. */
     @FunctionalInterface
     public interface Reader<T> {

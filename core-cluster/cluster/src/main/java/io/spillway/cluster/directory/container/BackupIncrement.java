@@ -1,0 +1,97 @@
+package io.spillway.cluster.directory.container;
+
+import io.spillway.cluster.directory.sqlite.Table;
+import io.spillway.cluster.api.restore.DirectoryRebuild.UnusableCopyException;
+/** An incremental backup: the keys of the rows that changed since a mark, and those of the rows that still exist. */
+public final class BackupIncrement {
+    /** Journal entries of one read transaction: some tens of milliseconds. */
+    private static final int STEP = 10_000;
+
+    private BackupIncrement() {}
+
+    public static boolean isTracked(ContainerFile container) {
+        return container.logged().read(BackupJournal::isActive);
+    }
+
+    /**
+     * Writes and verifies an increment. A row that changes meanwhile is journaled again, so the result is as of the last step.
+     *
+     * @return false if the journal does not cover the mark; the file is useless then
+     */
+    public static boolean write(ContainerFile container, long mark, Path increment, long maxBytes) {
+        LoggedFile file = container.logged();
+        Optional<Long> start = file.read(database -> BackupJournal.lastBefore(database, mark));
+        if (start.isEmpty()) {
+            return false;
+        }
+        try (Database reader = file.connect()) {
+            List<Table> tables = ContainerCopy.tables(reader);
+            OnlineCopy.attach(reader, increment, maxBytes);
+            reader.execute("CREATE TABLE copy.changed (%1$s, PRIMARY KEY (%1$s)) WITHOUT ROWID".formatted(Table.KEY_LIST));
+            reader.execute("CREATE TEMP TABLE page (" + Table.KEY_LIST + ")");
+            Progress progress = Progress.MORE;
+            for (long next = start.get(); progress == Progress.MORE; next += STEP) {
+                long after = next;
+                progress = file.step(reader, _ -> true, _ -> copyPage(reader, tables, after));
+            }
+            if (progress == Progress.TRIMMED) {
+                return false;
+            }
+        }
+        try (Database written = Database.open(increment, ContainerSchema.FORMAT)) {
+            written.requireIntegrity();
+            written.requireRows(Set.of("container", "stream"));
+        }
+        return true;
+    }
+
+    private enum Progress {
+        MORE, DONE, TRIMMED
+    }
+
+    private static Progress copyPage(Database reader, List<Table> tables, long after) {
+        if (BackupJournal.first(reader) > after) {
+            return Progress.TRIMMED;
+        }
+        reader.update("DELETE FROM page");
+        reader.update("INSERT INTO page VALUES ('container',1,0,0)");
+        reader.update("INSERT INTO page SELECT " + Table.KEY_LIST + " FROM journal WHERE id>? AND id<=?", after, after + STEP);
+        reader.update("INSERT OR IGNORE INTO copy.changed SELECT * FROM page");
+        for (Table table : listed(reader, tables, "page")) {
+            reader.execute(table.definition().replaceFirst("TABLE ", "TABLE IF NOT EXISTS copy."));
+            table.refresh(reader, "page");
+        }
+        return BackupJournal.last(reader) > after + STEP ? Progress.MORE : Progress.DONE;
+    }
+
+    private static List<Table> listed(Database file, List<Table> tables, String keyList) {
+        List<String> names = file.all("SELECT DISTINCT tbl FROM " + keyList, row -> row.text(1));
+        return tables.stream().filter(table -> names.contains(table.name())).toList();
+    }
+
+    /** The mark of a closed backup, full or incremental. */
+    public static long markOf(Path backup) {
+        try (Database file = Database.open(backup, ContainerSchema.FORMAT)) {
+            return Header.load(file).time;
+        }
+    }
+
+    /** Turns a full backup of the increment's parent into one of the increment's own state. */
+    public static void apply(Path full, Path increment) throws UnusableCopyException {
+        try (Database file = Database.open(full, ContainerSchema.FORMAT)) {
+            // A failed merge is thrown away. Without a WAL, a full disk cannot go unnoticed at closing.
+            file.execute("PRAGMA journal_mode=OFF");
+            List<Table> tables = ContainerCopy.tables(file);
+            file.update("ATTACH ? AS increment", increment.toString());
+            file.update("BEGIN");
+            for (Table table : listed(file, tables, "increment.changed")) {
+                file.execute("DELETE FROM main." + table.name() + " WHERE " + table.listedIn("increment.changed"));
+                file.execute("INSERT INTO main.%1$s SELECT * FROM increment.%1$s".formatted(table.name()));
+            }
+            file.execute(HeldTable.NEEDS_FILL.formatted("main"));
+            file.update("COMMIT");
+        } catch (DamagedFileException | RuleBrokenException e) {
+            throw new UnusableCopyException(String.valueOf(e.getMessage()), e);
+        }
+    }
+}

@@ -1,0 +1,74 @@
+package io.spillway.cluster.directory.container;
+
+/**
+ * Lists the keys of changed rows, for incremental backups. Triggers append to it on every member, so any leader can continue a chain.
+ *
+ * <p>A backup's <i>mark</i> is the file's log time in it, which never goes back and survives a move to another group. Each entry has the
+ * log time before its transaction, so all that a backup lacks has at least its mark. Entries are removed only from the front: the journal
+ * covers a mark while its first entry is older. A migration that adds tables has to drop the triggers and empty the journal.
+ */
+final class BackupJournal {
+    static final String SCHEMA = """
+            CREATE TABLE journal (
+              id INTEGER PRIMARY KEY, time INTEGER NOT NULL, tbl TEXT NOT NULL, k1 ANY, k2 ANY, k3 ANY) STRICT""";
+
+    /** About the rows of an object. With more entries than that, a full backup is cheaper. */
+    private static final long ENTRIES_PER_OBJECT = 4;
+    private static final long SPARE_ENTRIES = 100_000;
+    /** More than a second of writes adds; removing them takes some milliseconds. */
+    private static final long TRIMMED_AT_ONCE = 100_000;
+
+    private BackupJournal() {}
+
+    static boolean isActive(Database file) {
+        return ContainerSchema.FORMAT.levelOf(file).isAtLeast(FormatLevel.V24) && last(file) > 0;
+    }
+
+    static Outcome start(Transaction tx) {
+        Database file = tx.file();
+        if (!isActive(file)) {
+            file.execute("INSERT INTO journal VALUES (1,-1,'',0,0,0)");
+            ContainerCopy.tables(file).stream().filter(table -> !table.name().equals("container"))
+                    .flatMap(table -> table.triggers("journal",
+                            "INSERT INTO journal VALUES (NULL,(SELECT log_time FROM container),%s)").stream())
+                    .forEach(trigger -> file.execute("CREATE TRIGGER " + trigger));
+        }
+        return new Outcome.Done();
+    }
+
+    /** Removes entries that no chain needs, or that exceed the bound. */
+    static void trim(Transaction tx) {
+        Database file = tx.file();
+        long last = tx.header().level.isAtLeast(FormatLevel.V24) ? last(file) : 0;
+        if (last > 0) {
+            long needed = Backups.oldestMark(tx.header()).flatMap(mark -> lastBefore(file, mark)).orElse(0L);
+            long bound = last - ENTRIES_PER_OBJECT * tx.header().objects - SPARE_ENTRIES;
+            file.update("DELETE FROM journal WHERE id<?", Math.min(Math.max(needed, bound), first(file) + TRIMMED_AT_ONCE));
+        }
+    }
+
+    /** The last entry that is older than the mark; empty if the journal does not cover it. Ids have no gaps. */
+    static Optional<Long> lastBefore(Database file, long mark) {
+        Optional<Long> found = Optional.empty();
+        long low = first(file);
+        long high = last(file);
+        while (low <= high) {
+            long middle = (low + high) >>> 1;
+            if (file.one("SELECT time FROM journal WHERE id=?", row -> row.number(1) < mark, middle).orElse(false)) {
+                found = Optional.of(middle);
+                low = middle + 1;
+            } else {
+                high = middle - 1;
+            }
+        }
+        return found;
+    }
+
+    static long first(Database file) {
+        return file.one("SELECT min(id) FROM journal", row -> row.number(1)).orElseThrow();
+    }
+
+    static long last(Database file) {
+        return file.one("SELECT max(id) FROM journal", row -> row.number(1)).orElseThrow();
+    }
+}

@@ -1,0 +1,63 @@
+package io.spillway.cluster.directory.namespace;
+
+/** Each account's sums over its buckets, kept by triggers, so that quotas cost the same for any number of buckets. From format level 24 on. */
+final class AccountTotals {
+    private static final String BUCKET = """
+            INSERT INTO account_total (account, named, listed)
+            SELECT %2$s.account, %1$s(%2$s.state<>'DRAINING'), %1$s(%2$s.state IN ('ACTIVE','CLOSING')) %3$s WHERE true
+            ON CONFLICT DO UPDATE SET named=named+excluded.named, listed=listed+excluded.listed;""";
+    private static final String USAGE = """
+            INSERT INTO account_total SELECT %2$s.account, 0, 0, %1$s%2$s.objects, %1$s%2$s.bytes, %1$s%2$s.former,
+              %1$s%2$s.former_bytes, %1$s%2$s.uploads, %1$s%2$s.part_bytes %3$s WHERE true
+            ON CONFLICT DO UPDATE SET objects=objects+excluded.objects, bytes=bytes+excluded.bytes,
+              former=former+excluded.former, former_bytes=former_bytes+excluded.former_bytes,
+              uploads=uploads+excluded.uploads, part_bytes=part_bytes+excluded.part_bytes;""";
+
+    /** One script. */
+    static final String MIGRATION = """
+            ALTER TABLE usage ADD uploads INTEGER NOT NULL DEFAULT 0;
+            ALTER TABLE usage ADD part_bytes INTEGER NOT NULL DEFAULT 0;
+            DROP INDEX usage_account;
+            CREATE TABLE account_total (
+              account TEXT PRIMARY KEY, named INTEGER, listed INTEGER, objects INTEGER DEFAULT 0, bytes INTEGER DEFAULT 0,
+              former INTEGER DEFAULT 0, former_bytes INTEGER DEFAULT 0, uploads INTEGER DEFAULT 0,
+              part_bytes INTEGER DEFAULT 0) STRICT, WITHOUT ROWID;
+            """ + sum("meta1", BUCKET) + sum("usage", USAGE);
+
+    private AccountTotals() {}
+
+    /** Adds up the existing rows, and follows later changes. The template takes a sign, a row's name and a FROM clause. */
+    private static String sum(String table, String template) {
+        return template.formatted("+", table, "FROM " + table) + """
+                CREATE TRIGGER %1$s_insert AFTER INSERT ON %1$s BEGIN %2$s END;
+                CREATE TRIGGER %1$s_delete AFTER DELETE ON %1$s BEGIN %3$s END;
+                CREATE TRIGGER %1$s_update AFTER UPDATE ON %1$s BEGIN %3$s %2$s END;
+                """.formatted(table, template.formatted("+", "new", ""), template.formatted("-", "old", ""));
+    }
+
+    static boolean exist(Database file) {
+        return NamespaceSchema.FORMAT.levelOf(file).isAtLeast(FormatLevel.V24);
+    }
+
+    /** The account's buckets that hold a name, at any level. */
+    static long buckets(Database file, AccountName account) {
+        return file.one(exist(file)
+                ? "SELECT named FROM account_total WHERE account=?"
+                : "SELECT count(*) FROM meta1 WHERE account=? AND state<>'DRAINING'", row -> row.number(1), account.value())
+                .orElse(0L);
+    }
+
+    static Optional<AccountUsage> usage(Database file, AccountName account) {
+        return file.one("""
+                SELECT listed, objects, bytes, former, former_bytes
+                FROM account a LEFT JOIN account_total t ON t.account=a.name WHERE a.name=?""",
+                row -> new AccountUsage(account, row.number(1),
+                        new Usage(row.number(2), row.number(3), row.number(4), row.number(5))),
+                account.value());
+    }
+
+    static OpenUploads uploads(Database file, AccountName account) {
+        return file.one("SELECT uploads, part_bytes FROM account_total WHERE account=?",
+                row -> new OpenUploads(row.number(1), row.number(2)), account.value()).orElse(OpenUploads.NONE);
+    }
+}

@@ -1,0 +1,46 @@
+package io.spillway.tier.backup;
+
+/** Reads the listing of all buckets' backups in a target once, in the order of their references, a page at a time. */
+final class BackupListing {
+    private final Target target;
+    private final ClusterId cluster;
+    private final Set<ContainerRef> uploading;
+    private final Deque<Listing.Item> page = new ArrayDeque<>();
+    private Optional<ListCursor> next = Optional.of(ListCursor.START);
+
+    BackupListing(Target target, ClusterId cluster) throws CloudException {
+        this.target = target;
+        this.cluster = cluster;
+        this.uploading = target.openUploads(BackupKeys.all(cluster)).stream()
+                .flatMap(open -> BackupKeys.container(open.upload().key()).stream()).collect(Collectors.toSet());
+    }
+
+    boolean hasOpenUpload(ContainerRef container) {
+        return uploading.contains(container);
+    }
+
+    /** Skips the buckets before this one. */
+    StoredBackups advanceTo(ContainerRef container) throws CloudException {
+        String folder = BackupKeys.folder(cluster, container);
+        List<StoredBackups.Entry> found = new ArrayList<>();
+        while (hasMore()) {
+            String key = page.getFirst().key().value();
+            if (key.startsWith(folder)) {
+                StoredBackups.Entry.of(page.getFirst()).ifPresent(found::add);
+            } else if (key.compareTo(folder) > 0) {
+                break;
+            }
+            page.removeFirst();
+        }
+        return new StoredBackups(found);
+    }
+
+    private boolean hasMore() throws CloudException {
+        while (page.isEmpty() && next.isPresent()) {
+            Listing listing = target.store().list(BackupKeys.all(cluster), next.get(), CloudRemover.MAX_DELETES);
+            page.addAll(listing.items());
+            next = listing.next();
+        }
+        return !page.isEmpty();
+    }
+}

@@ -1,0 +1,106 @@
+package io.spillway.tier.backup;
+
+/**
+ * The backups of one file, as a target lists them. An increment's name has its parent's, so chains need no further request.
+ *
+ * @param all newest first
+ */
+public record StoredBackups(List<Entry> all) {
+    /** The most objects that a restore of one bucket reads. */
+    static final int LONGEST_CHAIN = 16;
+    /** As long as objects in a target outlive their last reference, unless that is configured. */
+    private static final int DAYS = 7;
+    /** Damage to a full backup spoils its whole chain, so no chain is continued for longer. */
+    private static final Duration OLDEST_BASE = Duration.ofDays(30);
+
+    public StoredBackups {
+        all = all.stream().sorted(Comparator.comparing(Entry::name).reversed()).toList();
+    }
+
+    public record Entry(BackupName name, ExactRef ref, long length) {
+        /** Ignores delete markers: where versions are kept, a backup that somebody else removed is still there. */
+        public static Optional<Entry> of(Listing.Item item) {
+            return item instanceof Listing.Stored stored
+                    ? BackupName.of(stored.key()).map(name -> new Entry(name, stored.ref(), stored.length()))
+                    : Optional.empty();
+        }
+
+        @Override
+        public String toString() {
+            return ref.key().value();
+        }
+    }
+
+    public static StoredBackups in(CloudReader target, String folder) throws CloudException {
+        List<Entry> found = new ArrayList<>();
+        Optional<ListCursor> at = Optional.of(ListCursor.START);
+        while (at.isPresent()) {
+            Listing page = target.list(folder, at.get(), CloudRemover.MAX_DELETES);
+            page.items().forEach(item -> Entry.of(item).ifPresent(found::add));
+            at = page.next();
+        }
+        return new StoredBackups(found);
+    }
+
+    Optional<Entry> newest() {
+        return all.stream().findFirst();
+    }
+
+    /** What a restore of this backup reads, the full one first; empty if any of it is missing. */
+    public List<Entry> chain(BackupName last) {
+        List<Entry> chain = new ArrayList<>();
+        BackupName wanted = last;
+        // Of several versions of one key, the oldest is Spillway's own.
+        for (int i = 0; i < all.size(); i++) {
+            Entry entry = all.get(i);
+            if (entry.name.compareTo(wanted) == 0 && (i + 1 == all.size() || !all.get(i + 1).name.equals(entry.name))) {
+                chain.addFirst(entry);
+                if (entry.name.parent().isEmpty()) {
+                    return chain;
+                }
+                wanted = entry.name.parent().get();
+            }
+        }
+        return List.of();
+    }
+
+    /** Whether a restore would take this backup: anybody may have emptied the bucket, or written to it. */
+    boolean restores(BackupName name) {
+        return newest().filter(entry -> entry.name.equals(name)).isPresent() && !chain(name).isEmpty();
+    }
+
+    /**
+     * The part of a chain that the next backup builds on; empty if a full one is due. A chain at its bound gives up its last increments,
+     * back to one that is larger than they are together, so that a change is uploaded again only a logarithmic number of times.
+     */
+    List<Entry> continued(BackupName last, Instant now) {
+        List<Entry> chain = chain(last);
+        if (chain.isEmpty() || chain.getFirst().name.made().plus(OLDEST_BASE).isBefore(now)
+                || chain.stream().skip(1).mapToLong(Entry::length).sum() > chain.getFirst().length) {
+            return List.of();
+        }
+        int kept = chain.size();
+        long merged = 0;
+        while (kept >= LONGEST_CHAIN || kept > 1 && chain.get(kept - 1).length <= merged) {
+            merged += chain.get(--kept).length;
+        }
+        return chain.subList(0, kept);
+    }
+
+    /** The older backups, except the newest of each of the last {@value #DAYS} days with one, and what any that stays builds on. */
+    List<ExactRef> replacedBy(BackupName newest) {
+        Set<LocalDate> days = new HashSet<>(Set.of(newest.day()));
+        Set<BackupName> needed = new TreeSet<>(newest.parent().stream().toList());
+        List<ExactRef> replaced = new ArrayList<>();
+        for (Entry entry : all) {
+            if (entry.name.compareTo(newest) >= 0 || days.size() < DAYS && days.add(entry.name.day())
+                    || needed.contains(entry.name)) {
+                needed.add(entry.name);
+                entry.name.parent().ifPresent(needed::add);
+            } else {
+                replaced.add(entry.ref);
+            }
+        }
+        return replaced;
+    }
+}

@@ -1,0 +1,143 @@
+package io.spillway.tier.restore;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import io.spillway.cloud.api.CloudException;
+import io.spillway.cloud.api.CloudReader.CloudContent;
+import io.spillway.cloud.api.CloudReader.ReadRange;
+import io.spillway.cloud.api.StoredObject;
+import io.spillway.cloud.api.owner.Owner;
+import io.spillway.cloud.api.owner.TargetOwnership;
+import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.name.ClusterId;
+import io.spillway.cluster.api.restore.DirectoryRebuild;
+import io.spillway.cluster.api.restore.DirectoryRebuild.LostObjects;
+import io.spillway.cluster.api.restore.DirectoryRebuild.UnusableCopyException;
+import io.spillway.cluster.api.restore.Rebuilt;
+import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
+import io.spillway.tier.backup.FileSource;
+import io.spillway.tier.encryption.DecryptingReader;
+import io.spillway.tier.encryption.DecryptingReader.MissingKeyException;
+import io.spillway.tier.proof.Proofs;
+import io.spillway.tier.restore.RestoreReport.UnusableCopy;
+import io.spillway.tier.target.Target;
+
+/** Fetches backups from a target, verifies and decrypts them, and merges their chains. For one thread. */
+public final class BackupReader {
+    private static final int BUFFER = 64 * 1024;
+    /** A connection that breaks three times in a row is no accident. */
+    private static final int FETCHES = 3;
+
+    private final Target target;
+    private final Path scratch;
+    private final Restore.PlainBackups plain;
+    private final Merger merger;
+    private final Consumer<UnusableCopy> unusable;
+
+    /** As {@link DirectoryRebuild#merge}. */
+    @FunctionalInterface
+    public interface Merger {
+        void merge(Path full, Path increment) throws UnusableCopyException, IOException;
+    }
+
+    /** @param unusable told of each backup that is skipped */
+    public BackupReader(Target target, Path scratch, Restore.PlainBackups plain, Merger merger, Consumer<UnusableCopy> unusable) {
+        this.target = target;
+        this.scratch = scratch;
+        this.plain = plain;
+        this.merger = merger;
+        this.unusable = unusable;
+    }
+
+    /** Takes in a copy that was fetched and proven; what it takes it moves away. */
+    @FunctionalInterface
+    public interface Taker {
+        void take(Path file, RemoteObject backup, Instant made) throws UnusableCopyException, IOException;
+    }
+
+    /** The newest copy that can be used. */
+    public Optional<StoredBackups.Entry> first(List<StoredBackups.Entry> copies, Taker taker) throws RestoreException, CloudException, IOException {
+        for (StoredBackups.Entry copy : copies) {
+            Path file = scratch.resolve("copy.sqlite");
+            Files.deleteIfExists(file);
+            try {
+                taker.take(file, assemble(copy, new StoredBackups(copies), file), copy.name().made());
+                return Optional.of(copy);
+            } catch (MissingKeyException e) {
+                unusable.accept(new UnusableCopy(copy.toString(), String.valueOf(e.getMessage())));
+                return Optional.empty();
+            } catch (UnusableCopyException | CloudException.Corrupt | CloudException.NotFound
+                    | CloudException.PreconditionFailed e) {
+                unusable.accept(new UnusableCopy(copy.toString(), String.valueOf(e.getMessage())));
+            } finally {
+                Files.deleteIfExists(file);
+            }
+        }
+        return Optional.empty();
+    }
+
+    private RemoteObject assemble(StoredBackups.Entry copy, StoredBackups stored, Path file)
+            throws RestoreException, CloudException, IOException, UnusableCopyException {
+        List<StoredBackups.Entry> chain = new ArrayList<>(copy.name().parent().map(stored::chain).orElse(List.of()));
+        if (chain.isEmpty() && copy.name().parent().isPresent()) {
+            throw new UnusableCopyException("it is incremental, and a backup that it builds on is missing");
+        }
+        chain.add(copy);
+        RemoteObject last = fetchPatiently(chain.removeFirst(), file);
+        Path increment = scratch.resolve("increment.sqlite");
+        try {
+            for (StoredBackups.Entry link : chain) {
+                last = fetchPatiently(link, increment);
+                merger.merge(file, increment);
+            }
+        } finally {
+            Files.deleteIfExists(increment);
+        }
+        return last;
+    }
+
+    /** A connection that breaks makes a copy look damaged; one that stays damaged is. */
+    private RemoteObject fetchPatiently(StoredBackups.Entry copy, Path file) throws RestoreException, CloudException, IOException {
+        for (int tried = 1;; tried++) {
+            try {
+                return fetch(copy, file);
+            } catch (CloudException.Corrupt e) {
+                if (tried == FETCHES) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    /** Fetches a copy and compares it with what the target vouches for. */
+    private RemoteObject fetch(StoredBackups.Entry copy, Path file) throws RestoreException, CloudException, IOException {
+        StoredObject stored = target.store().recorded(copy.ref().ref());
+        try (CloudContent content = target.store().open(copy.ref().ref(), ReadRange.WHOLE);
+                OutputStream out = Files.newOutputStream(file)) {
+            ByteBuffer buffer = ByteBuffer.allocate(BUFFER);
+            while (content.read(buffer.clear()) >= 0) {
+                out.write(buffer.array(), 0, buffer.position());
+            }
+        }
+        FileSource source = FileSource.of(file);
+        RemoteObject remote = target.remote(stored, source.length(), source.crc32c());
+        Proofs.compare(stored, remote, () -> source, Instant.EPOCH);
+        if (!DecryptingReader.decrypt(file, copy.ref().key(), target.keys()) && plain == Restore.PlainBackups.REFUSED) {
+            throw new RestoreException("nothing was restored: the backup \"" + copy.ref().key()
+                    + "\" is not encrypted, so anyone with write access to target " + target.name()
+                    + " could have forged it. If encryption was off there at "
+                    + copy.name().made().truncatedTo(ChronoUnit.SECONDS)
+                    + ", add --trust-plain-backups. Otherwise remove that object, and run the restore again");
+        }
+        return remote;
+    }
+}
