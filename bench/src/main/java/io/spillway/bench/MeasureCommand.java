@@ -49,6 +49,10 @@ final class MeasureCommand implements Callable<Integer> {
         CALLS,
         /** What versions cost those who do not ask for them. */
         VERSIONS,
+        /** PUT, listing and backup of a huge bucket beside a small one; only if asked for. */
+        HUGE,
+        /** Very many buckets; only if asked for. */
+        BUCKETS,
         /** A second site that follows, and takes over; only if asked for. */
         SITES,
         /** Three nodes beside one, and the loss of one of them; only if asked for. */
@@ -79,10 +83,10 @@ final class MeasureCommand implements Callable<Integer> {
     private String command = "";
     @Option(names = "--label", defaultValue = "unknown", description = "what is measured, such as a commit")
     private String label = "";
-    @Option(names = "--only", split = ",", description = "some of: ${COMPLETION-CANDIDATES}; default: all but POLICY, SITES, SWIFT, NODES, MINIO, REPAIR, REVERSE, WAITING, IMPORT, IMPORT_MEMORY, PAGES, MOUNT, FUNCTIONS and EARLIER")
+    @Option(names = "--only", split = ",", description = "some of: ${COMPLETION-CANDIDATES}; default: all but POLICY, HUGE, BUCKETS, SITES, SWIFT, NODES, MINIO, REPAIR, REVERSE, WAITING, IMPORT, IMPORT_MEMORY, PAGES, MOUNT, FUNCTIONS and EARLIER")
     private Set<Part> parts = EnumSet
             .complementOf(
-                    EnumSet.of(Part.POLICY, Part.SITES, Part.SWIFT, Part.NODES, Part.MINIO, Part.REPAIR, Part.REVERSE,
+                    EnumSet.of(Part.POLICY, Part.HUGE, Part.BUCKETS, Part.SITES, Part.SWIFT, Part.NODES, Part.MINIO, Part.REPAIR, Part.REVERSE,
                             Part.WAITING, Part.IMPORT, Part.IMPORT_MEMORY, Part.PAGES, Part.MOUNT, Part.FUNCTIONS,
                             Part.EARLIER));
     @Option(names = "--earlier", description = "for the part EARLIER: ./spillway of a checkout that was built")
@@ -104,9 +108,11 @@ final class MeasureCommand implements Callable<Integer> {
 
     @Option(names = "--rounds", defaultValue = "3", description = "default: ${DEFAULT-VALUE}")
     private int rounds;
+    @Option(names = "--buckets", defaultValue = "100000", description = "for the part BUCKETS; default: ${DEFAULT-VALUE}")
+    private int buckets;
     @Option(names = "--seconds", defaultValue = "10", description = "of each load of sizes, and of each quiet time of users; default: ${DEFAULT-VALUE}")
     private int seconds;
-    @Option(names = "--objects", description = "in the one container; default: 100000 for MANY, CALLS, SITES and IMPORT, 20000 for REPAIR, 1000000 for VERSIONS and IMPORT_MEMORY, 10000000 for POLICY, REVERSE and WAITING")
+    @Option(names = "--objects", description = "in the one container; default: 100000 for MANY, CALLS, SITES and IMPORT, 20000 for REPAIR, 1000000 for VERSIONS and IMPORT_MEMORY, 10000000 for POLICY, HUGE, REVERSE and WAITING")
     private Optional<Long> objects = Optional.empty();
     @Option(names = "--large", defaultValue = "5GiB", description = "the large object; default: ${DEFAULT-VALUE}")
     private Size large = new Size(0);
@@ -167,6 +173,8 @@ final class MeasureCommand implements Callable<Integer> {
             case CLOUD -> new CloudUploads(bed, moved.orElse(16L));
             case CALLS -> new CloudCalls(bed, objects.orElse(100_000L));
             case VERSIONS -> new Versions(bed, objects.orElse(1_000_000L));
+            case HUGE -> new HugeBucket(bed, objects.orElse(10_000_000L), Duration.ofSeconds(seconds));
+            case BUCKETS -> new ManyBuckets(bed, buckets, Duration.ofSeconds(seconds));
             case SITES -> new SecondSite(bed, objects.orElse(100_000L), moved.orElse(16L));
             case NODES -> new SeveralNodes(bed, Duration.ofSeconds(seconds));
             case REVERSE -> new ReverseLookup(bed, objects.orElse(10_000_000L));

@@ -135,6 +135,25 @@ record S3Load(URI endpoint, Credentials credentials, String bucket) {
         });
     }
 
+    /** Each operation lists 1,000 keys from a random one of so many on. */
+    Load.Client pages(long keys) {
+        S3Connection connection = connect();
+        return client(connection, _ -> {
+            expect(200, connection.get("/" + bucket, "list-type=2&max-keys=1000&start-after=object-%010d"
+                    .formatted(ThreadLocalRandom.current().nextLong(keys - 1000)), (_, _) -> {}));
+            return 0;
+        });
+    }
+
+    /** Each operation puts the body at the path that its number gives; a bucket's own path and an empty body create the bucket. */
+    Load.Client puts(Body body, LongFunction<String> afterBucket) {
+        S3Connection connection = connect();
+        return client(connection, number -> {
+            expect(200, connection.put("/" + bucket + afterBucket.apply(number), body.size(), offset -> body.piece(number, offset)));
+            return body.size();
+        });
+    }
+
     private long listAll(S3Connection connection) throws IOException {
         long keys = 0;
         Optional<String> token = Optional.of("");

@@ -83,6 +83,15 @@ final class Tier {
         return (System.nanoTime() - begin) / 1e9;
     }
 
+    /** Backs up all metadata, and reports the cost. The time includes the command's start and polling. */
+    void backUp(Appliance appliance, String what, Report report) throws IOException, InterruptedException {
+        ProcessUsage before = ProcessUsage.of(appliance.pid());
+        Run run = measured(Pattern.compile("\"bytes\":([0-9]+)"), List.of("backup", "--to", TARGET, "--json"));
+        report.add(new Figure(what, "MiB", run.due() / (double) (1 << 20)));
+        report.add(new Figure(what, "s", run.seconds()));
+        report.add(new Figure(what, "CPU s", ProcessUsage.of(appliance.pid()).since(before).cpuSeconds()));
+    }
+
     /** Reads every object, and moves none. */
     Run plan(String bucket) throws IOException, InterruptedException {
         return measured(PLANNED, List.of("policy", "plan", policy(bucket, "").toString(), "--json"));

@@ -54,6 +54,9 @@ final class Keys {
             ValueType.number(1000, 1_000_000_000), "10000000",
             "The maximum webhook backlog across all buckets, in changes of about 300 bytes each. Beyond it,"
                     + " the slowest webhook loses events.");
+    static final Key<Integer> OPEN_BUCKETS = new Key<>("store.open-buckets", SINGLE, ValueType.number(0, 100_000), "0",
+            "How many buckets' metadata files stay open: at least 8, or 0 for the profile's 64 or 256. Each takes up to 1 MiB"
+                    + " outside the heap, and 7 file descriptors.");
     static final Key<Duration> LONGEST_RETENTION = new Key<>("store.longest-retention", SINGLE, ValueType.DURATION,
             "36500d",
             "The longest object lock retention that a request can set; at least 1d. Space locked in"
@@ -242,7 +245,7 @@ final class Keys {
             ENCRYPT_ALWAYS, ENCRYPT_EXISTING, VAULT_ADDRESS, VAULT_TOKEN_FILE, VAULT_CA, VAULT_KEY, VAULT_MASTER_KEY,
             SSE_C_OVER_HTTP,
             METACHUNK_SIZE, INLINE_MAX,
-            IDLE_UPLOADS, KEPT_CHANGES, LONGEST_RETENTION, VERIFY_EVERY, ACCOUNT_BUCKETS, ACCOUNT_UPLOADS,
+            IDLE_UPLOADS, KEPT_CHANGES, OPEN_BUCKETS, LONGEST_RETENTION, VERIFY_EVERY, ACCOUNT_BUCKETS, ACCOUNT_UPLOADS,
             ACCOUNT_OBJECTS,
             ACCOUNT_BYTES, READERS_GRACE, RELEASE_GRACE,
             GARBAGE_GRACE, LONGEST_UPLOAD, ERASE_WITHIN, PARALLEL_MOVES, BESIDE_CLIENTS, TIER_INTERVAL,

@@ -24,7 +24,8 @@ import io.spillway.cluster.store.StoreSettings;
  * @param accountLimits what an account may have that has no limit of its own; what is absent is not limited
  */
 public record StoreConfiguration(StoragePolicies storagePolicies, DataSize metachunkSize, DataSize inlineMax,
-        Duration idleUploads, long keptChanges, Duration longestRetention, Map<Limit, Long> accountLimits) {
+        Duration idleUploads, long keptChanges, Duration longestRetention, Map<Limit, Long> accountLimits,
+        int openBuckets) {
     /** The store's own unit. */
     private static final long UNIT = 64L << 10;
 
@@ -38,6 +39,10 @@ public record StoreConfiguration(StoragePolicies storagePolicies, DataSize metac
         if (inlineMax.bytes() > StoreSettings.MAX_INLINE_BYTES) {
             throw new IllegalArgumentException("%s is %s; choose at most %s, or 0B for none".formatted(
                     Keys.INLINE_MAX.name(), inlineMax, new DataSize(StoreSettings.MAX_INLINE_BYTES)));
+        }
+        if (openBuckets > 0 && openBuckets < 8) {
+            throw new IllegalArgumentException(
+                    Keys.OPEN_BUCKETS.name() + " is " + openBuckets + "; choose at least 8, or 0 for the default");
         }
         // A part may take 12 hours, and shows only when it is there.
         if (idleUploads.compareTo(Duration.ofDays(1)) < 0) {
@@ -54,7 +59,7 @@ public record StoreConfiguration(StoragePolicies storagePolicies, DataSize metac
         return new StoreConfiguration(policies(settings), settings.get(Keys.METACHUNK_SIZE),
                 settings.get(Keys.INLINE_MAX),
                 settings.get(Keys.IDLE_UPLOADS), settings.get(Keys.KEPT_CHANGES),
-                settings.get(Keys.LONGEST_RETENTION), accountLimits(settings));
+                settings.get(Keys.LONGEST_RETENTION), accountLimits(settings), settings.get(Keys.OPEN_BUCKETS));
     }
 
     private static Map<Limit, Long> accountLimits(Settings settings) throws ConfigurationException {

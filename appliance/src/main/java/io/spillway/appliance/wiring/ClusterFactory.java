@@ -153,6 +153,6 @@ final class ClusterFactory {
                 (switch (configuration.node().profile()) {
                     case SMALL -> ClusterConfiguration.Profile.SMALL;
                     case NORMAL -> ClusterConfiguration.Profile.NORMAL;
-                }).serving(configuration.gatewayLimits().requests()), store.accountLimits(), member);
+                }).opening(store.openBuckets()).serving(configuration.gatewayLimits().requests()), store.accountLimits(), member);
     }
 }

@@ -80,6 +80,7 @@ class ConfigurationTest {
                   inline-max: 4KiB
                   idle-uploads: 30d
                   kept-changes: 5000
+                  open-buckets: 1000
                   longest-retention: 365d
                   verify-every: 60d
                 tier:
@@ -130,7 +131,7 @@ class ConfigurationTest {
                 .set("score.volume.read=100").set("score.node.write=100 - cpu").set("score.node.read=100 - behind")
                 .set("storage-policies.two-copies=copies(2)")
                 .set("storage-policy.default=two-copies").set("metachunk.size=1MiB").set("store.inline-max=4KiB")
-                .set("store.idle-uploads=30d").set("store.kept-changes=5000")
+                .set("store.idle-uploads=30d").set("store.kept-changes=5000").set("store.open-buckets=1000")
                 .set("store.longest-retention=365d")
                 .set("tier.release-grace=2h").set("tier.garbage-grace=14d").set("tier.longest-upload=2d")
                 .set("tier.erase-within=60d")
@@ -168,6 +169,7 @@ class ConfigurationTest {
         assertThat(configuration.store().inlineMax()).isEqualTo(new DataSize(4 << 10));
         assertThat(configuration.store().idleUploads()).isEqualTo(Duration.ofDays(30));
         assertThat(configuration.store().keptChanges()).isEqualTo(5000);
+        assertThat(configuration.store().openBuckets()).isEqualTo(1000);
         assertThat(configuration.store().longestRetention()).isEqualTo(Duration.ofDays(365));
         assertThat(configuration.rpo()).hasMinutes(15);
         assertThat(configuration.functionHosts()).containsExactly("api.example.com");

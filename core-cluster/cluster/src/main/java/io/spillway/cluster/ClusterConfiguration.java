@@ -113,6 +113,11 @@ public record ClusterConfiguration(Path directory, List<Path> volumes, VolumeOwn
         public static final Profile SMALL = new Profile(64, 64, 64, ReplicatedLogSettings.SMALL);
         public static final Profile NORMAL = new Profile(256, 512, 256, ReplicatedLogSettings.NORMAL);
 
+        /** Keeps this many container files open; 0 changes nothing. */
+        public Profile opening(int containers) {
+            return containers == 0 ? this : new Profile(containers, writeBuffers, readBuffers, log);
+        }
+
         /** Grows the buffer pools for this many concurrent requests. Buffers are allocated on first use. */
         public Profile serving(int requests) {
             return new Profile(openContainers, Math.max(writeBuffers, 2 * requests),

@@ -146,7 +146,7 @@ public final class BackupMaker {
     }
 
     private static Optional<String> idOf(Optional<EncryptionKey> key) {
-        return key.map(found -> found.id().toString());
+        return key.map(EncryptionKey::id);
     }
 
     private static boolean hasKey(Recorded backup, Optional<EncryptionKey> key) {

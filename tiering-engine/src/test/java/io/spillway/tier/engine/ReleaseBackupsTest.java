@@ -97,7 +97,7 @@ class ReleaseBackupsTest extends EngineScenario {
         Recorded last = backups.recorded(node.bucket().ref()).getFirst();
         RemoteObject object = last.object();
         backups.record(node.bucket().ref(), new RemoteObject(object.target(), object.fingerprint(), object.bucket(),
-                object.key(), object.version(), object.etag(), length, object.crc32c()), last.sequence(), Optional.empty());
+                object.key(), object.version(), object.etag(), length, object.crc32c()), last.sequence());
     }
 
     @Test

@@ -120,6 +120,7 @@ class ContainerModelTest {
                 .isEqualTo(dump(path, "zeroblob(0)").stream()
                         .filter(row -> !row.startsWith("operation: ")).toList());
         List<String> straight = dump(path);
+        Path start = Files.copy(older, folder.resolve("start.db"));
 
         try (ContainerFile replayed = ContainerFile.open(older, REF)) {
             for (Entry entry : log.subList(ENTRIES / 4, ENTRIES)) {
@@ -127,6 +128,35 @@ class ContainerModelTest {
             }
         }
         assertThat(dump(older)).as("seed %d: an older copy, and the log replayed over it", seed).isEqualTo(straight);
+        assertIncrementsAddUp(log, start);
+    }
+
+    /** Each backup is taken from another replica, which has the same rows on other pages. */
+    private void assertIncrementsAddUp(List<Entry> log, Path start) throws Exception {
+        Path merged = folder.resolve("merged.db");
+        Path next = folder.resolve("next.db");
+        ContainerFile file = ContainerFile.open(start, REF);
+        Entry first = log.get(ENTRIES / 2);
+        log.subList(0, ENTRIES / 2).forEach(applyTo(file));
+        file.apply(first.position, Stream.concat(first.operations.stream(), Stream.of(new Operation(
+                new OperationId("f".repeat(32)), Instant.EPOCH, new ContainerCommand.StartJournal(REF)).at(FormatLevel.V24))).toList());
+        file.copyTo(merged, Long.MAX_VALUE);
+        for (int from = ENTRIES / 2; from < ENTRIES; from += ENTRIES / 4) {
+            log.subList(from, Math.min(ENTRIES, from + ENTRIES / 4)).forEach(applyTo(file));
+            Path replica = folder.resolve("replica-" + from);
+            file.logged().copyTo(replica, () -> true);
+            file.close();
+            file = ContainerFile.open(replica, REF);
+            assertThat(BackupIncrement.write(file, BackupIncrement.markOf(merged), next, Long.MAX_VALUE)).isTrue();
+            BackupIncrement.apply(merged, next);
+        }
+        file.copyTo(next, Long.MAX_VALUE);
+        file.close();
+        assertThat(dump(merged)).isEqualTo(dump(next));
+    }
+
+    private static Consumer<Entry> applyTo(ContainerFile file) {
+        return entry -> file.apply(entry.position, entry.operations);
     }
 
     private static void applyToBoth(ContainerFile file, ContainerModel model, Entry entry, long seed) {

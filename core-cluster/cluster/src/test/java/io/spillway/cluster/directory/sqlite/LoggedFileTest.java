@@ -102,11 +102,38 @@ class LoggedFileTest {
     }
 
     @Test
-    void aScanCheckpointsItsBacklogAndCanBeAborted() {
+    void aCopyOfABusyFileIsConsistentAndKeepsTheWalShort() throws Exception {
+        Path copy = folder.resolve("busy");
+        String sums = "SELECT count(*) || ' ' || sum(amount) FROM ledger";
         try (LoggedFile file = LoggedFile.open(path, FORMAT)) {
-            file.scan(() -> true, reader -> reader.one("SELECT id FROM kept",
-                    _ -> file.write(database -> database.update("UPDATE kept SET bytes=randomblob(4096)"))));
-            assertThat(pagesOnlyInWal(file)).isZero();
+            file.write(database -> {
+                database.execute("""
+                        CREATE TABLE ledger (name BLOB, n INTEGER, amount INTEGER, seat INTEGER UNIQUE,
+                          PRIMARY KEY (name, n DESC)) WITHOUT ROWID;
+                        WITH RECURSIVE r(i) AS (SELECT 0 UNION ALL SELECT i+1 FROM r WHERE i<199999)
+                        INSERT INTO ledger SELECT iif(i<3, x'', CAST(i/3 AS BLOB)), i, 0, i FROM r""");
+                return 0;
+            });
+            file.flush();
+            Random random = new Random(1);
+            LongSummaryStatistics walPages = new LongSummaryStatistics();
+            file.copyTo(copy, () -> file.write(database -> {
+                database.transaction(() -> {
+                    database.update("UPDATE ledger SET amount=amount-1 WHERE seat=0");
+                    database.update("UPDATE ledger SET amount=amount+1, name=? WHERE seat=?",
+                            new byte[]{(byte) random.nextInt()}, random.nextInt(200_000));
+                    return database.update("UPDATE kept SET bytes=randomblob(4096) WHERE id<=50");
+                });
+                walPages.accept(database.one("PRAGMA main.wal_checkpoint(NOOP)", row -> row.number(2)).orElseThrow());
+                return true;
+            }));
+
+            assertThat(walPages.getCount() * 50).as("pages written meanwhile").isGreaterThan(9000);
+            assertThat(walPages.getMax()).isLessThan(4000);
+            try (Database copied = Database.open(copy, FORMAT)) {
+                assertThat(copied.one(sums, row -> row.text(1))).contains("200000 0");
+                assertThat(copied.one("PRAGMA auto_vacuum", row -> row.integer(1))).contains(2);
+            }
 
             assertThatThrownBy(() -> file.copyTo(folder.resolve("copy"), () -> false))
                     .isInstanceOf(VolumeExhaustedException.class);

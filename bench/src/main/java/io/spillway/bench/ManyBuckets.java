@@ -1,0 +1,44 @@
+package io.spillway.bench;
+
+/** Very many buckets of one account: how far usage lags behind writes, and whether busy buckets stay open while the others are walked. */
+record ManyBuckets(Bed bed, int buckets, Duration turn) implements Scenario {
+    private static final int CLIENTS = 16;
+    private static final int BUSY = 32;
+    private static final Duration LONGEST = Duration.ofHours(2);
+    private static final Body BODY = new Body(1024);
+
+    @Override
+    public void round(Report report) throws IOException, InterruptedException {
+        bed.withFolder("data", data -> {
+            try (Appliance appliance = bed.start(data, "account.buckets=" + (buckets + 1))) {
+                S3Load s3 = appliance.load("bucket-");
+                OptionalLong server = OptionalLong.of(appliance.pid());
+                long objects = bed.warmUp(appliance);
+                report.add(new Load("create %,d buckets".formatted(buckets), CLIENTS, buckets, LONGEST, server)
+                        .run(() -> s3.puts(new Body(0), Long::toString)));
+                Measurement spread = new Load("PUT into each bucket in turn", CLIENTS, Long.MAX_VALUE, turn, server)
+                        .run(() -> s3.puts(BODY, number -> number % buckets + "/" + number));
+                long written = System.nanoTime();
+                report.add(spread);
+                while (appliance.metric("spillway_objects") < objects + spread.operations()) {
+                    Thread.sleep(100);
+                }
+                report.add(new Figure("usage is exact after the last PUT", "s", (System.nanoTime() - written) / 1e9));
+                report.add(new Load("PUT into %d buckets".formatted(BUSY), CLIENTS, Long.MAX_VALUE, turn, server)
+                        .run(() -> s3.puts(BODY, number -> number % BUSY + "/busy")));
+                report.add(new Load("PUT into each other bucket in turn", 1, buckets - BUSY, turn, server)
+                        .run(() -> s3.puts(BODY, number -> BUSY + number + "/walk")));
+                report.add(new Figure("of %d busy buckets, still open after that".formatted(BUSY), "buckets", openBusy(appliance)));
+            }
+        });
+    }
+
+    /** A file has a WAL for as long as it is open. */
+    private static long openBusy(Appliance appliance) throws IOException {
+        try (NamespaceFile names = NamespaceFile.open(appliance.data().resolve("directory/directory.db"), false, Clock.systemUTC())) {
+            return IntStream.range(0, BUSY).mapToObj(i -> names.byName(new ContainerName("bucket-" + i)).orElseThrow().ref())
+                    .map(ref -> ContainerFiles.pathOf(appliance.data().resolve("directory/containers"), ref))
+                    .filter(file -> Files.exists(Database.walOf(file))).count();
+        }
+    }
+}

@@ -1,0 +1,59 @@
+package io.spillway.cluster.directory.container;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+class ContainerFilesTest {
+    private static final ContainerRef FIRST = new ContainerRef("0".repeat(64));
+
+    @TempDir
+    Path folder;
+
+    private static ContainerRef create(ContainerFiles files, int number) {
+        ContainerRef ref = new ContainerRef("%064d".formatted(number));
+        files.create(new ContainerCommand.CreateFile(ref, AccountName.DEFAULT, new ContainerName("bucket"),
+                new ClusterId(new UUID(0, 0)), false, false), LogPosition.START, 0);
+        return ref;
+    }
+
+    @Test
+    void aWalkOverAllBucketsLeavesABusyOneOpen() {
+        try (var files = new ContainerFiles(folder, 8, InstantSource.system())) {
+            for (int i = 0; i < 8; i++) {
+                files.use(create(files, i), ContainerFile::work);
+            }
+            ContainerFile busy = files.use(FIRST, file -> file);
+            for (int i = 0; i < 100; i++) {
+                files.use(FIRST, ContainerFile::work);
+            }
+            for (int i = 8; i < 30; i++) {
+                files.use(create(files, i), ContainerFile::work);
+            }
+
+            assertThat(files.<ContainerFile>use(FIRST, file -> file)).isSameAs(busy);
+            assertThat(files.size()).isLessThanOrEqualTo(8);
+        }
+    }
+
+    @Test
+    void aRecountAndASearchForKeysAreExactBesideWrites() {
+        Random random = new Random(1);
+        Writes writes = new Writes(random);
+        AtomicLong index = new AtomicLong();
+        try (var files = new ContainerFiles(folder, 8, InstantSource.system())) {
+            ContainerFile file = files.use(create(files, 0), open -> open);
+            Consumer<IntStream> put = keys -> file.apply(new LogPosition(1, index.incrementAndGet()),
+                    keys.mapToObj(key -> new Operation(new OperationId(HexId.inOrderOfTime(0, random)), Instant.EPOCH,
+                            writes.inline(FIRST, "key-" + key, 1 + random.nextInt(50)))).toList());
+            put.accept(IntStream.range(0, 6000));
+            var writer = CompletableFuture.runAsync(() -> IntStream.range(0, 500).forEach(_ -> put.accept(random.ints(1, 0, 9000))));
+            do {
+                assertThat(file.scan(ContainerReads::miscount)).isEqualTo(Usage.NONE);
+            } while (!writer.isDone());
+            writer.join();
+
+            ObjectKey last = new ObjectKey("key-999");
+            String version = file.read(reads -> reads.current(last)).orElseThrow().version().value();
+            assertThat(file.scan(reads -> reads.keysOf(Set.of(version))).values()).containsExactly(last);
+        }
+    }
+}

@@ -1,0 +1,60 @@
+package io.spillway.tier.restore;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+class IncrementalBackupTest extends RestoreScenario {
+    private void fill(TestNode node) throws Exception {
+        node.createBucket();
+        for (int i = 0; i < 150; i++) {
+            node.put("x".repeat(900) + i, bytes(i, 8000));
+        }
+        backUp(node);
+    }
+
+    private void backUp(TestNode node) {
+        assertThat(node.engine().backUp("cold", _ -> {}).orElseThrow().problem()).isEmpty();
+        clock.advance(Duration.ofMinutes(1));
+    }
+
+    private static List<StoredBackups.Entry> chain(TestNode node) throws Exception {
+        String key = backups(node.cloud()).getFirst();
+        StoredBackups stored = StoredBackups.in(node.cloud(), key.substring(0, key.lastIndexOf('/') + 1));
+        return stored.chain(stored.all().getFirst().name());
+    }
+
+    @Test
+    void aChainStaysShortAndRestoresItsLastState() throws Exception {
+        Map<String, ObjectStat> before;
+        try (TestNode node = open()) {
+            fill(node);
+            String base = chain(node).getFirst().toString();
+            for (int i = 0; i < 18; i++) {
+                node.put("k" + i % 2, new byte[0]);
+                backUp(node);
+                assertThat(chain(node)).hasSizeBetween(2, 16).first().hasToString(base);
+                assertThat(chain(node).getLast().length()).isLessThan(chain(node).getFirst().length() / 5);
+            }
+            before = stats(node, "k0", "k1");
+        }
+        assertThat(LostNode.withVolume(folder, clock).restore().unusable()).isEmpty();
+        try (TestNode node = open()) {
+            assertThat(stats(node, "k0", "k1")).isEqualTo(before);
+            assertThat(node.directory().recount(node.bucket().ref())).isEqualTo(Usage.NONE);
+        }
+    }
+
+    @Test
+    void aChainThatHasLostItsBaseIsReplaced() throws Exception {
+        try (TestNode node = open()) {
+            fill(node);
+            node.put("k", new byte[0]);
+            backUp(node);
+            assertThat(chain(node)).hasSize(2);
+            node.cloud().delete(List.of(chain(node).getFirst().ref()));
+
+            backUp(node);
+
+            assertThat(chain(node)).hasSize(1);
+        }
+    }
+}
