@@ -62,6 +62,11 @@ public final class MigratingRebuild implements DirectoryRebuild {
     }
 
     @Override
+    public void merge(Path full, Path increment) throws UnusableCopyException, IOException {
+        rebuild.merge(full, increment);
+    }
+
+    @Override
     public Rebuilt assemble(long newestTerm, LostObjects lost) throws IOException {
         return rebuild.assemble(newestTerm, lost);
     }

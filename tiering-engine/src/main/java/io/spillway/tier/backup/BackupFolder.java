@@ -2,14 +2,8 @@ package io.spillway.tier.backup;
 
 import java.io.IOException;
 import java.time.Instant;
-import java.time.LocalDate;
-import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeMap;
 
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cloud.api.CloudKey;
@@ -19,8 +13,6 @@ import io.spillway.cloud.api.CloudRemover;
 import io.spillway.cloud.api.CloudRemover.Removal;
 import io.spillway.cloud.api.CloudSource;
 import io.spillway.cloud.api.CloudStore.PutCondition;
-import io.spillway.cloud.api.Listing;
-import io.spillway.cloud.api.Listing.ListCursor;
 import io.spillway.cloud.api.StoredObject;
 import io.spillway.cloud.api.UploadJournal.InMemoryUploadJournal;
 import io.spillway.cloud.api.UploadJournal.UploadId;

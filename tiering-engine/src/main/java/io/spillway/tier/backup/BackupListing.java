@@ -1,5 +1,21 @@
 package io.spillway.tier.backup;
 
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+import io.spillway.cloud.api.CloudException;
+import io.spillway.cloud.api.CloudRemover;
+import io.spillway.cloud.api.Listing;
+import io.spillway.cloud.api.Listing.ListCursor;
+import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.name.ClusterId;
+import io.spillway.tier.target.Target;
+
 /** Reads the listing of all buckets' backups in a target once, in the order of their references, a page at a time. */
 final class BackupListing {
     private final Target target;

@@ -1,5 +1,23 @@
 package io.spillway.tier.backup;
 
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+import io.spillway.cloud.api.CloudException;
+import io.spillway.cloud.api.CloudReader;
+import io.spillway.cloud.api.CloudRef.ExactRef;
+import io.spillway.cloud.api.CloudRemover;
+import io.spillway.cloud.api.Listing;
+import io.spillway.cloud.api.Listing.ListCursor;
+
 /**
  * The backups of one file, as a target lists them. An increment's name has its parent's, so chains need no further request.
  *

@@ -9,13 +9,13 @@ import java.util.Optional;
 
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cloud.api.CloudReader;
-import io.spillway.cloud.api.CloudRef.ExactRef;
 import io.spillway.cloud.api.Listing;
 import io.spillway.cloud.api.Listing.ListCursor;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.tier.backup.BackupKeys;
 import io.spillway.tier.backup.BackupName;
+import io.spillway.tier.backup.StoredBackups;
 
 /**
  * The backups that stand in a target, newest first.

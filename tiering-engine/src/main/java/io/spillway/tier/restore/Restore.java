@@ -1,34 +1,23 @@
 package io.spillway.tier.restore;
 
 import java.io.IOException;
-import java.io.OutputStream;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
 import io.spillway.cloud.api.CloudException;
-import io.spillway.cloud.api.CloudReader.CloudContent;
-import io.spillway.cloud.api.CloudReader.ReadRange;
-import io.spillway.cloud.api.StoredObject;
 import io.spillway.cloud.api.owner.Owner;
 import io.spillway.cloud.api.owner.TargetOwnership;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.restore.DirectoryRebuild;
 import io.spillway.cluster.api.restore.DirectoryRebuild.LostObjects;
-import io.spillway.cluster.api.restore.DirectoryRebuild.UnusableCopyException;
 import io.spillway.cluster.api.restore.Rebuilt;
-import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
-import io.spillway.tier.backup.FileSource;
-import io.spillway.tier.encryption.DecryptingReader;
-import io.spillway.tier.encryption.DecryptingReader.MissingKeyException;
-import io.spillway.tier.proof.Proofs;
+import io.spillway.tier.backup.StoredBackups;
 import io.spillway.tier.restore.RestoreReport.UnusableCopy;
 import io.spillway.tier.target.Target;
 

@@ -16,6 +16,8 @@ import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.ContainerBackups.Recorded;
 import io.spillway.tier.backup.BackupMaker;
+import io.spillway.tier.backup.BackupName;
+import io.spillway.tier.backup.StoredBackups;
 import io.spillway.tier.retention.TargetLocks.Outcome;
 import io.spillway.tier.target.Target;
 

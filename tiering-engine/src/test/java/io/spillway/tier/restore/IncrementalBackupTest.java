@@ -1,5 +1,19 @@
 package io.spillway.tier.restore;
 
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+import io.spillway.cloud.api.CloudStore;
+import io.spillway.cluster.api.account.Usage;
+import io.spillway.cluster.api.object.ObjectStat;
+import io.spillway.tier.backup.StoredBackups;
+import io.spillway.tier.node.TestNode;
+import org.junit.jupiter.api.Test;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 class IncrementalBackupTest extends RestoreScenario {
@@ -39,7 +53,7 @@ class IncrementalBackupTest extends RestoreScenario {
         assertThat(LostNode.withVolume(folder, clock).restore().unusable()).isEmpty();
         try (TestNode node = open()) {
             assertThat(stats(node, "k0", "k1")).isEqualTo(before);
-            assertThat(node.directory().recount(node.bucket().ref())).isEqualTo(Usage.NONE);
+            assertThat(node.cluster().directory().recount(node.bucket().ref())).isEqualTo(Usage.NONE);
         }
     }
 
@@ -55,6 +69,26 @@ class IncrementalBackupTest extends RestoreScenario {
             backUp(node);
 
             assertThat(chain(node)).hasSize(1);
+        }
+    }
+
+    @Test
+    void anUnchangedBucketCostsNoRequest() throws Exception {
+        List<String> requests = new CopyOnWriteArrayList<>();
+        try (TestNode node = TestNode.open(folder, TestNode.Setup.plain().withCloud(store -> (CloudStore) Proxy
+                .newProxyInstance(getClass().getClassLoader(), new Class<?>[]{CloudStore.class}, (_, method, arguments) -> {
+                    requests.add(Arrays.toString(arguments));
+                    return method.invoke(store, arguments);
+                })))) {
+            node.createBucket();
+            String bucket = node.bucket().ref().value();
+            backUp(node);
+            assertThat(requests).anyMatch(request -> request.contains(bucket));
+            requests.clear();
+
+            backUp(node);
+
+            assertThat(requests).noneMatch(request -> request.contains(bucket));
         }
     }
 }

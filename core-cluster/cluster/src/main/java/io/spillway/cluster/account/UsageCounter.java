@@ -11,17 +11,18 @@ import io.spillway.cluster.directory.engine.DirectoryEngine;
  * these figures are copied, and nothing is added up a second time, so nothing can drift.
  */
 public final class UsageCounter implements AutoCloseable {
-    /** About 20 KiB of an entry. */
-    private static final int CONTAINERS_AT_ONCE = 256;
+    /** So few that their files stay open between the count and its note, and that writes wait only briefly. */
+    private static final int CONTAINERS_AT_ONCE = 32;
 
     private final DirectoryEngine directory;
     private final PeriodicTask task;
+    private volatile boolean closed;
 
     /** Rests so long between two rounds: a change costs less when many are counted together. */
     public UsageCounter(DirectoryEngine directory, Duration every) {
-        this.directory = directory;
+        this.directory = directory.led();
         this.task = PeriodicTask.of("account-usage", every, () -> {
-            if (directory.leads()) {
+            if (directory.leadsAny()) {
                 int _ = catchUp();
             }
         });
@@ -31,13 +32,20 @@ public final class UsageCounter implements AutoCloseable {
         task.start();
     }
 
-    /** Counts some containers that have changed, and answers how many. */
+    /** Makes one pass over the containers that have changed, and answers how many. */
     public int catchUp() throws ObjectStoreException {
-        return directory.countUsage(CONTAINERS_AT_ONCE);
+        int total = 0;
+        int counted;
+        do {
+            counted = directory.countUsage(CONTAINERS_AT_ONCE);
+            total += counted;
+        } while (counted == CONTAINERS_AT_ONCE && !closed);
+        return total;
     }
 
     @Override
     public void close() {
+        closed = true;
         task.drain(Duration.ofSeconds(30));
     }
 }

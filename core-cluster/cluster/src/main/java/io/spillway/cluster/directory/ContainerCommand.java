@@ -27,6 +27,7 @@ import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
 import io.spillway.cluster.api.object.ObjectWriter.WriteCondition;
 import io.spillway.cluster.api.object.Tags;
 import io.spillway.cluster.api.transition.Candidates.Review;
+import io.spillway.cluster.api.transition.ContainerBackups;
 import io.spillway.cluster.api.transition.Expiry;
 import io.spillway.cluster.api.transition.GarbageNote;
 import io.spillway.cluster.api.transition.Intent;

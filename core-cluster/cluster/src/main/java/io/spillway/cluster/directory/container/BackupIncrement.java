@@ -1,7 +1,18 @@
 package io.spillway.cluster.directory.container;
 
-import io.spillway.cluster.directory.sqlite.Table;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
 import io.spillway.cluster.api.restore.DirectoryRebuild.UnusableCopyException;
+import io.spillway.cluster.directory.sqlite.DamagedFileException;
+import io.spillway.cluster.directory.sqlite.Database;
+import io.spillway.cluster.directory.sqlite.LoggedFile;
+import io.spillway.cluster.directory.sqlite.OnlineCopy;
+import io.spillway.cluster.directory.sqlite.RuleBrokenException;
+import io.spillway.cluster.directory.sqlite.Table;
+
 /** An incremental backup: the keys of the rows that changed since a mark, and those of the rows that still exist. */
 public final class BackupIncrement {
     /** Journal entries of one read transaction: some tens of milliseconds. */
@@ -14,7 +25,7 @@ public final class BackupIncrement {
     }
 
     /**
-     * Writes and verifies an increment. A row that changes meanwhile is journaled again, so the result is as of the last step.
+     * Writes an increment. A row that changes meanwhile is journaled again, so the result is as of the last step.
      *
      * @return false if the journal does not cover the mark; the file is useless then
      */
@@ -34,15 +45,16 @@ public final class BackupIncrement {
                 long after = next;
                 progress = file.step(reader, _ -> true, _ -> copyPage(reader, tables, after));
             }
-            if (progress == Progress.TRIMMED) {
-                return false;
-            }
+            return progress == Progress.DONE;
         }
+    }
+
+    /** @throws DamagedFileException if a page or a row is damaged */
+    public static void verify(Path increment) {
         try (Database written = Database.open(increment, ContainerSchema.FORMAT)) {
             written.requireIntegrity();
             written.requireRows(Set.of("container", "stream"));
         }
-        return true;
     }
 
     private enum Progress {

@@ -1,5 +1,11 @@
 package io.spillway.cluster.directory.container;
 
+import java.util.Optional;
+
+import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.directory.Outcome;
+import io.spillway.cluster.directory.sqlite.Database;
+
 /**
  * Lists the keys of changed rows, for incremental backups. Triggers append to it on every member, so any leader can continue a chain.
  *

@@ -1,6 +1,16 @@
 package io.spillway.cluster.directory.container;
 
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.directory.sqlite.Database;
+import io.spillway.cluster.directory.sqlite.LoggedFile;
+import io.spillway.cluster.directory.sqlite.OnlineCopy;
 import io.spillway.cluster.directory.sqlite.Table;
+
 /** What a backup holds of a container's file. Inline objects are empty in it: only a rule moves an object's bytes to a target. */
 final class ContainerCopy implements OnlineCopy.Content {
     /** A restored node has no callers that retry, and no followers. It rebuilds the reverse directory, and starts with a full backup. */

@@ -272,15 +272,14 @@ public final class ContainerFile implements ContainerSettings, AutoCloseable {
 
     /** Runs reads on one committed state. They are short: a page, not a walk. */
     public <T> T read(Function<ContainerReads, T> reads) {
-        return file.read(database -> reads.apply(new FileReads(database, versioning)));
+        return file.read(database -> reads.apply(new FileReads(file, database, versioning)));
     }
 
-    /** Runs a read of all rows on one committed state, without taking a connection from clients. */
+    /** Runs a query over all rows, on a connection of its own. Such queries make their own short transactions. */
     public <T> T scan(Function<ContainerReads, T> reads) {
-        return file.scan(() -> true, database -> {
-            database.update("BEGIN");
-            return reads.apply(new FileReads(database, versioning));
-        });
+        try (Database database = file.connect()) {
+            return reads.apply(new FileReads(file, database, versioning));
+        }
     }
 
     /** The last entry that changed this file. Replicas with the same one have the same rows. */

@@ -52,6 +52,7 @@ import io.spillway.cluster.directory.DivergentChange;
 import io.spillway.cluster.directory.Holding;
 import io.spillway.cluster.directory.Metachunk;
 import io.spillway.cluster.directory.ObjectVersion;
+import io.spillway.cluster.directory.OpenUploads;
 import io.spillway.cluster.directory.Section;
 import io.spillway.cluster.directory.Section.LateSlot;
 import io.spillway.cluster.directory.WriteId;
@@ -147,7 +148,7 @@ public interface ContainerReads {
     List<Backlog> backlogs();
 
     /** What the container holds, and the change that it includes. */
-    record Counted(AccountName account, Usage usage, long position) {}
+    record Counted(AccountName account, Usage usage, long position, OpenUploads uploads) {}
 
     /** Counts row by row, which takes seconds in a bucket of millions. Answers by how much the kept figures are wrong. */
     Usage miscount();

@@ -2,6 +2,7 @@ package io.spillway.cluster.directory.container;
 
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -58,6 +59,8 @@ import io.spillway.cluster.directory.Section;
 import io.spillway.cluster.directory.Section.LateSlot;
 import io.spillway.cluster.directory.WriteId;
 import io.spillway.cluster.directory.sqlite.Database;
+import io.spillway.cluster.directory.sqlite.LoggedFile;
+import io.spillway.cluster.directory.sqlite.Row;
 import io.spillway.policy.fact.Facts.Place;
 
 /** The reads of one file; valid only inside the read transaction that {@link ContainerFile#read} opened. */
@@ -65,10 +68,15 @@ final class FileReads implements ContainerReads {
     /** By how much a small bucket's metadata may grow between two copies. */
     private static final long COPY_GROWTH = 16 << 20;
 
+    /** Rows of one short read transaction. */
+    private static final int SEARCHED_AT_ONCE = 5000;
+
+    private final LoggedFile logged;
     private final Database file;
     private final Versioning versioning;
 
-    FileReads(Database file, Versioning versioning) {
+    FileReads(LoggedFile logged, Database file, Versioning versioning) {
+        this.logged = logged;
         this.file = file;
         this.versioning = versioning;
     }
@@ -268,22 +276,13 @@ final class FileReads implements ContainerReads {
 
     @Override
     public Usage miscount() {
-        return count("version").plus(former(count("former"))).minus(Header.load(file).usage());
-    }
-
-    private Usage count(String table) {
-        return file.one("SELECT count(*), total(size) FROM " + table,
-                row -> new Usage(row.number(1), row.number(2), 0, 0)).orElseThrow();
-    }
-
-    private static Usage former(Usage counted) {
-        return new Usage(0, 0, counted.objects(), counted.bytes());
+        return new Recount(logged).missing();
     }
 
     @Override
     public Counted counted() {
         Header header = Header.load(file);
-        return new Counted(header.account, header.usage(), header.lastChange);
+        return new Counted(header.account, header.usage(), header.lastChange, header.uploads());
     }
 
     @Override
@@ -318,13 +317,24 @@ final class FileReads implements ContainerReads {
 
     @Override
     public Map<String, ObjectKey> keysOf(Set<String> versions) {
-        return file.all("""
-                SELECT lower(hex(version)), key FROM (SELECT version, key FROM version UNION ALL
-                SELECT version, key FROM former UNION ALL SELECT version, key FROM expired)
-                WHERE version IN (SELECT unhex(value) FROM json_each(?))""",
-                row -> Map.entry(row.text(1), Ids.key(row.bytes(2))),
-                versions.stream().collect(Collectors.joining("\",\"", "[\"", "\"]"))).stream()
-                .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue, (one, _) -> one));
+        String ids = versions.stream().collect(Collectors.joining("\",\"", "[\"", "\"]"));
+        String select = "SELECT lower(hex(version)), key FROM %s WHERE version IN (SELECT unhex(value) FROM json_each(?))";
+        Map<String, ObjectKey> keys = new HashMap<>();
+        Row.Reader<Boolean> found = row -> keys.put(row.text(1), Ids.key(row.bytes(2))) == null;
+        Optional<byte[]> next = Optional.of(new byte[0]);
+        while (next.isPresent() && keys.size() < versions.size()) {
+            byte[] from = next.get();
+            next = logged.step(file, _ -> true, _ -> {
+                file.each(select.formatted("(SELECT version, key FROM version WHERE key>=? ORDER BY key LIMIT ?)"), found, from,
+                        SEARCHED_AT_ONCE, ids);
+                return file.one("SELECT key FROM version WHERE key>=? ORDER BY key LIMIT 1 OFFSET ?", row -> row.bytes(1), from,
+                        SEARCHED_AT_ONCE);
+            });
+        }
+        // Last, since a version may have been replaced meanwhile. Both tables have an index by version.
+        file.each(select.formatted("former"), found, ids);
+        file.each(select.formatted("expired"), found, ids);
+        return keys;
     }
 
     @Override

@@ -12,6 +12,7 @@ import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.object.Containers.Versioning;
 import io.spillway.cluster.api.object.ObjectLock;
 import io.spillway.cluster.directory.ContainerCommand.CreateFile;
+import io.spillway.cluster.directory.OpenUploads;
 import io.spillway.cluster.directory.Refusal;
 import io.spillway.cluster.directory.raft.LogPosition;
 import io.spillway.cluster.directory.sqlite.DamagedFileException;

@@ -1,5 +1,14 @@
 package io.spillway.cluster.directory.container;
 
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+
+import io.spillway.cluster.api.account.Usage;
+import io.spillway.cluster.directory.sqlite.LoggedFile;
+
 /**
  * Counts a bucket's versions exactly while it is written, without a long read transaction. Pages are counted between two commits, and
  * temporary triggers keep the tally right for the keys that have been passed.

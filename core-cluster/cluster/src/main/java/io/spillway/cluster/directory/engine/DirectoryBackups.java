@@ -8,14 +8,17 @@ import java.util.List;
 import java.util.Optional;
 
 import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.restore.DirectoryRebuild.UnusableCopyException;
 import io.spillway.cluster.api.transition.ContainerBackups;
 import io.spillway.cluster.api.transition.Intent.IntentId;
 import io.spillway.cluster.api.transition.NamespaceBackups;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
+import io.spillway.cluster.directory.ContainerCommand;
 import io.spillway.cluster.directory.ContainerCommand.RecordBackup;
 import io.spillway.cluster.directory.Outcome;
+import io.spillway.cluster.directory.container.BackupIncrement;
 import io.spillway.cluster.directory.container.ContainerFile;
 import io.spillway.cluster.directory.container.ContainerReads;
 import io.spillway.cluster.directory.container.ContainerRefit;
@@ -26,6 +29,9 @@ import io.spillway.cluster.directory.sqlite.VolumeFailedException;
 
 /** Copies of container files, and of the namespace's file. */
 final class DirectoryBackups implements ContainerBackups, NamespaceBackups {
+    /** A smaller file is always backed up in full, and its writes pay for no journal. */
+    private static final long INCREMENTAL_FROM = 1 << 20;
+
     private final DirectoryRouter group;
 
     DirectoryBackups(DirectoryRouter group) {
@@ -39,16 +45,38 @@ final class DirectoryBackups implements ContainerBackups, NamespaceBackups {
 
     @Override
     public long copyTo(ContainerRef container, Path file) throws ObjectStoreException, IOException {
+        return write(container, file, Optional.empty()).sequence();
+    }
+
+    @Override
+    public Copy copyTo(ContainerRef container, Path file, Optional<Long> since) throws ObjectStoreException, IOException {
+        if (since.isEmpty() && group.level().isAtLeast(FormatLevel.V24)
+                && group.read(container, ContainerReads::copyBytes) > INCREMENTAL_FROM) {
+            Outcome.Applied _ = group.propose(new ContainerCommand.StartJournal(container)).applied();
+        }
+        return write(container, file, since);
+    }
+
+    private enum Kind {
+        FULL, BASE, INCREMENT
+    }
+
+    private Copy write(ContainerRef container, Path file, Optional<Long> since) throws ObjectStoreException, IOException {
         refuseExisting(file);
-        long needed = group.read(container, ContainerReads::copyBytes);
+        long needed = since.isPresent() ? 0 : group.read(container, ContainerReads::copyBytes);
         long room = DirectoryRoom.forCopy(group.settings(), file);
         if (needed > room) {
             throw noRoom(needed, room, file);
         }
+        Kind kind;
         try {
-            group.use(container, open -> {
+            kind = group.use(container, open -> {
+                boolean tracked = BackupIncrement.isTracked(open);
+                if (tracked && since.isPresent() && BackupIncrement.write(open, since.get(), file, room)) {
+                    return Kind.INCREMENT;
+                }
                 open.copyTo(file, room);
-                return true;
+                return tracked ? Kind.BASE : Kind.FULL;
             });
         } catch (ObjectStoreException.Unavailable | VolumeFailedException e) {
             Throwable cause = e instanceof VolumeFailedException ? e : e.getCause();
@@ -61,7 +89,7 @@ final class DirectoryBackups implements ContainerBackups, NamespaceBackups {
             }
             throw e;
         }
-        return checked(container, file);
+        return checked(container, file, kind);
     }
 
     private static ObjectStoreException noRoom(long needed, long room, Path file) {
@@ -71,10 +99,15 @@ final class DirectoryBackups implements ContainerBackups, NamespaceBackups {
                         .formatted(needed, room, file.getParent()));
     }
 
-    private static long checked(ContainerRef container, Path copy) throws ObjectStoreException, IOException {
+    private static Copy checked(ContainerRef container, Path copy, Kind kind) throws ObjectStoreException, IOException {
         try {
-            ContainerRefit.Facts _ = ContainerRefit.check(copy, container);
-            return ContainerFile.lastChangeOf(copy);
+            if (kind == Kind.INCREMENT) {
+                BackupIncrement.verify(copy);
+            } else {
+                ContainerRefit.Facts _ = ContainerRefit.check(copy, container);
+            }
+            return new Copy(ContainerFile.lastChangeOf(copy),
+                    kind == Kind.FULL ? Optional.empty() : Optional.of(BackupIncrement.markOf(copy)), kind == Kind.INCREMENT);
         } catch (UnusableCopyException | DamagedFileException e) {
             throw new ObjectStoreException.Damaged("bucket " + container
                     + " cannot be backed up, its copy is damaged: " + e.getMessage(), e);
@@ -103,8 +136,9 @@ final class DirectoryBackups implements ContainerBackups, NamespaceBackups {
     }
 
     @Override
-    public void record(ContainerRef container, RemoteObject backup, long sequence) throws ObjectStoreException {
-        Outcome.Applied _ = group.propose(new RecordBackup(container, backup, sequence)).applied();
+    public void record(ContainerRef container, RemoteObject backup, long sequence, Optional<Chain> chain) throws ObjectStoreException {
+        Outcome.Applied _ = group.propose(new RecordBackup(container, backup, sequence,
+                chain.filter(_ -> group.level().isAtLeast(FormatLevel.V24)))).applied();
     }
 
     @Override

@@ -5,9 +5,7 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.EnumMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -68,7 +66,6 @@ import io.spillway.cluster.api.transition.RemoteObjects;
 import io.spillway.cluster.api.transition.Transitions;
 import io.spillway.cluster.directory.Command;
 import io.spillway.cluster.directory.ContainerCommand.CorrectUsage;
-import io.spillway.cluster.directory.ContainerCommand.NoteCount;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
 import io.spillway.cluster.directory.ContainerRows.Copies;
 import io.spillway.cluster.directory.ContainerRows.UploadEntry;
@@ -77,8 +74,6 @@ import io.spillway.cluster.directory.ContainerRows.WriteState;
 import io.spillway.cluster.directory.Directory;
 import io.spillway.cluster.directory.Directory.OperationId;
 import io.spillway.cluster.directory.Metachunk;
-import io.spillway.cluster.directory.NamespaceCommand.Count;
-import io.spillway.cluster.directory.NamespaceCommand.CountUsage;
 import io.spillway.cluster.directory.NamespaceCommand.DrawTerm;
 import io.spillway.cluster.directory.ObjectVersion;
 import io.spillway.cluster.directory.Outcome;
@@ -90,7 +85,6 @@ import io.spillway.cluster.directory.container.ContainerFiles;
 import io.spillway.cluster.directory.container.ContainerReads;
 import io.spillway.cluster.directory.container.ContainerSettings;
 import io.spillway.cluster.directory.container.LockedWalk;
-import io.spillway.cluster.directory.group.WorkIndex.OpenUploads;
 import io.spillway.cluster.directory.namespace.NamespaceFile.SealedKey;
 import io.spillway.cluster.directory.raft.LogPosition;
 import io.spillway.cluster.directory.raft.ReplicatedLog;
@@ -104,12 +98,14 @@ import io.spillway.policy.lifecycle.Deadlines;
 public final class DirectoryEngine implements Directory, AutoCloseable {
     private final DirectoryRouter group;
     private final ContainerCreation containers;
+    private final DirectoryUsage usage;
 
     private final Groups groups;
     private final NodeCall.Service service;
 
     private DirectoryEngine(DirectoryRouter group, Groups groups, ContainerCreation containers) {
         this.group = group;
+        this.usage = new DirectoryUsage(group);
         this.groups = groups;
         this.containers = containers;
         this.service = new GroupService(group.hosted(), containers, groups);
@@ -540,26 +536,8 @@ public final class DirectoryEngine implements Directory, AutoCloseable {
      *
      * @return how many containers were counted; at most {@code limit}
      */
-    public synchronized int countUsage(int limit) throws ObjectStoreException {
-        List<Count> counts = new ArrayList<>();
-        Map<ContainerRef, Long> positions = new LinkedHashMap<>();
-        for (ContainerRef ref : group.index().uncounted(Optional.empty(), limit)) {
-            try {
-                ContainerReads.Counted now = group.read(ref, ContainerReads::counted);
-                counts.add(new Count(ref, now.account(), now.usage()));
-                positions.put(ref, now.position());
-            } catch (ObjectStoreException.Damaged _) {
-                // The others go on, and this one is counted when it is whole again.
-            }
-        }
-        if (!counts.isEmpty()) {
-            Outcome.Applied _ = group.propose(new CountUsage(counts)).applied();
-            for (Map.Entry<ContainerRef, Long> counted : positions.entrySet()) {
-                // One that went meanwhile has nothing to note.
-                Outcome _ = group.propose(new NoteCount(counted.getKey(), counted.getValue()));
-            }
-        }
-        return counts.size();
+    public int countUsage(int limit) throws ObjectStoreException {
+        return usage.countNext(limit);
     }
 
     /** What each bucket holds, by account and name, as it was counted last. */
@@ -629,11 +607,7 @@ public final class DirectoryEngine implements Directory, AutoCloseable {
      * of open uploads count as bytes.
      */
     public Map<Limit, Long> holdings(AccountName account) {
-        AccountUsage usage = usage(account).orElse(new AccountUsage(account, 0, Usage.NONE));
-        OpenUploads uploads = replicas().findFirst().map(replica -> replica.files().index()
-                .openUploads(containersOf(account).stream().map(ContainerEntry::ref).toList())).orElse(new OpenUploads(0, 0));
-        return Map.of(Limit.BUCKETS, usage.containers(), Limit.OBJECTS, usage.objects(), Limit.BYTES,
-                usage.bytes() + uploads.bytes(), Limit.UPLOADS, uploads.count());
+        return usage.holdings(account);
     }
 
     /** What an account may have; what is absent is not limited. */

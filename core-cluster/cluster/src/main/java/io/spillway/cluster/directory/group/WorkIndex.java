@@ -11,6 +11,7 @@ import java.util.OptionalLong;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.directory.OpenUploads;
 import io.spillway.cluster.directory.container.ContainerWork;
 import io.spillway.cluster.directory.raft.LogPosition;
 import io.spillway.cluster.directory.sqlite.Database;
@@ -176,15 +177,10 @@ public final class WorkIndex implements WorkQueries, AutoCloseable {
                 .flatMap(ref -> database.one("SELECT open_uploads, part_bytes FROM work WHERE ref=?",
                         row -> new OpenUploads(row.number(1), row.number(2)), ref.value()).stream())
                 .reduce(new OpenUploads(0, 0),
-                        (one, other) -> new OpenUploads(one.count + other.count, one.bytes + other.bytes)));
+                        (one, other) -> new OpenUploads(one.count() + other.count(), one.bytes() + other.bytes())));
     }
 
-    /**
-     * Uploads that are neither completed nor aborted.
-     *
-     * @param bytes of their parts
-     */
-    public record OpenUploads(long count, long bytes) {}
+    
 
     @Override
     public List<ContainerRef> withGarbageDue(long now, Optional<ContainerRef> after, int limit) {

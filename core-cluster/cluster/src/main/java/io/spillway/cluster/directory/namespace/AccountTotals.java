@@ -1,5 +1,14 @@
 package io.spillway.cluster.directory.namespace;
 
+import java.util.Optional;
+
+import io.spillway.cluster.api.account.AccountUsage;
+import io.spillway.cluster.api.account.Usage;
+import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.directory.OpenUploads;
+import io.spillway.cluster.directory.sqlite.Database;
+
 /** Each account's sums over its buckets, kept by triggers, so that quotas cost the same for any number of buckets. From format level 24 on. */
 final class AccountTotals {
     private static final String BUCKET = """

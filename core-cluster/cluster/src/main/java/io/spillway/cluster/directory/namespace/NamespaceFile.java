@@ -27,6 +27,7 @@ import io.spillway.cluster.api.registry.PolicyRecords.PolicyRecord;
 import io.spillway.cluster.api.registry.PolicyRunRecord;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
 import io.spillway.cluster.directory.NamespaceCommand;
+import io.spillway.cluster.directory.OpenUploads;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.Refusal;
 import io.spillway.cluster.directory.SealedSecret;

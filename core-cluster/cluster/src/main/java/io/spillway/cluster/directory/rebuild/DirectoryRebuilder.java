@@ -27,6 +27,7 @@ import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 import io.spillway.cluster.directory.ContainerCommand.Graces;
 import io.spillway.cluster.directory.NamespaceCommand.Count;
 import io.spillway.cluster.directory.SealedTarget;
+import io.spillway.cluster.directory.container.BackupIncrement;
 import io.spillway.cluster.directory.container.ContainerFiles;
 import io.spillway.cluster.directory.container.ContainerRefit;
 import io.spillway.cluster.directory.container.ContainerRefit.Facts;

@@ -1,6 +1,5 @@
 package io.spillway.cluster.directory.sqlite;
 
-import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;

@@ -1,5 +1,18 @@
 package io.spillway.cluster.directory.sqlite;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+
 /**
  * Copies a file that is being written, in short read transactions, so that its WAL stays short. Temporary triggers on the writer list the
  * rows that change. Each step first refreshes those, then copies further rows. So every row in the copy is as of the current step, and

@@ -1,5 +1,7 @@
 package io.spillway.cluster.directory.sqlite;
 
+import java.util.List;
+
 /**
  * A table's primary key, and the SQL that tracks and copies rows by it. A <i>key list</i> is a table with the columns
  * {@link #KEY_LIST}: a table's name and a primary key, padded with zeros.

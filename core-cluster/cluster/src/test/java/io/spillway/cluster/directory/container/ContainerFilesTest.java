@@ -1,5 +1,31 @@
 package io.spillway.cluster.directory.container;
 
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Random;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+
+import io.spillway.cluster.api.account.Usage;
+import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.name.ClusterId;
+import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.name.HexId;
+import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.directory.ContainerCommand;
+import io.spillway.cluster.directory.Directory.OperationId;
+import io.spillway.cluster.directory.command.Operation;
+import io.spillway.cluster.directory.engine.Writes;
+import io.spillway.cluster.directory.raft.LogPosition;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 class ContainerFilesTest {

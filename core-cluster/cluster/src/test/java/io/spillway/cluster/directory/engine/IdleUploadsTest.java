@@ -96,6 +96,7 @@ class IdleUploadsTest {
         assertThat(directory.abortIdleUploads(WEEK)).isEqualTo(1);
         assertThat(directory.uploads(bucket, new UploadListRequest("", "", "", Optional.empty(), 10)).uploads())
                 .extracting(UploadListing.Upload::key).extracting(ObjectKey::value).containsExactly("slow", "young");
+        directory.countUsage(10);
         assertThat(directory.holdings(ACCOUNT)).containsEntry(Limit.BYTES, 100L).containsEntry(Limit.UPLOADS, 2L);
         assertThat(directory.garbage().due(bucket, now, Optional.empty(), 10)).hasSize(1);
     }

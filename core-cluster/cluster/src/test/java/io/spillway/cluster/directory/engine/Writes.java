@@ -67,7 +67,7 @@ public final class Writes {
     }
 
     /** A put whose bytes the command carries. */
-    CommitObject inline(ContainerRef container, String key, int size) {
+    public CommitObject inline(ContainerRef container, String key, int size) {
         VersionId version = version();
         byte[] bytes = new byte[size];
         random.nextBytes(bytes);

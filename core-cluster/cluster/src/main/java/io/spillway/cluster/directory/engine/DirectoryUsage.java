@@ -1,0 +1,92 @@
+package io.spillway.cluster.directory.engine;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+
+import io.spillway.cluster.api.account.AccountUsage;
+import io.spillway.cluster.api.account.Limit;
+import io.spillway.cluster.api.account.Usage;
+import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.directory.ContainerCommand;
+import io.spillway.cluster.directory.NamespaceCommand;
+import io.spillway.cluster.directory.OpenUploads;
+import io.spillway.cluster.directory.Outcome;
+import io.spillway.cluster.directory.container.ContainerReads;
+import io.spillway.cluster.directory.namespace.NamespaceFile;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Copies what buckets hold into directory.db, where quotas read it. */
+final class DirectoryUsage {
+    private static final Logger LOG = LoggerFactory.getLogger(DirectoryUsage.class);
+
+    private final DirectoryRouter router;
+    /** Buckets take turns, so that busy ones starve no others. */
+    private Optional<ContainerRef> cursor = Optional.empty();
+    private boolean uploadsCounted;
+
+    DirectoryUsage(DirectoryRouter router) {
+        this.router = router;
+    }
+
+    /** One thread at a time, so that the latest count is the last. Returns less than the limit at the end of each pass. */
+    synchronized int countNext(int limit) throws ObjectStoreException {
+        if (!uploadsCounted && countsUploads()) {
+            // An upgrade and a restore leave open uploads that were never counted.
+            for (var page = router.index().withOpenUploads(Optional.empty(), limit); !page.isEmpty(); page = router.index()
+                    .withOpenUploads(Optional.of(page.getLast()), limit)) {
+                int _ = count(page);
+            }
+            uploadsCounted = true;
+        }
+        List<ContainerRef> page = router.index().uncounted(cursor, limit);
+        cursor = page.size() < limit ? Optional.empty() : Optional.of(page.getLast());
+        return count(page);
+    }
+
+    private boolean countsUploads() {
+        return router.level().isAtLeast(FormatLevel.V24);
+    }
+
+    private int count(List<ContainerRef> buckets) throws ObjectStoreException {
+        List<NamespaceCommand.Count> counts = new ArrayList<>();
+        List<ContainerCommand.NoteCount> notes = new ArrayList<>();
+        for (ContainerRef bucket : buckets) {
+            try {
+                ContainerReads.Counted now = router.read(bucket, ContainerReads::counted);
+                Optional<OpenUploads> uploads = Optional.of(now.uploads()).filter(_ -> countsUploads());
+                counts.add(new NamespaceCommand.Count(bucket, now.account(), now.usage(), uploads));
+                notes.add(new ContainerCommand.NoteCount(bucket, now.position(), uploads));
+            } catch (ObjectStoreException.Damaged | ObjectStoreException.Unavailable e) {
+                LOG.debug("Bucket {} is counted in a later pass", bucket, e);
+            }
+        }
+        if (!counts.isEmpty()) {
+            Outcome.Applied _ = router.propose(new NamespaceCommand.CountUsage(counts)).applied();
+            // Side by side, they share log entries. A bucket whose note fails is counted again.
+            try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+                notes.forEach(note -> threads.execute(() -> router.propose(note)));
+            }
+        }
+        return counts.size();
+    }
+
+    Map<Limit, Long> holdings(AccountName account) {
+        NamespaceFile namespace = router.namespace();
+        AccountUsage usage = namespace.usage(account).orElse(new AccountUsage(account, 0, Usage.NONE));
+        // Below level 24 there is one group, and only its work index knows the uploads.
+        OpenUploads uploads = countsUploads()
+                ? namespace.openUploads(account)
+                : router.only().orElseThrow().files().index()
+                        .openUploads(namespace.listed(account).stream().map(entry -> entry.ref()).toList());
+        return Map.of(Limit.BUCKETS, usage.containers(), Limit.OBJECTS, usage.objects(), Limit.BYTES,
+                usage.bytes() + uploads.bytes(), Limit.UPLOADS, uploads.count());
+    }
+}
