@@ -1,5 +1,10 @@
 package io.spillway.bench;
 
+import java.io.IOException;
+import java.time.Duration;
+import java.util.OptionalLong;
+import java.util.concurrent.ThreadLocalRandom;
+
 /** PUT and a listing page in a huge bucket beside a small one, and what its backups cost. PUTs overwrite, so the sizes stay. */
 record HugeBucket(Bed bed, long objects, Duration turn) implements Scenario {
     private static final long SMALL = 10_000;

@@ -1,5 +1,18 @@
 package io.spillway.bench;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.OptionalLong;
+import java.util.stream.IntStream;
+
+import io.spillway.bench.Measurement.Figure;
+import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.directory.container.ContainerFiles;
+import io.spillway.cluster.directory.namespace.NamespaceFile;
+import io.spillway.cluster.directory.sqlite.Database;
+
 /** Very many buckets of one account: how far usage lags behind writes, and whether busy buckets stay open while the others are walked. */
 record ManyBuckets(Bed bed, int buckets, Duration turn) implements Scenario {
     private static final int CLIENTS = 16;

@@ -13,6 +13,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
+import io.spillway.bench.Measurement.Figure;
 import io.spillway.bench.cloud.B2Simulator;
 import io.spillway.bench.cloud.S3Fake;
 

@@ -58,6 +58,7 @@ class IncrementalBackupTest extends RestoreScenario {
     }
 
     @Test
+    @Tag("faults")
     void aChainThatHasLostItsBaseIsReplaced() throws Exception {
         try (TestNode node = open()) {
             fill(node);

@@ -152,7 +152,7 @@ class KeyRightsAndQuotasTest {
         CompletedPart second = part(upload, 2, 2);
         assertThat(quotas.bucket(BUCKET).bytes()).isEqualTo(30);
         assertExceeded(Map.of(Limit.BYTES, Optional.of(10L)), () -> put(OWNER, OTHER, "more", 1),
-                "may have 10 bytes and has 10; delete some objects or abort uploads");
+                "may have 10 bytes and has 30; delete some objects or abort uploads");
         store.completeUpload(OWNER, upload, Completion.of(second));
         assertThat(quotas.bucket(BUCKET).bytes()).isEqualTo(22);
 
@@ -220,6 +220,7 @@ class KeyRightsAndQuotasTest {
     /** An account's limits are looked up once a second. */
     private void assertExceeded(Map<Limit, Optional<Long>> limits, Call call, String message) throws Exception {
         quotas.limit(ACCOUNT, limits);
+        node.directory().countUsage(10);
         Thread.sleep(Duration.ofMillis(1100));
         assertExceeded(call, message);
     }
